@@ -1,7 +1,7 @@
 package main
 
 import (
-	"slices"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -105,7 +105,9 @@ func TestItself(t *testing.T) {
 			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: "config", Text: "no", Since: noon}}}})
 		}, true, "  CONFIG  a  no"},
 		{"many problems of a kind", func(s *status) {
-			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: slices.Repeat([]events.Problem{{Kind: "config", Text: "no", Since: noon}}, 13)}})
+			for i := range 13 {
+				s.Problems = append(s.Problems, view.NodeProblem{Node: "a", Problem: events.Problem{Kind: "config", Text: fmt.Sprint("mistake ", i), Since: noon}})
+			}
 		}, true, "  CONFIG  a  and 3 more\n\n"},
 		{"nobody schedules", func(s *status) { s.Scheduler = "" }, true, "  JOBS  no node is the scheduler"},
 		{"nobody is notified", func(s *status) { s.Recipients, s.Operators = 0, 0 }, true, "  UNTOLD  nobody is notified of outages\n  hint:  add a file named after a mail address to alert.d\n"},
@@ -114,7 +116,7 @@ func TestItself(t *testing.T) {
 				s.Members.Nodes[1].Version = "v2"
 				s.Blind = []board.BlindCheck{{Check: up, Able: 1, Agree: 2}, {Check: down, Able: 1, Agree: 2}}
 			}, false,
-			"  BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 nodes\n  BLIND  down.example.com/ssh  too few nodes can run this check: 1 of 2 nodes\n" +
+			"  BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 nodes; the same for down.example.com/ssh\n" +
 				"  hint:  add a node, or set DMONITOR_AGREE=1 to trust a single node\n" +
 				"  VERSIONS  the nodes run different versions, which works: v1 on a; v2 on b\n  hint:  finish the upgrade, one node at a time\n\n",
 		},

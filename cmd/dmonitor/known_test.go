@@ -178,7 +178,7 @@ func TestStatusCountsBlindChecks(t *testing.T) {
 		s.Blind = append(s.Blind, s.Blind[0])
 	}
 	s.MoreBlind = more
-	if out := screen(s); !strings.Contains(out, "BLIND  and 90 more\n") {
+	if out := screen(s); !strings.Contains(out, "BLIND  and 89 more\n") {
 		t.Errorf("the others are not counted:\n%s", out)
 	}
 }

@@ -45,7 +45,7 @@ func (s *status) print(w io.Writer, now time.Time) {
 	s.printPartial(w)
 	s.printSilences(w, now)
 	fmt.Fprintln(w)
-	s.printItself(w)
+	s.printItself(w, now)
 	fmt.Fprintln(w)
 	s.printNodes(w)
 	fmt.Fprintln(w)
@@ -75,7 +75,7 @@ func (s *status) causesFirst() []events.Outage {
 
 // printItself reports whether dmonitor itself is OK, and what to do if it isn't. If several findings in a row have the same remedy, it
 // prints the remedy once.
-func (s *status) printItself(w io.Writer) {
+func (s *status) printItself(w io.Writer, now time.Time) {
 	verdict := "OK"
 	switch {
 	case !s.Well:
@@ -86,9 +86,10 @@ func (s *status) printItself(w io.Writer) {
 		verdict = "OK, with problems that can wait"
 	}
 	fmt.Fprintf(w, "dmonitor itself: %s%s\n", verdict, s.attendance())
-	for i, f := range s.Itself {
+	all := s.ByCause(now)
+	for i, f := range all {
 		fmt.Fprintf(w, "  %s  %s\n", f.What, f.Text)
-		if f.Remedy != "" && (i == len(s.Itself)-1 || s.Itself[i+1].Remedy != f.Remedy) {
+		if f.Remedy != "" && (i == len(all)-1 || all[i+1].Remedy != f.Remedy) {
 			fmt.Fprintln(w, "  hint:  "+f.Remedy)
 		}
 	}

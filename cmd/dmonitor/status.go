@@ -7,6 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // askTimeout is how long a command waits for answers from the log.
@@ -24,8 +25,8 @@ func (c statusCmd) Run(a *app) error {
 	defer closeBus(b)
 	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 	defer cancel()
-	ring, _ := e.LoadKey()      // Without the right to read it, there is nothing to report.
-	blind := view.MostBlind + 1 // One more shows that there are more.
+	ring, _ := e.LoadKey()         // Without the right to read it, there is nothing to report.
+	blind := events.MaxBlindListed // enough to find their causes
 	if c.JSON {
 		blind = 0
 	}

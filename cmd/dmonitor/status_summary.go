@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -14,10 +16,13 @@ import (
 // mostWarnings is how many warnings are listed; the others are counted.
 const mostWarnings = 20
 
+// printWarnings lists the warnings. One that is about the nodes, and not about a host, has one line for all its checks.
 func (s *status) printWarnings(w io.Writer) {
-	for i, one := range s.Warnings {
+	all := alike.Groups(s.Warnings, view.Warning.Cause)
+	for i, group := range all {
+		one := group[0]
 		if i == mostWarnings {
-			fmt.Fprintf(w, "  WARNING  and %d more\n", len(s.Warnings)-i)
+			fmt.Fprintf(w, "  WARNING  and %d more\n", len(slices.Concat(all[i:]...)))
 			return
 		}
 		since := ""
@@ -28,7 +33,12 @@ func (s *status) printWarnings(w io.Writer) {
 			fmt.Fprintf(w, "  WARNING  %s  reported by %s%s\n", nameFor(one.Check, one.Report), one.Sender(), since)
 			continue
 		}
-		fmt.Fprintf(w, "  WARNING  %s  %s: %s%s\n", one.Check, one.Node, strings.TrimPrefix(firstLine(one.Output), "WARNING "), since)
+		var others []string
+		for _, other := range group[1:] {
+			others = append(others, other.Check.String())
+		}
+		text := cmp.Or(alike.OwnWarning(one.Output), strings.TrimPrefix(firstLine(one.Output), "WARNING "))
+		fmt.Fprintf(w, "  WARNING  %s  %s: %s%s%s\n", one.Check, one.Node, text, alike.SameFor(others), since)
 	}
 }
 

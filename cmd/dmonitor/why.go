@@ -70,7 +70,7 @@ func (c whyCmd) Run(a *app) error {
 func printAnswers(w io.Writer, answers []why.Answer) {
 	var rows [][]string
 	for _, a := range answers {
-		rows = append(rows, []string{nameFor(a.Check, a.Report), a.Answer})
+		rows = append(rows, []string{nameFor(a.Check, a.Report), a.ForPeople().Answer})
 		if where := whereLine(a); where != "" {
 			rows = append(rows, []string{"", where})
 		}
@@ -80,6 +80,7 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 }
 
 func printWhy(w io.Writer, a why.Answer) {
+	a = a.ForPeople()
 	fmt.Fprintf(w, "%s\n\n", a.Answer)
 	printWhere(w, a)
 	if a.Alert != nil {
@@ -107,6 +108,7 @@ func printWhy(w io.Writer, a why.Answer) {
 	if len(beyond) > 0 {
 		fmt.Fprintf(w, "  not reached: %s\n", strings.Join(beyond, ", "))
 	}
+	printPeople(w, a.People)
 	if len(a.Votes) > 0 {
 		fmt.Fprintln(w)
 		table(w, []string{"NODE", "RESULT", "TIME", "DURATION"}, voteRows(a.Votes, why.MissingResult(a.Decided())))
@@ -120,6 +122,19 @@ func printWhy(w io.Writer, a why.Answer) {
 	if len(a.Unread) > 0 {
 		fmt.Fprintf(w, "\ncould not be read: %s\n", strings.Join(texts(a.Unread), ", "))
 	}
+}
+
+// printPeople writes a line for each person who was notified, or should have been.
+func printPeople(w io.Writer, people []why.Person) {
+	if len(people) == 0 {
+		return
+	}
+	var rows [][]string
+	for _, p := range people {
+		rows = append(rows, []string{p.Name, string(p.Result), p.Story})
+	}
+	fmt.Fprintln(w)
+	table(w, []string{"WHO", "RESULT", "WHEN"}, rows)
 }
 
 // sentenceLine returns a text of a diagnosis as one line that can't control a terminal.

@@ -51,7 +51,7 @@ func TestMissedCallIsNoProblemOnceSomebodyIsReached(t *testing.T) {
 				s.Failed = append(s.Failed, d)
 			}
 		}
-		if found := s.findNotices(now); len(found) != c.want {
+		if found := s.findFailed(now); len(found) != c.want {
 			t.Errorf("%s: got %+v", name, found)
 		}
 	}
@@ -59,7 +59,7 @@ func TestMissedCallIsNoProblemOnceSomebodyIsReached(t *testing.T) {
 
 func TestARemovedRecipientIsNoProblem(t *testing.T) {
 	s := Status{Failed: []events.Delivery{{Outcome: events.Failed, Recipient: "slack/ops", Answer: delivery.RecipientRemoved}}}
-	if found := s.findNotices(time.Time{}); len(found) > 0 {
+	if found := s.findFailed(time.Time{}); len(found) > 0 {
 		t.Errorf("status lists %+v", found)
 	}
 }

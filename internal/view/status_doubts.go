@@ -3,6 +3,7 @@ package view
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,6 +18,14 @@ type Warning struct {
 
 	Since time.Time `json:"since,omitzero"` // if two nodes report it
 	board.Report
+}
+
+// Cause returns a key that warnings with one cause share.
+func (w Warning) Cause() string {
+	if own := alike.OwnWarning(w.Output); own != "" && w.Alert == nil {
+		return w.Node + " " + own
+	}
+	return w.Check.String()
 }
 
 // SuspectedCheck is a check that some nodes report DOWN, too few for an outage.

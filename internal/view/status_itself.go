@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -19,12 +20,14 @@ const (
 	waits, waitsLong = time.Minute, 5 * time.Minute
 	// failedLately is how long dmonitor is not OK after a notification has failed.
 	failedLately = time.Hour
-	// MostBlind is how many blind checks are listed; the others are counted.
+	// MostBlind is how many lines list blind checks; the others are counted.
 	MostBlind = 10
 
 	// NoMajority doesn't claim that nothing can be stored: with four members or more, the copies of a log may be on those that are up.
 	NoMajority = "there is no majority of the nodes, or none yet: storing an outage or an acknowledgement can fail; " +
 		"people are still notified of what two nodes agree on, after half a minute"
+
+	awayRemedy = "is dmonitor running there, and does it reach port 2929 of the others?"
 )
 
 // Finding is one problem of dmonitor itself.
@@ -37,14 +40,20 @@ type Finding struct {
 
 // CheckItself lists the problems of dmonitor itself, the urgent ones first.
 func (s *Status) CheckItself(now time.Time) {
-	s.Itself = []Finding{}
-	for _, find := range []func(time.Time) []Finding{
-		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findNotices,
-		s.findMissingRecipients, s.findScheduler, s.findUnfit, s.findOldSecrets, s.findDifferences,
-	} {
-		s.Itself = append(s.Itself, find(now)...)
+	s.Itself = findAll(now,
+		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findWaiting, s.findFailed,
+		s.findMissingRecipients, s.findScheduler, s.findOverload, s.findUnfit, s.findOldSecrets, s.findDifferences,
+	)
+	s.Well = len(s.Itself) == 0 || s.Itself[0].Later
+}
+
+// findAll returns what all finders find, the urgent ones first.
+func findAll(now time.Time, finders ...func(time.Time) []Finding) []Finding {
+	all := []Finding{}
+	for _, find := range finders {
+		all = append(all, find(now)...)
 	}
-	slices.SortStableFunc(s.Itself, func(a, b Finding) int {
+	slices.SortStableFunc(all, func(a, b Finding) int {
 		if a.Later == b.Later {
 			return 0
 		}
@@ -53,39 +62,53 @@ func (s *Status) CheckItself(now time.Time) {
 		}
 		return -1
 	})
-	s.Well = len(s.Itself) == 0 || s.Itself[0].Later
+	return all
 }
 
 func (s *Status) findTroubles(time.Time) (found []Finding) {
 	if s.Trouble != "" {
-		found = append(found, Finding{What: "TROUBLE", Text: s.Trouble, Remedy: "more than half of the nodes in nodes.txt have to run and reach each other"})
+		found = append(found, s.noMajority())
 	}
 	for _, t := range s.Troubles {
-		text := t.Reason
-		if about := t.TroubleKey.String(); !strings.HasPrefix(text, about+" ") || !strings.Contains(text, Moment(t.Began)) {
-			text = fmt.Sprintf("%s, since %s: %s", about, Moment(t.Began), text)
-		}
-		found = append(found, Finding{What: "TROUBLE", Text: text, Remedy: t.Remedy(bus.RoleOf(t.Node, s.Members.members))})
+		found = append(found, s.troubleFinding(t))
 	}
 	return found
+}
+
+func (s *Status) noMajority() Finding {
+	return Finding{What: "TROUBLE", Text: s.Trouble, Remedy: "more than half of the nodes in nodes.txt have to run and reach each other"}
+}
+
+func (s *Status) troubleFinding(t events.Trouble) Finding {
+	text := t.Reason
+	if about := t.TroubleKey.String(); !strings.HasPrefix(text, about+" ") || !strings.Contains(text, Moment(t.Began)) {
+		text = fmt.Sprintf("%s, since %s: %s", about, Moment(t.Began), text)
+	}
+	return Finding{What: "TROUBLE", Text: text, Remedy: t.Remedy(bus.RoleOf(t.Node, s.Members.members))}
+}
+
+// hasTrouble reports whether the log of troubles has the absence of a node.
+func (s *Status) hasTrouble(node string) bool {
+	return slices.ContainsFunc(s.Troubles, func(t events.Trouble) bool { return t.Kind == events.TroubleNode && t.Node == node })
+}
+
+// nameAndAddress names a member. Its name may be unknown.
+func nameAndAddress(name, address string) string {
+	if name == "" {
+		return address
+	}
+	return fmt.Sprintf("%s (%s)", name, address)
 }
 
 // findAway lists the members that don't answer. If the log of troubles has one's absence, it is listed only with a reason that the log
 // doesn't know: another cluster key.
 func (s *Status) findAway(time.Time) (found []Finding) {
 	for _, r := range s.Members.Nodes {
-		missed := slices.ContainsFunc(s.Troubles, func(t events.Trouble) bool { return t.Kind == events.TroubleNode && t.Node == r.Node })
-		if r.Up || missed && r.Untrusted == "" {
+		if r.Up || s.hasTrouble(r.Node) && r.Untrusted == "" {
 			continue
 		}
-		who := r.Address
-		if r.Node != "" {
-			who = fmt.Sprintf("%s (%s)", r.Node, r.Address)
-		}
-		f := Finding{
-			What: "AWAY", Text: who + " is in nodes.txt and does not answer",
-			Remedy: "is dmonitor running there, and does it reach port 2929 of the others?",
-		}
+		who := nameAndAddress(r.Node, r.Address)
+		f := Finding{What: "AWAY", Text: who + " is in nodes.txt and does not answer", Remedy: awayRemedy}
 		if r.Untrusted != "" {
 			f.Text, f.Remedy = who+" is in nodes.txt, but "+r.Untrusted, "copy the same cluster.key to every node"
 		}
@@ -100,18 +123,21 @@ func (s *Status) findBlind(time.Time) (found []Finding) {
 			found = append(found, Finding{What: "BLIND", Text: fmt.Sprintf("and %d more", len(s.Blind)-i+s.MoreBlind)})
 			break
 		}
-		needed := events.Count(b.Agree, events.Voter(events.NodesHaveSites(s.Nodes)))
-		f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, because(b.Why))}
-		if len(b.Why) == 0 && b.Agree > 1 {
-			f.Remedy = "add a node, or set DMONITOR_AGREE=1 to trust a single node"
-		}
-		found = append(found, f)
+		found = append(found, s.blindFinding(b))
 	}
 	return found
 }
 
-// findNotices lists the notifications that were not delivered. One whose recipient was removed leaves nothing to repair.
-func (s *Status) findNotices(now time.Time) (found []Finding) {
+func (s *Status) blindFinding(b board.BlindCheck) Finding {
+	needed := events.Count(b.Agree, events.Voter(events.NodesHaveSites(s.Nodes)))
+	f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, because(b.Why))}
+	if len(b.Why) == 0 && b.Agree > 1 {
+		f.Remedy = "add a node, or set DMONITOR_AGREE=1 to trust a single node"
+	}
+	return f
+}
+
+func (s *Status) findWaiting(now time.Time) (found []Finding) {
 	if s.Waiting != nil && now.Sub(*s.Waiting) > waits {
 		found = append(found, Finding{
 			What: "WAITING", Later: now.Sub(*s.Waiting) <= waitsLong, Text: fmt.Sprintf("%s queued, the oldest for %s", events.Count(int(s.Pending), "notification"), events.Span(now.Sub(*s.Waiting))),
@@ -119,22 +145,39 @@ func (s *Status) findNotices(now time.Time) (found []Finding) {
 				"A call counts as queued until it is acknowledged or missed, and a storm's notifications during its pauses",
 		})
 	}
-	for _, f := range s.Failed {
-		if s.madeUp[f.Notice] || delivery.ToRemoved(&f) {
-			continue
-		}
-		what := fmt.Sprintf("%s %s", f.Event, f.Check)
-		if f.Trouble != "" {
-			what = "problem " + f.Trouble
-		}
-		if f.Bulletin != "" {
-			what = f.Bulletin
-		}
-		found = append(found, Finding{
-			What: "NOT SENT", Text: fmt.Sprintf("%s to %s: %s", what, f.Recipient, f.Answer), Later: now.Sub(f.Time) > failedLately,
-		})
+	return found
+}
+
+// notSent returns the notifications that were not delivered. One whose recipient was removed leaves nothing to repair.
+func (s *Status) notSent() []events.Delivery {
+	return slices.DeleteFunc(slices.Clone(s.Failed), func(d events.Delivery) bool { return s.madeUp[d.Notice] || delivery.ToRemoved(&d) })
+}
+
+func (s *Status) findFailed(now time.Time) (found []Finding) {
+	for _, d := range s.notSent() {
+		found = append(found, failedFinding(d, now))
 	}
 	return found
+}
+
+func failedFinding(d events.Delivery, now time.Time) Finding {
+	what := topicOf(d)
+	if d.Trouble == "" && d.Bulletin == "" {
+		what = fmt.Sprintf("%s %s", d.Event, what)
+	}
+	return Finding{What: "NOT SENT", Text: fmt.Sprintf("%s to %s: %s", what, d.Recipient, d.Answer), Later: now.Sub(d.Time) > failedLately}
+}
+
+// topicOf returns what a notification was about.
+func topicOf(d events.Delivery) string {
+	switch {
+	case d.Bulletin != "":
+		return d.Bulletin
+	case d.Trouble != "":
+		return "problem " + d.Trouble
+	default:
+		return d.Check.String()
+	}
 }
 
 func (s *Status) findMissingRecipients(time.Time) []Finding {
@@ -160,8 +203,8 @@ func (s *Status) findScheduler(time.Time) []Finding {
 	}}
 }
 
-// findUnfit lists plugins that don't work on a node, and nodes with more checks than they can run.
-func (s *Status) findUnfit(time.Time) (found []Finding) {
+// findOverload lists the nodes with more checks than they can run.
+func (s *Status) findOverload(time.Time) (found []Finding) {
 	for _, o := range s.Overload {
 		f := Finding{
 			What: "OVERLOAD", Later: true, Remedy: "a higher DMONITOR_CONCURRENCY there, longer intervals or fewer checks",
@@ -172,12 +215,21 @@ func (s *Status) findUnfit(time.Time) (found []Finding) {
 		}
 		found = append(found, f)
 	}
+	return found
+}
+
+// findUnfit lists the plugins that don't work on a node.
+func (s *Status) findUnfit(time.Time) (found []Finding) {
 	for _, n := range s.Nodes {
 		for _, p := range n.Withheld {
-			found = append(found, Finding{What: "UNFIT", Text: fmt.Sprintf("%s  check_%s does not work there: %s", n.Node, p.Plugin, p.Why), Later: true})
+			found = append(found, unfitFinding(n.Node, p.Plugin, p.Why))
 		}
 	}
 	return found
+}
+
+func unfitFinding(nodes, plugin, why string) Finding {
+	return Finding{What: "UNFIT", Text: fmt.Sprintf("%s  check_%s does not work there: %s", nodes, plugin, why), Later: true}
 }
 
 // findDifferences lists differences between the nodes' versions, nodes.txt and configuration.

@@ -48,32 +48,43 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 	}
 	seen := map[alike]int{}
 	for _, p := range s.Problems {
-		if p.Kind == copies.Kind && s.Copies != nil {
-			continue // findCopies has newer facts.
-		}
-		if p.Kind == events.ProblemOverload && slices.ContainsFunc(s.Overload, func(o events.DroppedRuns) bool { return o.Node == p.Node }) {
-			continue // findUnfit says it, with the number of checks.
-		}
-		if p.Kind == events.ProblemUnheard {
-			continue // findUnheard says it once for all nodes.
+		if s.saidElsewhere(p) {
+			continue
 		}
 		key := alike{p.Node, p.Kind, p.Urgent}
-		f := Finding{What: strings.ToUpper(p.Kind), Later: !p.Urgent}
+		f := problemFinding(p.Node, p.Problem)
 		seen[key]++
 		switch {
 		case seen[key] <= mostAlike:
-			f.Text, f.Remedy = p.Node+"  "+strings.TrimRight(p.Text, "."), p.Remedy
-			if p.Kind != expiry.KindExpiry { // Its text has the date that matters.
-				f.Text += ", since " + Moment(p.Since)
-			}
 		case seen[key] == mostAlike+1:
 			f.Text = fmt.Sprintf("%s  and %d more", p.Node, count[key]-mostAlike)
+			f.Remedy = ""
 		default:
 			continue
 		}
 		found = append(found, f)
 	}
 	return found
+}
+
+// saidElsewhere reports whether a line of another kind has a node's problem.
+func (s *Status) saidElsewhere(p NodeProblem) bool {
+	switch p.Kind {
+	case copies.Kind: // findCopies has newer facts.
+		return s.Copies != nil
+	case events.ProblemOverload: // findOverload says it, with the number of checks.
+		return slices.ContainsFunc(s.Overload, func(o events.DroppedRuns) bool { return o.Node == p.Node })
+	default: // findUnheard says it once for all nodes.
+		return p.Kind == events.ProblemUnheard
+	}
+}
+
+func problemFinding(nodes string, p events.Problem) Finding {
+	f := Finding{What: strings.ToUpper(p.Kind), Text: nodes + "  " + strings.TrimRight(p.Text, "."), Remedy: p.Remedy, Later: !p.Urgent}
+	if p.Kind != expiry.KindExpiry { // Its text has the date that matters.
+		f.Text += ", since " + Moment(p.Since)
+	}
+	return f
 }
 
 // findUnheard lists the outages that have reached nobody. All nodes report them, so those of one node are enough.

@@ -24,6 +24,9 @@ func (a whyData) Title() string { return "why: " + a.Check.String() }
 // of why.Answer.
 func (a whyData) Decided() bool { return why.Answer(a).Decided() }
 
+// ForPeople is that of why.Answer.
+func (a whyData) ForPeople() why.Answer { return why.Answer(a).ForPeople() }
+
 // AddressHint is that of why.Answer.
 func (a whyData) AddressHint() string { return why.Answer(a).AddressHint() }
 

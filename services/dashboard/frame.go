@@ -17,9 +17,9 @@ type frame struct {
 	Now     time.Time
 	Asked   time.Time // the page shows every change before this time
 	Summary string
-	State   board.State // empty: the reader may not see it
-	Urgent  []board.Problem
-	Open    int // outages
+	State   board.State  // empty: the reader may not see it
+	Causes  board.Causes // the problems of dmonitor itself
+	Open    int          // outages
 	Nodes   ballot
 	NodesUp int
 	Done    string // the result of the operator's last order
@@ -67,7 +67,7 @@ func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 
 // describe sets what every page says about the cluster.
 func (f *frame) describe(b *board.Board, o board.Overview) {
-	f.State, f.Summary, f.Urgent, f.Open, f.NodesUp = o.State, o.Summary, b.Urgent(), len(o.Open), o.NodesUp
+	f.State, f.Summary, f.Causes, f.Open, f.NodesUp = o.State, o.Summary, o.Causes(), len(o.Open), o.NodesUp
 	for _, n := range b.Present(f.Now) {
 		f.Nodes.Cells = append(f.Nodes.Cells, cell{n.Node, events.OK})
 	}

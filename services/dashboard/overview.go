@@ -22,6 +22,7 @@ type overviewData struct {
 
 	Cards      board.Cards
 	List       checkList
+	Listed     []board.SharedWarning
 	OnCall     []oncall.Present
 	Recipients int
 	Senders    int // of alerts
@@ -53,6 +54,7 @@ func searchOf(r *http.Request) board.Search {
 func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
 	o := overviewData{Overview: b.Overview(at), List: checkList{List: b.List(s, at)}, OnCall: oncall.OnCall(b.Known(), at), Recipients: len(b.Known().Recipients)}
 	o.Cards, o.Senders = b.Cards(o.Overview, mostCards), len(b.Known().Inbound)
+	o.Listed = o.SharedWarnings()
 	return o
 }
 
@@ -62,8 +64,8 @@ func (d *Dashboard) complete(l *checkList, r *http.Request) {
 }
 
 // MoreReported returns the warnings of other tools beyond the first ten warnings. The list of checks doesn't have them.
-func (o overviewData) MoreReported() []board.Warned {
-	return slices.DeleteFunc(slices.Clone(o.Warnings[min(len(o.Warnings), 10):]), func(w board.Warned) bool { return w.Alert == nil })
+func (o overviewData) MoreReported() []board.SharedWarning {
+	return slices.DeleteFunc(slices.Clone(o.Listed[min(len(o.Listed), 10):]), func(w board.SharedWarning) bool { return w.Alert == nil })
 }
 
 // headline is the first line of the overview: the news, and an aside.

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"html/template"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -63,6 +63,7 @@ var functions = template.FuncMap{
 	"first":    first,
 	"notified": func(s board.Span) [][]string { sent, failed := s.Notified(); return [][]string{sent, failed} },
 	"onlySaw":  onlySaw,
+	"noOutage": board.NoOutage,
 	"proof":    func(votes []events.NodeVote, decided bool) proof { return proof{votes, why.MissingResult(decided)} },
 	"sentence": sentence,
 
@@ -71,29 +72,30 @@ var functions = template.FuncMap{
 	"gateSign": func(s why.State) string {
 		return map[why.State]string{why.Passed: "fine", why.Stopped: "fail", why.Unclear: "unknown"}[s] // not reached: none
 	},
+	"resultSign": func(r why.Result) string {
+		return map[why.Result]string{why.Reached: "fine", why.NotReached: "fail"}[r] // waiting: pending
+	},
 	"happened": board.Happened,
 	"partly":   board.Partly,
 	"lacking":  lacking,
 	"counted":  counted,
 	"voter":    func(votes []events.NodeVote) string { return events.Voter(events.HaveSites(votes)) },
-	"calm": func(all []board.Problem) []board.Problem {
-		return slices.DeleteFunc(slices.Clone(all), func(p board.Problem) bool { return p.Urgent })
-	},
-	"act":     newAct,
-	"sign":    signOf,
-	"ballot":  newBallot,
-	"card":    func(c board.Card, page frame) hostCard { return hostCard{c, page} },
-	"step":    stepSign,
-	"capital": capital,
-	"operate": func(check string, f frame) any { return operate{f, check} },
-	"keys":    ballotKey,
-	"silence": func(pattern, back string) any { return silence{pattern, back} },
-	"remind":  func(pattern string, ofHost bool, back string) remindForm { return remindForm{pattern, ofHost, back} },
-	"closing": func(alert, back string) closeForm { return closeForm{Pattern: alert, Back: back} },
-	"percent": percent,
-	"slot":    slotText,
-	"rest":    func(s board.Slot) string { return fmt.Sprintf("%.3f", 1-height(s)) },
-	"filled":  func(s board.Slot) string { return fmt.Sprintf("%.3f", height(s)) },
+	"names":    alike.List,
+	"act":      newAct,
+	"sign":     signOf,
+	"ballot":   newBallot,
+	"card":     func(c board.Card, page frame) hostCard { return hostCard{c, page} },
+	"step":     stepSign,
+	"capital":  capital,
+	"operate":  func(check string, f frame) any { return operate{f, check} },
+	"keys":     ballotKey,
+	"silence":  func(pattern, back string) any { return silence{pattern, back} },
+	"remind":   func(pattern string, ofHost bool, back string) remindForm { return remindForm{pattern, ofHost, back} },
+	"closing":  func(alert, back string) closeForm { return closeForm{Pattern: alert, Back: back} },
+	"percent":  percent,
+	"slot":     slotText,
+	"rest":     func(s board.Slot) string { return fmt.Sprintf("%.3f", 1-height(s)) },
+	"filled":   func(s board.Slot) string { return fmt.Sprintf("%.3f", height(s)) },
 }
 
 // act is the data of the form with the orders for an outage, and the address to return to.

@@ -158,9 +158,9 @@ func (b *Board) Silence(s events.Silence) {
 	}
 }
 
-// Round adds a finished round. Only dismissed ones are stored: the others led to an event.
+// Round adds a finished round. Only those without an outage are stored.
 func (b *Board) Round(r events.Round) {
-	if r.Verdict != events.Dismissed {
+	if !NoOutage(r) {
 		return
 	}
 	r.Tape = ""

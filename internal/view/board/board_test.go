@@ -266,10 +266,10 @@ func TestTrim(t *testing.T) {
 	b.Outage(opened(http, "over", long))
 	b.Outage(closed(http, "over", long, long.Add(time.Hour)))
 	for i := range 300 {
-		b.Round(events.Round{ID: fmt.Sprint(i), Check: ssh, Verdict: events.Dismissed, Started: noon, Ended: noon.Add(time.Duration(i) * time.Second), Tape: "long"})
+		b.Round(events.Round{ID: fmt.Sprint(i), Check: http, Verdict: events.Dismissed, Started: noon, Ended: noon.Add(time.Duration(i) * time.Second), Tape: "long"})
 	}
-	b.Round(events.Round{ID: "old", Check: ssh, Verdict: events.Dismissed, Ended: long})
-	b.Round(events.Round{ID: "down", Check: ssh, Verdict: events.DeclaredDown, Ended: noon})
+	b.Round(events.Round{ID: "old", Check: http, Verdict: events.Dismissed, Ended: long})
+	b.Round(events.Round{ID: "down", Check: http, Verdict: events.DeclaredDown, Ended: noon})
 	b.Trim(noon)
 	spans := b.Spans()
 	if len(spans) != 1 || spans[0].Outage != "open" {

@@ -34,11 +34,13 @@ func (b *Board) warnedSince(c events.Check) time.Time {
 	return time.Time{}
 }
 
-// partial lists the partial outages that last, the oldest first.
+// partial lists the partial outages that last, the oldest first. An outage ends one at once, and its record follows a little later.
 func (b *Board) partial() []events.Finding {
-	out := []events.Finding{}
+	out, isDown := []events.Finding{}, b.open()
 	for k, f := range b.findings {
-		if _, configured := b.catalog.Checks[k.check]; configured && k.kind == events.FindingPartial && f.Ended.IsZero() {
+		_, configured := b.catalog.Checks[k.check]
+		lasts := f.Ended.IsZero() && !isDown[k.check]
+		if configured && k.kind == events.FindingPartial && lasts {
 			out = append(out, f)
 		}
 	}

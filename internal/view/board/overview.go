@@ -43,7 +43,7 @@ type Overview struct {
 	Resolved  []Span           `json:"over"`    // outages that ended in the last day, the newest first
 	Troubles  []OpenTrouble    `json:"troubles"`
 	Silences  []events.Silence `json:"silences"`  // in force
-	Dismissed []events.Round   `json:"dismissed"` // rounds of the last day without an outage, the newest first
+	Dismissed []events.Round   `json:"dismissed"` // rounds of the last day that were no part of an outage, the newest first
 }
 
 // Warned is a check that is up, with the warnings of the nodes.
@@ -135,7 +135,7 @@ func (b *Board) count(o *Overview, now time.Time) {
 	tally.NodesUp, tally.Nodes = o.NodesUp, o.Nodes
 	o.Blind, o.Unseen = tally.Checks[events.StateBlind], tally.Checks[events.StatePending]
 	o.Up = o.Checks - o.Blind - o.Unseen - tally.Checks[events.StateDown]
-	urgent := len(b.Urgent())
+	urgent := len(o.Causes().Urgent)
 	o.State, o.Summary = OK, tally.String()
 	b.addAlerts(o)
 	if len(o.Troubles) > 0 || o.Blind > 0 || o.NodesUp < o.Nodes || o.NodesUp == 0 || urgent > 0 {
@@ -226,17 +226,6 @@ func (b *Board) InForce(now time.Time) []events.Silence {
 		}
 	}
 	slices.SortFunc(out, func(a, b events.Silence) int { return cmp.Or(a.Until.Compare(b.Until), strings.Compare(a.ID, b.ID)) })
-	return out
-}
-
-func (b *Board) dismissed(now time.Time) []events.Round {
-	out := []events.Round{}
-	for _, r := range b.rounds {
-		if now.Sub(r.Ended) < ShownFor {
-			out = append(out, r)
-		}
-	}
-	slices.SortFunc(out, func(a, b events.Round) int { return cmp.Or(b.Ended.Compare(a.Ended), strings.Compare(a.ID, b.ID)) })
 	return out
 }
 

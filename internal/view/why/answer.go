@@ -59,6 +59,10 @@ type Gate struct {
 
 	lead string   // start of the answer if this is the last gate reached; empty: "not notified"
 	more []string // further parts of Why, which the answer leaves out
+
+	// Of the last gate:
+	general []string // the parts of more that are about no single person
+	queued  []string // recipients whose notification has no result yet
 }
 
 // Answer explains why people were notified, or why not.
@@ -81,6 +85,9 @@ type Answer struct {
 	Addresses string `json:"addresses,omitempty"` // see OtherAddress
 	Changed   string `json:"changed,omitempty"`   // how the check was changed shortly before the outage
 	board.Report
+
+	People []Person `json:"-"` // programs read the deliveries of the last gate
+	short  string   // Answer without what People say; empty: Answer is about one address, or nobody was notified
 }
 
 // Explain checks the evidence at each gate, up to the first one that stops the notification.
@@ -118,19 +125,28 @@ func Explain(e Evidence) Answer {
 		a.Gates = append(a.Gates, full)
 	}
 	last := a.Gates[len(a.Gates)-1]
+	a.People = m.people(&last)
 	switch {
 	case ended != nil:
 		a.Answer = ended.headline()
-	case last.State == Passed && m.Warning != nil:
-		a.Notified = true
-		a.Answer = last.lead + ": " + m.Sender() + " reported it as a warning, which wakes nobody"
 	case last.State == Passed:
 		a.Notified = true
-		a.Answer = last.lead + ": " + m.whySure()
+		a.Answer = last.lead + ": " + m.whyNotified()
+		if addresses := len(recipients(last.Deliveries)) + len(last.queued); addresses > 1 {
+			a.short = tally(a.People) + ": " + m.whyNotified()
+		}
 	default:
 		a.Answer = "unclear: " + unclear.Why
 	}
 	return a
+}
+
+// whyNotified returns the end of the answer if somebody was notified.
+func (m *incident) whyNotified() string {
+	if m.Warning != nil {
+		return m.Sender() + " reported it as a warning, which wakes nobody"
+	}
+	return m.whySure()
 }
 
 // Decided reports whether the votes are those of a round that agreed.

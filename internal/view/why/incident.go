@@ -29,7 +29,8 @@ func choose(e *Evidence) *incident {
 	if e.Warning != nil {
 		return &incident{Evidence: e, began: e.Warning.Since}
 	}
-	all := append(e.outages(), e.dismissed()...)
+	all := e.outages()
+	all = append(all, e.dismissed(all)...)
 	if m := e.suspicion(all); m != nil {
 		all = append(all, m)
 	}
@@ -78,11 +79,12 @@ func (e *Evidence) outages() (all []*incident) {
 	return all
 }
 
-// dismissed returns the rounds without an outage in the log.
-func (e *Evidence) dismissed() (all []*incident) {
+// dismissed returns the rounds without an outage in the log. An arbiter that lags may dismiss a round while an outage is open.
+func (e *Evidence) dismissed(outages []*incident) (all []*incident) {
 	for i := range e.Rounds {
 		r := &e.Rounds[i]
-		if r.Closing || slices.ContainsFunc(e.Outages, func(o events.Outage) bool { return o.Outage == r.Outage }) {
+		has := func(m *incident) bool { return m.outage() == r.Outage || m.from(r.Ended) == 0 }
+		if r.Closing || slices.ContainsFunc(outages, has) {
 			continue
 		}
 		all = append(all, &incident{Evidence: e, round: r, votes: r.Votes, began: r.Started, end: r.Ended})

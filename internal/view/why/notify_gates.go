@@ -248,7 +248,7 @@ func (m *incident) sent() Gate {
 			waiting = append(waiting, r)
 		}
 	}
-	g := Gate{State: Passed, Deliveries: m.sendings(""), more: m.besides(notified)}
+	g := Gate{State: Passed, Deliveries: m.sendings(""), more: m.besides(notified), general: append(m.rounds(), m.whoGetsTheEnd(notified)...)}
 	waited := m.Now.Sub(m.dueSince(waiting))
 	var parts []string
 	if len(notified) > 0 {
@@ -260,6 +260,7 @@ func (m *incident) sent() Gate {
 	// Today's recipients may not have been recipients then. So they are only mentioned if there are notifications in the queue.
 	if len(waiting) > 0 && m.Waiting > 0 {
 		parts = append(parts, stillWaiting(waiting, waited))
+		g.queued = waiting
 	}
 	g.Why = strings.Join(parts, "; ")
 	switch {

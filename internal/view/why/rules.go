@@ -91,11 +91,17 @@ func (m *incident) besides(notified []string) []string {
 			parts = append(parts, fmt.Sprintf("%s got the acknowledgement at %s", d.Recipient, m.clock(d.Time)))
 		}
 	}
+	return append(parts, m.whoGetsTheEnd(notified)...)
+}
+
+// whoGetsTheEnd names those who were notified, and whom the files don't name any more.
+func (m *incident) whoGetsTheEnd(notified []string) []string {
 	due := m.due()
-	if others := slices.DeleteFunc(slices.Clone(notified), func(p string) bool { return has(due, p) }); len(others) > 0 && m.closed == nil {
-		parts = append(parts, fmt.Sprintf("the end goes to those who got the beginning, also to %s", few(others)))
+	others := slices.DeleteFunc(slices.Clone(notified), func(p string) bool { return has(due, p) })
+	if len(others) == 0 || m.closed != nil {
+		return nil
 	}
-	return parts
+	return []string{"the end goes to those who got the beginning, also to " + few(others)}
 }
 
 func has(people []string, person string) bool {

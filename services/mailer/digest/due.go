@@ -174,7 +174,9 @@ func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
 		if late[id] && !f.Noted.After(d.Until) {
 			f.Noted = d.Until
 		}
-		if !f.Unwanted && !suppressed[id] && (f.CoveredUntil.IsZero() || IsNew(f.Finding, d.From, d.Until)) {
+		isOutageNow := f.Kind == events.FindingPartial && f.Down // "Down for one node only" would be untrue.
+		isWanted := !f.Unwanted && !suppressed[id] && !isOutageNow
+		if isWanted && (f.CoveredUntil.IsZero() || IsNew(f.Finding, d.From, d.Until)) {
 			all = append(all, v.withText(f))
 		}
 	}

@@ -328,3 +328,14 @@ func TestIncidentsBeginInTheHoursAndEndAtAnyTime(t *testing.T) {
 	db.Ended = s.Now
 	s.gets(time.Minute, "Warning: db.test/disk has ended")
 }
+
+// A check that has an outage by the time of the digest isn't listed as down for one node only.
+func TestOutageIsNotDownForOneNode(t *testing.T) {
+	t.Parallel()
+	s := newStory(t, events.WarningsDaily)
+	s.warn("db", 0).Kind = events.FindingPartial
+	www := s.warn("www", 0)
+	www.Kind = events.FindingPartial
+	www.Down = true
+	s.reads(3*time.Hour, "db")
+}

@@ -1,0 +1,95 @@
+package alike_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func report(node, kind, text string) alike.Report {
+	return alike.Report{Node: node, Problem: events.Problem{Kind: kind, Text: text}}
+}
+
+func urgent(r alike.Report, recipient string) alike.Report {
+	r.Problem.Urgent = true
+	r.Problem.Recipient = recipient
+	return r
+}
+
+func TestCauses(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		reports []alike.Report
+		want    string
+	}{
+		"a node is named": {
+			[]alike.Report{report("nyc", "clock", "this node's clock is 5 min behind")},
+			"[nyc] node nyc's clock is 5 min behind",
+		},
+		"each node has its own port and session": {
+			[]alike.Report{
+				urgent(report("nyc", "mail", "read tcp 10.0.0.2:40002->10.0.0.9:25: 421 busy a1sm7654321wr.2"), events.EverybodyByMail),
+				urgent(report("fra", "mail", "read tcp 10.0.0.1:40001->10.0.0.9:25: 421 busy b2sm1234567ed.9"), events.EverybodyByMail),
+			},
+			"urgent [fra nyc] read tcp 10.0.0.1:40001->10.0.0.9:25: 421 busy b2sm1234567ed.9",
+		},
+		"nobody is said to have a problem that he hasn't reported": {
+			[]alike.Report{
+				report("fra", "channel", "This node can't notify x/a: no program"), report("nyc", "channel", "This node can't notify x/a: no program"),
+				report("fra", "channel", "This node can't notify x/b: no program"), report("nyc", "channel", "This node can't notify x/b: no program"),
+				report("sgp", "channel", "This node can't notify x/c: no program"),
+			},
+			"[fra nyc] the node can't notify x/a: no program; the same for x/b and x/c (on sgp)",
+		},
+		"the scheduler and the mailers miss one secret": {
+			[]alike.Report{
+				report("fra", "config", "alert.d/slack/a: the secret hook is missing, so slack/a can't be notified"),
+				urgent(report("fra", "channel", "slack/a can't be notified: the secret hook is missing"), "slack/a"),
+				urgent(report("fra", "channel", "slack/b can't be notified: the secret hook is missing"), "slack/b"),
+			},
+			"urgent [fra] slack/a can't be notified: the secret hook is missing; the same for slack/b",
+		},
+		"other reasons stay apart, and the urgent one is first": {
+			[]alike.Report{
+				report("fra", "mail", "a@x can't be notified: 550 no such user"),
+				urgent(report("fra", "mail", "b@x can't be notified: 552 mailbox full"), "b@x"),
+				report("fra", "channel", "slack/a can't be notified: the secret one is missing"),
+				report("fra", "channel", "slack/b can't be notified: the secret two is missing"),
+			},
+			"urgent [fra] b@x can't be notified: 552 mailbox full|[fra] a@x can't be notified: 550 no such user|" +
+				"[fra] slack/a can't be notified: the secret one is missing|[fra] slack/b can't be notified: the secret two is missing",
+		},
+	} {
+		var got []string
+		for _, one := range alike.Causes(c.reports) {
+			line := fmt.Sprint(one.Nodes, " ", one.Text)
+			if one.Urgent {
+				line = "urgent " + line
+			}
+			got = append(got, line)
+		}
+		if text := strings.Join(got, "|"); text != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, text, c.want)
+		}
+	}
+}
+
+// A trouble that quotes a node's problem is the same problem. Its reason names the node, too.
+func TestTroubles(t *testing.T) {
+	t.Parallel()
+	cause := alike.Causes([]alike.Report{urgent(report("nyc", "channel", "This node can't notify x/a: no program"), "x/a")})[0]
+	trouble := events.Trouble{
+		TroubleKey: events.TroubleKey{Kind: events.TroubleReach}, Recipients: []string{"x/a"}, By: "fra",
+		Reason: "node nyc reports: This node can't notify x/a: no program",
+	}
+	if got := alike.Reason(trouble); !cause.Repeats(trouble) || got != "node nyc reports: node nyc can't notify x/a: no program" {
+		t.Errorf("repeats: %t; %s", cause.Repeats(trouble), got)
+	}
+	trouble.Reason = "node sgp reports: x/a can't be notified: 404"
+	if cause.Repeats(trouble) {
+		t.Error("a trouble with another reason is hidden")
+	}
+}

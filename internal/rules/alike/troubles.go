@@ -1,0 +1,47 @@
+package alike
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Repeats reports whether a trouble in the log only repeats what the nodes report about this cause now.
+func (c Cause) Repeats(t events.Trouble) bool {
+	return slices.ContainsFunc(c.Reports, func(r Report) bool {
+		switch t.Kind {
+		case events.TroubleReach:
+			return slices.Contains(t.Recipients, r.Problem.Recipient) && quotes(t, r)
+		case events.TroubleDisk:
+			return r.Node == t.Node && quotes(t, r)
+		case events.TroubleCertificate:
+			return quotes(t, r)
+		default:
+			return false
+		}
+	})
+}
+
+// quotes reports whether a trouble's reason has the text of a report. A long text may be cut there.
+func quotes(t events.Trouble, r Report) bool {
+	const compared = 100 // bytes
+	text := Gist(r.Problem.Text)
+	return text != "" && strings.Contains(Gist(t.Reason), text[:min(len(text), compared)])
+}
+
+// Reason returns the reason of a trouble, with the name of the node that it calls "this node".
+func Reason(t events.Trouble) string {
+	who := "that node" // It quotes several nodes, each after its name.
+	reporter, _, isQuote := strings.Cut(t.Reason, " reports: ")
+	isOwnWords := t.Kind == events.TroubleNode || t.Kind == events.TroubleMajority
+	switch {
+	case t.Kind == events.TroubleDisk:
+		who = "node " + t.Node
+	case t.Kind == events.TroubleReach && isQuote:
+		who = reporter
+	case isOwnWords && t.By != "":
+		who = "node " + t.By
+	}
+	return naming(t.Reason, who)
+}

@@ -1,0 +1,23 @@
+package board_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// A client certificate that expires is one warning for all checks. Two hosts with a full disk are two.
+func TestSharedWarnings(t *testing.T) {
+	t.Parallel()
+	warned := func(host, output string) board.Warned {
+		return board.Warned{Check: events.Check{Host: host, Test: "x"}, Outputs: []board.SharedOutput{{Nodes: []string{"nyc"}, Output: output}}}
+	}
+	const expires = "WARNING this node's client certificate c.pem expires in 9 days; "
+	o := board.Overview{Warnings: []board.Warned{warned("a", expires+"200 in 1 ms"), warned("b", "full"), warned("c", "full"), warned("d", expires+"200 in 2 ms")}}
+	got := o.SharedWarnings()
+	if len(got) != 3 || !slices.Equal(got[0].Others, []string{"d/x"}) || got[0].Outputs[0].Output != "the node's client certificate c.pem expires in 9 days" {
+		t.Errorf("%+v", got)
+	}
+}

@@ -1,0 +1,57 @@
+package view
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Three nodes, recipients and checks share four causes. People read four lines, and programs still get an entry for each.
+func TestOneCauseIsOneLine(t *testing.T) {
+	now := time.Now()
+	s := Status{Scheduler: "fra"}
+	for _, node := range []string{"fra", "nyc", "sgp"} {
+		check, to := events.Check{Host: node + ".test", Test: "https"}, node+"@x"
+		s.Problems = append(s.Problems, NodeProblem{node, events.Problem{Kind: "mail", Text: "no mail server", Recipient: events.EverybodyByMail}})
+		s.Blind = append(s.Blind, board.BlindCheck{Check: check, Agree: 2, Why: []string{"fra reports UNKNOWN (no certificate for " + check.Host + ")"}})
+		s.Failed = append(s.Failed, events.Delivery{Event: events.Opened, Check: check, Recipient: to, Answer: "550 <" + to + "> no", Time: now})
+		s.Nodes = append(s.Nodes, events.Presence{Node: node, Site: node, Withheld: []events.Withheld{{Plugin: "ping", Why: "no right"}}})
+	}
+	s.Troubles = []events.Trouble{
+		{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}, Reason: "too few nodes can run 3 checks"},
+		{TroubleKey: events.TroubleKey{Kind: events.TroubleReach}, Recipients: []string{events.EverybodyByMail}, Reason: "node nyc reports: no mail server"},
+	}
+	want := []string{
+		"false MAIL fra, nyc, sgp  no mail server", // The trouble makes it urgent.
+		"false BLIND fra.test/https  too few nodes can run this check: 0 of 2 nodes: fra reports UNKNOWN (no certificate for fra.test); " +
+			"the same for nyc.test/https and sgp.test/https",
+		"false NOT SENT opened fra.test/https to fra@x: 550 <fra@x> no; 3 notifications failed like this, to fra@x, nyc@x and sgp@x, about fra.test/https, nyc",
+		"true UNFIT fra, nyc, sgp  check_ping does not work there",
+	}
+	got := s.ByCause(now)
+	if len(got) != len(want) {
+		t.Fatalf("%+v", got)
+	}
+	for i, f := range got {
+		if line := fmt.Sprint(f.Later, " ", f.What, " ", f.Text); !strings.HasPrefix(line, want[i]) {
+			t.Errorf("\n got %s\nwant %s", line, want[i])
+		}
+	}
+	if s.CheckItself(now); s.Well || len(s.Itself) != 14 {
+		t.Errorf("well: %t, with %d entries", s.Well, len(s.Itself))
+	}
+}
+
+// A lost majority is one line, which names the members that don't answer. One with another cluster key has another cause.
+func TestLostMajorityIsOneLine(t *testing.T) {
+	s := Status{Trouble: NoMajority, Troubles: []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}}}
+	s.Members.Nodes = []Node{{Node: "nyc", Address: "n:1"}, {Address: "s:1"}, {Address: "t:1", Untrusted: "it has another cluster key"}}
+	got := s.ByCause(time.Now())
+	if len(got) != 2 || !strings.HasSuffix(got[0].Text, "; no answer from nyc (n:1) and s:1") || !strings.HasPrefix(got[1].Text, "t:1 is in nodes.txt, but") {
+		t.Errorf("%+v", got)
+	}
+}
