@@ -32,17 +32,18 @@ func (s *Status) causes() []alike.Cause {
 	return alike.Causes(reports)
 }
 
-// troublesOnce lists the troubles that no other line has. A lost majority names the members that don't answer.
+// troublesOnce lists the troubles that no other line has. A lost majority names the members that don't answer, and what follows.
 func (s *Status) troublesOnce(time.Time) (found []Finding) {
+	causes := s.causes()
 	if s.Trouble != "" {
 		f := s.noMajority()
 		if silent := s.silentMembers(); len(silent) > 0 {
 			f.Text += "; no answer from " + alike.List(silent)
 			f.Remedy += " on port 2929"
 		}
+		f.Text += alike.Consequences(causes)
 		found = append(found, f)
 	}
-	causes := s.causes()
 	for _, t := range s.Troubles {
 		switch {
 		case t.Kind == events.TroubleMajority && s.Trouble != "":
@@ -84,7 +85,11 @@ func (s *Status) problemsOnce(time.Time) (found []Finding) {
 		urgent      bool
 	}
 	sortOf := func(c alike.Cause) sort { return sort{strings.Join(c.Nodes, ", "), c.Kind, c.Urgent} }
-	for _, group := range alike.Groups(s.causes(), sortOf) {
+	causes := s.causes()
+	if s.Trouble != "" { // troublesOnce has them.
+		causes = slices.DeleteFunc(causes, alike.Cause.NeedsMajority)
+	}
+	for _, group := range alike.Groups(causes, sortOf) {
 		nodes := sortOf(group[0]).nodes
 		more := 0
 		for i, c := range group {
@@ -139,7 +144,9 @@ func (s *Status) blindOnce(time.Time) (found []Finding) {
 func (s *Status) failedOnce(now time.Time) (found []Finding) {
 	for _, group := range alike.Groups(s.notSent(), func(d events.Delivery) string { return alike.Gist(d.Answer, d.Recipient) }) {
 		latest := slices.MaxFunc(group, func(a, b events.Delivery) int { return a.Time.Compare(b.Time) })
-		f := failedFinding(latest, now)
+		example := group[max(0, slices.IndexFunc(group, isAboutOutage))]
+		f := failedFinding(example, now)
+		f.Later = failedFinding(latest, now).Later
 		if len(group) > 1 {
 			var to, about []string
 			for _, d := range group {
@@ -152,6 +159,8 @@ func (s *Status) failedOnce(now time.Time) (found []Finding) {
 	}
 	return found
 }
+
+func isAboutOutage(d events.Delivery) bool { return d.Trouble == "" && d.Bulletin == "" }
 
 func distinct(names []string) string {
 	return alike.List(slices.Compact(slices.Sorted(slices.Values(names))))

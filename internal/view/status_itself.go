@@ -162,7 +162,7 @@ func (s *Status) findFailed(now time.Time) (found []Finding) {
 
 func failedFinding(d events.Delivery, now time.Time) Finding {
 	what := topicOf(d)
-	if d.Trouble == "" && d.Bulletin == "" {
+	if isAboutOutage(d) {
 		what = fmt.Sprintf("%s %s", d.Event, what)
 	}
 	return Finding{What: "NOT SENT", Text: fmt.Sprintf("%s to %s: %s", what, d.Recipient, d.Answer), Later: now.Sub(d.Time) > failedLately}

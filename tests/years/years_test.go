@@ -113,7 +113,7 @@ func (m *team) wrongBoot() {
 		wrong.Stop()
 		m.clocks[1].set(ahead)
 		wrong.Start()
-		m.awaitStatus("node-2  this node's clock", true)
+		m.awaitStatus("node-2  node node-2's clock", true)
 		m.wantWhatLasts()
 	}
 	if got := m.incidents(wrong); !slices.Equal(got, incidents) {
@@ -121,7 +121,7 @@ func (m *team) wrongBoot() {
 	}
 	m.shortOutage(3)
 	m.clocks[1].set(m.ahead)
-	m.awaitStatus("this node's clock", false)
+	m.awaitStatus("node-2's clock", false)
 	for _, n := range m.Nodes {
 		if got := len(m.outages(n)); got != history+2 {
 			m.t.Errorf("%s has %d events, want %d", n.Addr, got, history+2)

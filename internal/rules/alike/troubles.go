@@ -1,6 +1,7 @@
 package alike
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,4 +45,21 @@ func Reason(t events.Trouble) string {
 		who = "node " + t.By
 	}
 	return naming(t.Reason, who)
+}
+
+// leaderless matches what the bus says when a log can't be used because there is no majority.
+var leaderless = regexp.MustCompile(`JetStream system temporarily unavailable|has no leader`)
+
+// NeedsMajority reports whether the bus has refused something in the way that it does without a majority.
+func (c Cause) NeedsMajority() bool { return leaderless.MatchString(c.Text) }
+
+// Consequences returns the end of a sentence about a lost majority: what the nodes report because of that, without the errors of the bus.
+func Consequences(causes []Cause) (text string) {
+	for _, c := range causes {
+		if c.NeedsMajority() {
+			what, _, _ := strings.Cut(c.Text, ": ")
+			text += "; on " + List(c.Nodes) + ": " + what
+		}
+	}
+	return text
 }

@@ -25,13 +25,6 @@ func (o Overview) Causes() (c Causes) {
 		}
 	}
 	all := alike.Causes(reports)
-	for _, one := range all {
-		if one.Urgent {
-			c.Urgent = append(c.Urgent, one)
-		} else {
-			c.Calm = append(c.Calm, one)
-		}
-	}
 	for _, t := range o.Troubles {
 		if slices.ContainsFunc(all, func(one alike.Cause) bool { return one.Repeats(t.Trouble) }) {
 			continue
@@ -41,9 +34,30 @@ func (o Overview) Causes() (c Causes) {
 		if namesNoNodes && len(o.Absent) > 0 {
 			t.Reason += "; no message from " + alike.List(o.Absent)
 		}
+		if t.Kind == events.TroubleMajority && slices.ContainsFunc(all, alike.Cause.NeedsMajority) {
+			all = withLostMajority(all, t)
+			continue
+		}
 		c.Troubles = append(c.Troubles, t)
 	}
+	for _, one := range all {
+		if one.Urgent {
+			c.Urgent = append(c.Urgent, one)
+		} else {
+			c.Calm = append(c.Calm, one)
+		}
+	}
 	return c
+}
+
+// withLostMajority replaces the problems that follow from a lost majority by one that names the cause first.
+func withLostMajority(all []alike.Cause, t OpenTrouble) []alike.Cause {
+	one := all[slices.IndexFunc(all, alike.Cause.NeedsMajority)] // Urgent ones come first.
+	one.Kind = string(t.Kind)
+	one.Text = t.Reason + alike.Consequences(all)
+	one.Remedy = t.Remedy
+	one.Since = t.Began
+	return append([]alike.Cause{one}, slices.DeleteFunc(all, alike.Cause.NeedsMajority)...)
 }
 
 // SharedWarning is a warning, with the other checks that have it for the same cause.

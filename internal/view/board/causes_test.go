@@ -21,3 +21,18 @@ func TestSharedWarnings(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+// What a node can't do without a majority is a part of that problem, which is then as urgent.
+func TestLostMajorityIsOneProblem(t *testing.T) {
+	t.Parallel()
+	unqueued := events.Problem{Kind: "mail", Urgent: true, Text: "Notifications can't be queued: JetStream system temporarily unavailable"}
+	o := board.Overview{Absent: []string{"nyc", "sgp"}, Problems: []board.Problem{{Problem: unqueued, Nodes: []string{"fra"}}}}
+	if c := o.Causes(); len(c.Urgent) != 1 || c.Urgent[0].Text != unqueued.Text {
+		t.Errorf("with a majority: %+v", c)
+	}
+	o.Troubles = []board.OpenTrouble{{Trouble: events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Reason: "no majority"}}}
+	want := "no majority; no message from nyc and sgp; on fra: Notifications can't be queued"
+	if c := o.Causes(); len(c.Troubles) > 0 || len(c.Urgent) != 1 || c.Urgent[0].Text != want {
+		t.Errorf("without one: %+v", c)
+	}
+}
