@@ -63,11 +63,6 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	return fail("%s: no sign of %s: %s", at, stage, reason(err))
 }
 
-// rateLimited returns the outcome for status 429, which says nothing about the service.
-func rateLimited(at, status string) outcome {
-	return unknown("%s answers, but limits the requests of this node: %s", at, quote(status))
-}
-
 // cutOff returns the outcome of a page that ended before everything required was found.
 func (w *httpCheck) cutOff(ctx context.Context, answered string, page pageSeen) outcome {
 	w.call.course.note(page.err)

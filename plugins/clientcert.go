@@ -93,10 +93,10 @@ func (c *clientCert) blame(k *course, o outcome) (_ outcome, blamed bool) {
 	return o, false
 }
 
-// pastTheDoor reports whether a failure is no refusal: the server is silent, or a gateway has found no working service behind it.
+// pastTheDoor reports whether a failure is no refusal: the server is silent, or reports a fault of its own.
 func pastTheDoor(status int, how fault) bool {
 	if status != 0 {
-		return status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout
+		return status >= http.StatusInternalServerError
 	}
 	return how == faultTimeout || how == faultStalled || how == faultNoMessage
 }

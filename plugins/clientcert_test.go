@@ -110,7 +110,8 @@ func TestOwnCertificate(t *testing.T) {
 				row{"nginx", behindTLS(lax, answersStatus(plugin, 400)), expired, exitUnknown, named},
 				row{"forbidden", behindTLS(lax, answersStatus(plugin, 403)), expired, exitUnknown, named},
 				row{"a status that names it", behindTLS(lax, answersStatus(plugin, 495)), valid, exitUnknown, "refuses this node's client certificate"},
-				row{"a dead backend", behindTLS(lax, answersStatus(plugin, 502)), expired, exitFail, "502"})
+				row{"a dead backend", behindTLS(lax, answersStatus(plugin, 502)), expired, exitFail, "502"},
+				row{"a broken application", behindTLS(lax, answersStatus(plugin, 500)), expired, exitFail, "500"})
 		}
 		switch plugin {
 		case "grpc":
@@ -163,12 +164,12 @@ func TestWebServersThatRefuseThisNode(t *testing.T) {
 		{"a refused login", status(401), login, exitUnknown, "refuses the login of this node"},
 		{"a page that suddenly wants one", status(401), []string{"-e", "200"}, exitFail, "401"},
 		{"a broken site is forbidden, too", status(403), login, exitFail, "403"},
-		{"a rate limit", status(429), []string{"-s", "shop"}, exitUnknown, "limits the requests of this node"},
+		{"a full platform answers 429 to everybody", status(429), []string{"-s", "shop"}, exitFail, "429"},
 		{"4xx still warns", status(429), nil, exitWarning, "429"},
 		{"a status that is asked for", status(429), []string{"-e", "429", "-s", "shop"}, exitFail, "not in the page"},
 	})
 	limited := "http://127.0.0.1:" + serve(t, status(429))
-	expectWeb(t, limited, "", exitUnknown, "limits the requests of this node")
+	expectWeb(t, limited, "", exitFail, "429")
 	expectWeb(t, limited, "assert=status == 429", exitOK, "429")
 
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())

@@ -41,7 +41,7 @@
 //	TLS 1.0, TLS 1.1                                  host           WARNING, unless --ssl wants a newer one
 //	it wants a certificate, and there is none         host           FAIL, as for everybody without one
 //	its alert refuses this node's certificate         node           UNKNOWN (clientcert.go)
-//	it asks for ours, which isn't valid, and refuses  node           UNKNOWN; FAIL for silence, 502 to 504, or "not serving"
+//	it asks for ours, which isn't valid, and refuses  node           UNKNOWN; FAIL for silence, 5xx, or "not serving"
 //	ours isn't valid or ends soon, and all works      node           WARNING
 //	it shows no certificate (anonymous suites)        host           FAIL; WARNING after STARTTLS that nobody asked for
 //
@@ -63,12 +63,12 @@
 //	HTTP_1_1_REQUIRED                                 nobody         asked again without HTTP/2
 //	more than 256 KiB of headers                      host           FAIL: browsers refuse them, too
 //	a page that can't be unpacked, or is cut short    host           FAIL if something in it is wanted
-//	429, or 401 for a login                           node           UNKNOWN instead of FAIL; web checks: also 403 for a secret
+//	401 for a login                                   node           UNKNOWN instead of FAIL; web checks: also 403 for a secret
 //	a redirect that isn't followed                    nobody         its target isn't checked
 //
 //	mail, FTP, SSH, rsync
 //	another protocol, a refusal, an answer cut short  host           FAIL
-//	a limit or a ban that names this node's address   node           UNKNOWN (greeting_blame.go); FAIL for --rcpt
+//	a limit or a ban that names this node's address   node           UNKNOWN (greeting_blame.go); FAIL for a 5xx to --rcpt
 //	it refuses the name in HELO                       node           UNKNOWN
 //	SSH: "Not allowed at this time"                   not known      FAIL: a full server says the same as one that bans
 //	421 to any command, 4xx to FTP's NOOP             host           FAIL
@@ -81,7 +81,7 @@
 //	it wants a kind of login that the driver lacks    library        OK without a login, else UNKNOWN
 //	it refuses this node's login, or the query        node           UNKNOWN
 //	this node's user is locked, or at its limit       node           UNKNOWN
-//	a missing table, or a missing --database          host           FAIL: it may be lost
+//	a missing table, column or --database             host           FAIL: it may be lost
 //	PostgreSQL lacks the default database             node           OK without a login, else UNKNOWN
 //	a proxy that reports a dead backend               host           FAIL
 //	a directory without a root entry                  host           WARNING

@@ -102,7 +102,7 @@ func (e *httpEndpoint) refusal(conn *talk, protocol string, expected int, resp *
 	case resp.StatusCode == http.StatusUnauthorized, resp.StatusCode == http.StatusForbidden:
 		return e.turnedAway(portOf(conn), status)
 	case resp.StatusCode == http.StatusTooManyRequests:
-		return rateLimited(portOf(conn), resp.Status)
+		return unknown("%s answers, but limits the requests of this node: %s", portOf(conn), quote(resp.Status))
 	case to != "":
 		return fail("%s answered %s instead of %s: a redirect to %s", portOf(conn), status, protocol, quote(shownURL(to)))
 	}

@@ -27,23 +27,11 @@ func (d *dialogue) blameName(refusal error, r reply) error {
 }
 
 // singlesOut reports whether a refusal is a limit or a ban for the client at this address. These protocols have no code for that, so the
-// words must say it. In doubt the answer is no, because an outage must wake somebody.
+// words must say it, and name the address: behind a balancer, "too many connections from your IP" goes to everybody.
 func singlesOut(reply string, mine netip.Addr) bool {
-	if !mentions(reply, "too many", "limit", "block", "listed", "blacklist", "a list", "banned", "denied") {
-		return false
-	}
-	named := addressesIn(reply)
-	switch {
-	case slices.Contains(named, mine):
-		return true
-	case slices.ContainsFunc(named, isInside): // The server sees a balancer, and so it refuses everybody.
-		return false
-	}
-	return mentions(reply, "from your", "your ip", "your address", "this ip", "from this address")
+	limits := mentions(reply, "too many", "limit", "block", "listed", "blacklist", "a list", "banned", "denied")
+	return limits && slices.Contains(addressesIn(reply), mine)
 }
-
-// isInside reports whether an address can't be that of a client on the Internet.
-func isInside(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() }
 
 // addressesIn returns the IP addresses in a text.
 func addressesIn(text string) []netip.Addr {

@@ -151,19 +151,16 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 }
 
 // turnedAway returns the outcome for a status from 400 to 499 that the options don't accept. It is unknown if the reason lies with this
-// node. A 403 doesn't show that: servers also send it for a site whose files are gone.
+// node. A 403 doesn't show that: servers also send it for a site whose files are gone. Nor does a 429, which some platforms send to everybody
+// when they are full.
 func (w *httpCheck) turnedAway(resp *http.Response, o outcome) outcome {
-	at := where(resp.Request.URL)
 	if blame, blamed := w.ownCert.blame(&w.call.course, o); blamed {
 		return blame
 	}
 	sentLogin := w.auth.given() && resp.Request.Header.Get("Authorization") != ""
-	switch {
-	case o.exit != exitFail || o.overLimit:
-	case resp.StatusCode == http.StatusUnauthorized && sentLogin:
-		return unknown("%s answers, but refuses the login of this node: %s", at, quote(resp.Status))
-	case resp.StatusCode == http.StatusTooManyRequests:
-		return rateLimited(at, resp.Status)
+	failsByAnswer := o.exit == exitFail && !o.overLimit
+	if failsByAnswer && sentLogin && resp.StatusCode == http.StatusUnauthorized {
+		return unknown("%s answers, but refuses the login of this node: %s", where(resp.Request.URL), quote(resp.Status))
 	}
 	return o
 }

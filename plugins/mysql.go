@@ -45,8 +45,6 @@ const (
 	mysqlUserLimit     = 1226 // ER_USER_LIMIT_REACHED
 	mysqlNoDatabase    = 1046 // ER_NO_DB_ERROR
 	mysqlAmbiguous     = 1052 // ER_NON_UNIQ_ERROR
-	mysqlNoColumn      = 1054 // ER_BAD_FIELD_ERROR
-	mysqlNoRoutine     = 1305 // ER_SP_DOES_NOT_EXIST
 	mysqlRoutineDenied = 1370 // ER_PROCACCESS_DENIED_ERROR
 )
 
@@ -217,8 +215,8 @@ func (m *mysql) refused(ctx context.Context, when string, err error) outcome {
 		return unknown("mysql is up, but refuses the login of this node: %s", refusal)
 	case mysqlUserFull, mysqlUserLimit:
 		return unknown("mysql is up, but this node's user has reached a limit: %s", refusal)
-	case mysqlSyntax, mysqlTableDenied, mysqlColumnDenied, mysqlNeedsRight, mysqlReadOnly, mysqlNoDatabase, mysqlAmbiguous, mysqlNoColumn,
-		mysqlNoRoutine, mysqlRoutineDenied: // not a missing table or database, which may be lost
+	case mysqlSyntax, mysqlTableDenied, mysqlColumnDenied, mysqlNeedsRight, mysqlReadOnly, mysqlNoDatabase, mysqlAmbiguous,
+		mysqlRoutineDenied: // not a missing database, table, column or function, which may be lost
 		return unknown("mysql is up, but refuses the query: %s", refusal)
 	case mysqlLateMariaDB, mysqlLateMySQL:
 		return fail("mysql had no answer to the query within %s: %s", fineSpan(m.call.budget), refusal)

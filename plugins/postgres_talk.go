@@ -59,10 +59,11 @@ func (e *postgresError) lacksDatabase() bool {
 	return e.code == "3D000" || e.fromPooler("no such database") // invalid_catalog_name
 }
 
-// fromPooler reports whether the error is one of these from PgBouncer, which has one code for all. Only the beginning counts: the same words
-// come later in a message if the pooler can't log in to its server.
+// fromPooler reports whether the error is one of these from PgBouncer, which has one code for all. If the pooler can't log in to its server,
+// it passes that server's words on, which name the user. Then all of its clients are locked out.
 func (e *postgresError) fromPooler(beginnings ...string) bool {
-	return e.code == "08P01" && slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(e.message, b) })
+	passedOn := strings.Contains(e.message, " for user ")
+	return e.code == "08P01" && !passedOn && slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(e.message, b) })
 }
 
 // limitsRole reports whether the user has too many connections. A full server or database has the same code.
@@ -73,7 +74,7 @@ func (e *postgresError) limitsRole() bool {
 // aboutQuery reports whether the query is invalid, or not allowed.
 func (e *postgresError) aboutQuery() bool {
 	switch e.code {
-	case "42P01": // undefined_table: it may be lost
+	case "42P01", "42703", "42883": // an undefined table, column or function: it may be lost
 		return false
 	case "25006", "0A000": // read_only_sql_transaction, feature_not_supported
 		return true

@@ -52,7 +52,8 @@ func TestRefusalOfThisNode(t *testing.T) {
 	tryTalks(t, "check_smtp", []talkCase{
 		{"a limit for our address", refuses("421 4.7.0 mx Error: too many connections from 127.0.0.1"), "", exitUnknown, ours},
 		{"a block list", refuses("554 5.7.1 Client host [127.0.0.1] blocked using list.example."), "", exitUnknown, ours},
-		{"a limit at EHLO", hates("421 Too many connections from your IP"), "", exitUnknown, ours},
+		{"a limit at EHLO", hates("421 Too many connections from 127.0.0.1"), "", exitUnknown, ours},
+		{"a limit that names no address", refuses("421 Too many connections from your IP"), "", exitFail, theirs},
 		{"our name", hates("504 5.5.2 Helo command rejected: need fully-qualified hostname"), "", exitUnknown, "--fqdn"},
 		{"a limit for a balancer's address", refuses("421 too many connections from your address 10.0.0.5"), "", exitFail, theirs},
 		{"a limit for a longer address", refuses("421 too many connections from 127.0.0.10"), "", exitFail, theirs},
@@ -63,8 +64,8 @@ func TestRefusalOfThisNode(t *testing.T) {
 			"-r a@example.com", exitFail, "554",
 		},
 	})
-	tryTalks(t, "check_ftp", []talkCase{{"FTP", refuses("421 Too many connections (8) from this IP"), "", exitUnknown, ours}})
-	tryTalks(t, "check_pop3", []talkCase{{"POP3", refuses("-ERR Your address is banned"), "", exitUnknown, ours}})
+	tryTalks(t, "check_ftp", []talkCase{{"FTP", refuses("421 Too many connections (8) from 127.0.0.1"), "", exitUnknown, ours}})
+	tryTalks(t, "check_pop3", []talkCase{{"POP3", refuses("-ERR 127.0.0.1 is banned"), "", exitUnknown, ours}})
 	tryTalks(t, "check_rsync", []talkCase{
 		{"rsync", greetsAndAnswers("@RSYNCD: 31.0", "@", "", "pub", "@ERROR: access denied to pub from node (127.0.0.1)\n"), "-m pub", exitUnknown, ours},
 	})
@@ -128,8 +129,8 @@ func TestMySQLWhoseFault(t *testing.T) {
 	t.Parallel()
 	login := []string{"--login-file", loginFile(t, "watch:secret", 0o600)}
 	for exit, codes := range map[int][]uint16{
-		exitUnknown: {1203, 1226, 1820, 3955, 4150, 1046, 1052, 1054, 1305, 1370},
-		exitFail:    {1040, 1049, 1146, 9001}, // A database or a table may be lost.
+		exitUnknown: {1203, 1226, 1820, 3955, 4150, 1046, 1052, 1370},
+		exitFail:    {1040, 1049, 1146, 1054, 1305, 9001}, // A database, table, column or function may be lost.
 	} {
 		for _, code := range codes {
 			port := serve(t, mysqlAnswers(mysqlErr(2, code, "no")))
@@ -153,7 +154,8 @@ func TestPostgresWhoseFault(t *testing.T) {
 		{"the default database is our guess", postgresRefuses("3D000", "no postgres"), login, exitUnknown, "--database"},
 		{"also for a pooler", postgresRefuses("08P01", "no such database: postgres"), login, exitUnknown, "--database"},
 		{"a named one is lost", postgresRefuses("3D000", "no postgres"), login + " -d postgres", exitFail, "3D000"},
-		{"a typing error in a column", postgresRefuses("42703", "no column"), login, exitUnknown, "refuses the query"},
+		{"a column may be lost", postgresRefuses("42703", "no column"), login, exitFail, "42703"},
+		{"a pooler passes its own refusal on", postgresRefuses("08P01", `password authentication failed for user "app"`), login, exitFail, "08P01"},
 		{"a function that this product lacks", postgresRefuses("0A000", "not supported"), login, exitUnknown, "refuses the query"},
 		{"a table may be lost", postgresRefuses("42P01", "no table"), login, exitFail, "42P01"},
 	})
@@ -220,7 +222,7 @@ func FuzzSinglesOut(f *testing.F) {
 	f.Add("554 your address 10.0.0.5 is blocked")
 	mine := netip.MustParseAddr("2001:db8::7")
 	f.Fuzz(func(t *testing.T, reply string) {
-		if singlesOut(reply, mine) && !mentions(reply, "db8:", "your", "this") {
+		if singlesOut(reply, mine) && !mentions(reply, "db8:") {
 			t.Errorf("%q is taken for a refusal of %s", reply, mine)
 		}
 	})

@@ -86,12 +86,8 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 		r.call.course.noteStatus(resp.StatusCode)
 	}
 	refused := resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden
-	switch {
-	case s.wantsStatus():
-	case refused && req.Secret:
+	if refused && req.Secret && !s.wantsStatus() {
 		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
-	case resp.StatusCode == http.StatusTooManyRequests && s.exit() == exitFail:
-		s.trouble = rateLimited(where(req.URL), resp.Status)
 	}
 }
 

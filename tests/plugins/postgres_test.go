@@ -56,7 +56,7 @@ func TestPostgres(t *testing.T) {
 		{"a wrong password", []string{"127.0.0.1", "-p", port, "--login-file", wrong}, 3, `postgres is up, but refuses the login of this node: FATAL "password authentication failed for user "watch""`},
 		{"a user nobody knows", []string{"127.0.0.1", "-p", port, "--login-file", nobodys}, 3, "refuses the login"},
 		{"a user at its limit", []string{"127.0.0.1", "-p", port, "--login-file", loginFile(t, "busy:secret\n")}, 3, "no more connections"},
-		{"a column nobody knows", ask("-q", "SELECT nothing_here"), 3, "refuses the query"},
+		{"a column nobody knows", ask("-q", "SELECT nothing_here"), 2, "nothing_here"},
 		{"a database nobody knows", ask("-d", "shop"), 2, `postgres says FATAL "database "shop" does not exist" (3D000)`},
 		{"a query", ask("-q", "SELECT 6*7"), 0, `the query gave "42"`},
 		{"as expected", ask("-q", "SELECT 'x y' UNION ALL SELECT 'z'", "-e", "x y"), 0, `the query gave "x y"`},
