@@ -151,7 +151,7 @@ func TestWrapped(t *testing.T) {
 		{"and for no other", pop.talk, mine + " --sni pop.example", exitFail, `certificate is not for pop.example but for "mail.example, 127.0.0.1"`},
 		{"signed by somebody else", pop.talk, "", exitFail, "signed by an authority unknown here"},
 		{"expired", with(ca.certificate(t, -50*time.Hour, "127.0.0.1")), mine, exitFail, "certificate of 127.0.0.1 expired 2 days ago"},
-		{"the output has everything that is wrong", with(ca.certificate(t, -50*time.Hour, "127.0.0.1")), "--sni a.example", exitFail, `not for a.example but for "127.0.0.1"; certificate of a.example is signed by an authority unknown here ("CN=Test Authority"); certificate of a.example expired 2 days ago`},
+		{"the output has everything that is wrong", with(ca.certificate(t, -50*time.Hour, "127.0.0.1")), "--sni a.example", exitFail, `not for a.example but for "127.0.0.1"; certificate of a.example is signed by an authority unknown here ("CN=Test Authority"); no other certificate came with it, so an intermediate may be missing; certificate of a.example expired 2 days ago`},
 		{"--insecure takes it anyway", pop.talk, "--insecure", exitOK, "TLS 1.3"},
 		{"even an expired one, unless that is asked about", with(ca.certificate(t, -50*time.Hour, "127.0.0.1")), "--insecure -D 1", exitFail, "its certificate expired 2 days ago"},
 		{"an old TLS is a warning", with(&tls.Config{Certificates: good.Certificates, MaxVersion: tls.VersionTLS10, MinVersion: tls.VersionTLS10}), mine, exitWarning, ", TLS 1.0, but TLS 1.0 is obsolete (RFC 8996)"},

@@ -43,7 +43,7 @@ func TestSMTP(t *testing.T) {
 		{"what must be in the greeting is", greets(hello), "-e Exim", exitOK, "answered"},
 		{"what must be in the greeting isn't", greets(hello), "-e Postfix", exitFail, `greeted with "220 mail.example.com ESMTP Exim 4.96", and "Postfix" is not in it`},
 		{"too busy", greets("421 4.3.2 Too many connections\r\n"), "", exitFail, `refuses service: it said "421 4.3.2 Too many connections"`},
-		{"no mail here, and why", greets("554-blocked\r\n554 5.7.1 Your address 192.0.2.1 is on a list, see https://list.example/192.0.2.1\r\n"), "", exitUnknown, `refuses service: it said "554 blocked 5.7.1 Your address 192.0.2.1 is on a list, see https://list.example/192.0.2.1"`},
+		{"no mail here, and why", greets("554-blocked\r\n554 5.7.1 Your address 192.0.2.1 is on a list, see https://list.example/192.0.2.1\r\n"), "", exitFail, `refuses service: it said "554 blocked 5.7.1 Your address 192.0.2.1 is on a list, see https://list.example/192.0.2.1"`},
 		{"a greeting of many lines without an end", endless("220-spam\r\n"), "", exitFail, `no end of a greeting within 64 KiB, after "220-spam\r\n`},
 		{"a greeting of two lines without an end", says("220-spam\r\n220-"), "", exitFail, `no end of a greeting within 1.0 s, after "220-spam`},
 		{"an FTP server", clerk{hello: "220 (vsFTPd 3.0.5)\r\n", answers: []string{"EHLO", "530 log in\r\n", "HELO", "530 log in\r\n"}}.talk, "", exitFail, `is not SMTP but FTP: it said "220 (vsFTPd 3.0.5)"`},
