@@ -43,7 +43,7 @@ func TestWhichCertificateHasExpired(t *testing.T) {
 			wrapped := " 127.0.0.1 --ca-file " + file + " -p " + shows(t, nil, c.chain[0], c.chain[1:]...)
 			mail := "smtp 127.0.0.1 --ca-file " + file + " -p " + serve(t, lineServer("220 hello\r\n",
 				map[string]string{"EHLO": "250-hello\r\n250 STARTTLS\r\n", "STARTTLS": "220 go\r\n"}, &tls.Config{Certificates: []tls.Certificate{pair}}))
-			for _, line := range []string{"https" + wrapped, "cert" + wrapped, "ldaps" + wrapped, mail + " --starttls"} {
+			for _, line := range []string{"https" + wrapped, "cert" + wrapped, "ldaps" + wrapped, mail + " --starttls", mail + " -D 1"} {
 				p := expectEvidence(t, addressBook{}, line, "fail 127.0.0.1 tls expired")
 				if (chainPlace{p.Place, p.Root}) != c.want || time.Since(p.Expired) < day {
 					t.Errorf("%s: %+v, want %+v", line, p, c.want)

@@ -179,7 +179,7 @@ func (d *dialogue) expiring(o outcome) outcome {
 	bounds := &d.enc.certDays
 	o.perf = append(o.perf, bounds.perf(d.left))
 	if exit := bounds.judgeIfAsked(d.left); exit != exitOK {
-		d.call.expiring(&o, exit, d.shown.ends)
+		d.call.chainExpiring(&o, exit, expiry{d.shown.ends, d.shown.place})
 		if d.left > 0 || d.enc.trust.insecure { // otherwise the text names it already
 			o.text += ", its certificate " + d.shown.life(d.left)
 		}

@@ -246,7 +246,7 @@ func socketsThatFail(port string) []failure {
 		{"a redirect", ask("-u", "/moved"), "answer wrong", "302"},
 		{"no such path", ask("-u", "/missing"), "answer wrong", "404"},
 		{"another subprotocol", ask("--subprotocol", "mqtt"), "answer wrong", "mqtt"},
-		{"TLS to a port without", ask("--tls"), "tls wrong", "TLS"},
+		{"TLS to a port without", ask("--tls"), "tls no_tls", "TLS"},
 	}
 }
 
