@@ -50,8 +50,9 @@ func Reason(t events.Trouble) string {
 // leaderless matches what the bus says when a log can't be used because there is no majority.
 var leaderless = regexp.MustCompile(`JetStream system temporarily unavailable|has no leader`)
 
-// NeedsMajority reports whether the bus has refused something in the way that it does without a majority.
-func (c Cause) NeedsMajority() bool { return leaderless.MatchString(c.Text) }
+// NeedsMajority reports whether the bus has refused something in the way that it does without a majority. Alerts that wait stay a
+// problem of their own, which says how many they are.
+func (c Cause) NeedsMajority() bool { return c.Kind != "alerts" && leaderless.MatchString(c.Text) }
 
 // Consequences returns the end of a sentence about a lost majority: what the nodes report because of that, without the errors of the bus.
 func Consequences(causes []Cause) (text string) {
