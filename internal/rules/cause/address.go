@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -37,7 +38,7 @@ func AddTried(all []Tried, v events.NodeVote) []Tried {
 	return all[max(len(all)-maxTried, 0):]
 }
 
-// withTried returns a failing vote with what its node has found out earlier in this failure about the name's other addresses.
+// withTried returns a failing vote with what its node has recently found out in this failure about the name's other addresses.
 func (f *facts) withTried(v events.NodeVote) events.NodeVote {
 	p := *v.Probe
 	if !p.Address.IsValid() {
@@ -48,7 +49,8 @@ func (f *facts) withTried(v events.NodeVote) events.NodeVote {
 		thisFailure := t.Node == v.Node && !t.Time.Before(f.Since)
 		stillNamed := len(p.Named) == 0 || slices.Contains(p.Named, t.Address)
 		triedAgain := slices.ContainsFunc(attempts(&p), func(a events.Attempt) bool { return a.Address == t.Address })
-		if thisFailure && stillNamed && !triedAgain {
+		fresh := v.Time.Sub(t.Time) <= recent
+		if thisFailure && fresh && stillNamed && !triedAgain {
 			p.Others = append(p.Others, t.Attempt)
 		}
 	}
@@ -118,6 +120,9 @@ func otherAddressWorks(f *facts) string {
 	}
 	if status := f.status(); status != "" {
 		text += " " + subject(texts(f.observedAt()), "returns", "return") + " " + status + "."
+	}
+	if fault := f.handshakeFault(); fault != "" {
+		text += " At " + list(texts(f.observedAt())) + ", " + strings.Replace(fault, "All nodes", "all nodes", 1)
 	}
 	return text
 }

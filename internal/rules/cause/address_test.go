@@ -53,7 +53,9 @@ func TestANewAddressComesFirst(t *testing.T) {
 			want: closed + " The check fails at 192.0.2.7 and 192.0.2.8.",
 		},
 		{name: "all are older", votes: both(connect, refused, address(second)), results: workedAt(host), want: closed + lastWorked},
-		{name: "a CDN", votes: atNew(), results: roaming, want: closed + lastWorked},
+		{name: "a CDN answers", votes: both(answer, events.FaultWrong, status(502), movedTo(second)), results: roaming, want: badGateway + lastWorked},
+		{name: "a name that rotates is refused", votes: atNew(), results: roaming, want: moved + " All nodes are refused on port 443."},
+		{name: "or silent", votes: timeouts(movedTo(second)), results: roaming, want: moved},
 		{name: "the check has worked at the new address", votes: atNew(), results: workedAt(second), want: closed},
 		{name: "it has never worked", votes: atNew(), want: closed},
 		{name: "a proxy has moved", votes: both(connect, refused, movedTo(second), elsewhere), results: workedAt(host)},
@@ -73,6 +75,10 @@ func TestTheAddressThatFailsIsNamed(t *testing.T) {
 			want: "address: Only 192.0.2.7 fails; 2001:db8::7 answers. 192.0.2.7 returns status 502.",
 		},
 		{
+			name: "one has missed the renewal", want: "address: Only 192.0.2.7 fails; 192.0.2.8 answers. At 192.0.2.7, all nodes get a certificate that has expired.",
+			votes: both(handshake, events.FaultExpired, named(host, second), attempt(second, "", ""), func(p *events.Probe) { p.Place = 1 }),
+		},
+		{
 			name: "a third wasn't tried", votes: both(connect, refused, named(host, second, v6), attempt(second, "", "")),
 			want: "address: 192.0.2.7 fails; 192.0.2.8 answers.",
 		},
@@ -90,5 +96,25 @@ func TestAnAddressAnswersUntilANodeFailsThere(t *testing.T) {
 	found := cause.Locate(cause.Evidence{Test: "https", Votes: both(connect, refused), Tried: tried})
 	if got, want := said(cause.Diagnosis{Where: found.Where}), closed+" The check fails at 192.0.2.7 and 192.0.2.8."; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAnAddressAnswersForTenMinutes(t *testing.T) {
+	const only = "address: Only 192.0.2.7 fails; 192.0.2.8 answers."
+	for fault, later := range map[events.Fault]string{refused: closed + " The check fails at 192.0.2.7, one of the name's addresses.", timeout: ""} {
+		fails := func(start float64, c ...change) votes {
+			c = append(c, named(host, second))
+			return votes{run("fra", start, connect, fault, c...), run("nyc", start, connect, fault, c...)}
+		}
+		e := cause.Evidence{Test: "https", Since: at(0), Watched: at(0), Tried: cause.AddTried(nil, fails(0, attempt(second, "", ""))[0])}
+		var d cause.Diagnosis
+		for i, want := range []string{only, only, later} {
+			start := float64(i) * 400
+			e.Votes = fails(start)
+			d, _ = d.Revise(cause.Locate(e), nil, at(start))
+			if got := said(d); got != want {
+				t.Errorf("%s after %v s: got %q, want %q", fault, start, got, want)
+			}
+		}
 	}
 }

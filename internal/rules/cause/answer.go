@@ -11,7 +11,15 @@ import (
 )
 
 func handshakeFails(f *facts) string {
-	if !f.nowhere() || !f.failIn(events.PhaseTLS) {
+	if !f.nowhere() {
+		return ""
+	}
+	return f.handshakeFault()
+}
+
+// handshakeFault says how TLS fails; nothing unless it fails for all failing nodes, and in one way.
+func (f *facts) handshakeFault() string {
+	if !f.failIn(events.PhaseTLS) {
 		return ""
 	}
 	get := f.who("gets", "get")

@@ -61,7 +61,7 @@ func (d Diagnosis) Revise(found Finding, traces []events.Trace, now time.Time) (
 	switch {
 	case next.Symptom != d.Symptom:
 		next.Earlier = d.earlierAfter(next.Since)
-	case kindOf(next.Where) != kindOf(d.Where):
+	case mayBeRecovery(kindOf(d.Where), kindOf(next.Where)):
 		next.Earlier = d.earlierAfter(now)
 	}
 	changed = pathChanged || gist(d.Where) != gist(next.Where)

@@ -26,6 +26,12 @@ func (s *Stage) outweighs(now time.Time) bool {
 	return after <= recent && 2*after <= s.Until.Sub(s.Since)
 }
 
+// mayBeRecovery reports whether a new kind with the same symptom may mean that the nodes get further: the router is back, or the host
+// answers pings. Any other change corrects the conclusion, which must not come back.
+func mayBeRecovery(old, next events.WhereKind) bool {
+	return next != old && (next == events.WhereHost || next == events.WherePort)
+}
+
 // earlierAfter returns the stage to remember if the conclusion gives way at a moment.
 func (d Diagnosis) earlierAfter(change time.Time) *Stage {
 	if d.Outage == "" || d.Where == nil || d.Earlier.outweighs(change) {

@@ -43,3 +43,27 @@ func TestWhichSentenceAnOutageKeeps(t *testing.T) {
 		}
 	}
 }
+
+func TestACorrectedSentenceStaysAway(t *testing.T) {
+	for rule, c := range map[string]struct {
+		first events.WhereKind
+		then  cause.Finding
+		want  events.WhereKind
+	}{
+		"it is refuted":           {events.WhereHost, cause.Finding{Refuted: []events.WhereKind{events.WhereHost}}, ""},
+		"lost packets explain it": {events.WhereApplication, cause.Finding{Where: where(events.WherePath, "Lost.")}, events.WherePath},
+		"a boot is no correction": {events.WhereHost, cause.Finding{Where: where(events.WherePort, "Pings.")}, events.WhereHost},
+	} {
+		d := cause.Diagnosis{Outage: "o", Where: where(c.first, "First."), Symptom: "same", Since: at(0)}
+		c.then.Symptom = d.Symptom
+		d, _ = d.Revise(c.then, nil, at(600))
+		d, _ = d.Ended(at(840))
+		var got events.WhereKind
+		if d.Where != nil {
+			got = d.Where.Kind
+		}
+		if got != c.want {
+			t.Errorf("%s: %q, want %q", rule, got, c.want)
+		}
+	}
+}

@@ -34,7 +34,7 @@ type Result struct {
 	events.NodeVote
 	Worked   netip.Addr // the address with which the check last worked on this node; zero: unknown
 	WorkedAt time.Time
-	Roams    bool // the check has lately worked with changing addresses, so a new one is no news
+	Roams    bool // the check has lately worked with changing addresses, so a wrong answer at a new one is no sign of a move
 }
 
 // facts is the evidence, sorted by what it can prove.

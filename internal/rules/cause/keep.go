@@ -28,11 +28,18 @@ func (f *facts) goodAroundLastFailure() []Result {
 	return slices.CompactFunc(keep, func(a, b Result) bool { return group(a, b) == 0 })
 }
 
-// newestLosses returns the newest result of each check and node that got through, and lost packets.
-func (f *facts) newestLosses() []Result {
-	keep := slices.DeleteFunc(f.losses(), func(r Result) bool { return !r.answered() })
-	slices.SortFunc(keep, func(a, b Result) int { return cmp.Or(compareSources(a, b), b.Time.Compare(a.Time)) })
-	return slices.CompactFunc(keep, func(a, b Result) bool { return compareSources(a, b) == 0 })
+// newestLosses returns the newest runs of each check and node that lost packets, up to lossyRuns.
+func (f *facts) newestLosses() (keep []Result) {
+	newestFirst := func(a, b Result) int { return cmp.Or(compareSources(a, b), b.Time.Compare(a.Time)) }
+	all := f.losses()
+	slices.SortFunc(all, newestFirst)
+	all = slices.CompactFunc(all, func(a, b Result) bool { return newestFirst(a, b) == 0 })
+	for i, r := range all {
+		if i < lossyRuns || compareSources(all[i-lossyRuns], r) != 0 {
+			keep = append(keep, r)
+		}
+	}
+	return keep
 }
 
 func compareSources(a, b Result) int {

@@ -18,13 +18,14 @@ type move struct {
 // findMove returns how the name has changed; nil unless it has lost the address that worked for each failing node that can tell.
 func (f *facts) findMove() *move {
 	var m move
+	answered := f.failIn(events.PhaseAnswer) && f.failBy(events.FaultWrong)
 	for _, v := range f.failing {
 		m.to = append(m.to, v.Probe.Named...)
 		own := f.ownResult(v.Node)
 		if !canCompare(v, own) {
 			continue
 		}
-		if own.Roams {
+		if own.Roams && answered { // A CDN passes on the same error at each of its addresses.
 			return nil
 		}
 		m.from = append(m.from, own.Worked)
@@ -103,7 +104,7 @@ func nameFails(f *facts) string {
 	case fault == events.FaultNoName:
 		text = f.who("doesn't", "don't") + " find the name in the DNS"
 	case fault == events.FaultNoAddress:
-		text = f.who("finds", "find") + " no address for the name"
+		text = f.who("finds", "find") + " no address for the name in the DNS"
 	default:
 		text = f.who("fails", "fail") + " to look up the name"
 	}

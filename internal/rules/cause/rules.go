@@ -99,7 +99,8 @@ func (f *facts) unjudged() (beginnings []string) {
 	if !f.comparesAddresses() {
 		beginnings = append(beginnings, leadsTo(distinct(slices.Concat(f.named(), f.addresses))))
 	}
-	if len(f.workingAddresses()) == 0 && len(f.named()) != 1 {
+	mayHaveMissedOthers := len(f.workingAddresses()) == 0 && !f.outdated(f.Watched)
+	if mayHaveMissedOthers && len(f.named()) != 1 {
 		beginnings = append(beginnings, "Only "+f.addressesFail()+"; ", f.addressesFail()+"; ")
 	}
 	return beginnings
@@ -107,10 +108,14 @@ func (f *facts) unjudged() (beginnings []string) {
 
 func (f *facts) lacksVotes() bool { return len(f.pending) > 0 || len(f.Votes) < f.Agree }
 
-// refuted returns the kinds of earlier conclusions that can't stay. Only claims about the host and the name can become false while the votes and the
-// traces stay the same. Evidence that is merely missing, as after a restart, refutes nothing for a while.
+// refuted returns the kinds of earlier conclusions that can't stay. Only claims about the host, the name and its addresses can become false while
+// the votes and the traces stay the same. Evidence that is merely missing, as after a restart, refutes nothing for a while.
 func (f *facts) refuted() (kinds []events.WhereKind) {
-	unproven := f.unreached() && f.outdated(moment.Later(f.Since, f.Watched))
+	watchedLong := f.outdated(moment.Later(f.Since, f.Watched))
+	if watchedLong && len(f.workingAddresses()) == 0 {
+		kinds = append(kinds, events.WhereAddress)
+	}
+	unproven := f.unreached() && watchedLong
 	if len(f.answering()) == 0 && (unproven || len(f.signsThat(sign.silent)) > 0) {
 		kinds = append(kinds, events.WherePort)
 	}

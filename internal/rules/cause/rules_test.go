@@ -82,7 +82,7 @@ func TestName(t *testing.T) {
 		{name: "the name of a redirect's target", votes: both(name, events.FaultNoName, elsewhere)},
 		{
 			name: "no address so far", votes: both(name, events.FaultNoAddress).and(pending("tokyo")),
-			want: "name: fra and nyc find no address for the name.",
+			want: "name: fra and nyc find no address for the name in the DNS.",
 		},
 		{name: "only another check's address is known", votes: gone(), results: results{sibling("ssh", gone()[0])}, want: "name: The name doesn't exist in the DNS."},
 		{name: "or that of a node without a vote", votes: gone(), results: results{sibling("https", ok("wien", -5))}, want: "name: The name doesn't exist in the DNS."},

@@ -63,29 +63,30 @@ func TestANewAddressIsNoNews(t *testing.T) {
 	next := host.Next()
 	for rule, c := range map[string]struct {
 		before func(*world)
+		fault  events.Fault
 		want   string
 	}{
 		"once the check has worked there": {func(w *world) {
 			w.leadTo(next)
 			w.runs(web, "", nodes...)
-		}, closed},
-		"if the address changes all the time": {func(w *world) {
+		}, refused, closed},
+		"if the address changes all the time, and an answer comes": {func(w *world) {
 			for _, a := range []netip.Addr{host.Prev(), host} {
 				w.leadTo(a)
 				w.runs(web, "", nodes...)
 			}
-		}, closed + " The check fails at 192.0.2.8; it last worked at 192.0.2.7."},
+		}, events.FaultWrong, "All nodes get an answer, but not the expected one. The check fails at 192.0.2.8; it last worked at 192.0.2.7."},
 		"if the check asks for another name": {func(w *world) {
 			w.defs = slices.Clone(w.defs)
 			w.defs[0].Args = []string{"shop.example.com"}
 			w.apply(round.CatalogChanged{Checks: w.defs})
-		}, closed},
+		}, refused, closed},
 	} {
 		t.Run(rule, func(t *testing.T) {
 			play(t, www, func(w *world) {
 				c.before(w)
 				w.leadTo(next)
-				w.runs(web, refused, nodes...)
+				w.runs(web, c.fault, nodes...)
 				w.want(c.want, 0)
 			})
 		})
