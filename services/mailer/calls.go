@@ -51,8 +51,8 @@ func ringsFor(items []letter.Item, n events.Notification) (all []phone.Outage) {
 				o.Again = moment.Later(o.Again, i.Remark.Time)
 			}
 		}
-		if s.Where != nil && len(s.Where.Text) <= phone.MostWhere {
-			o.Where = s.Where.Text
+		if s.Where != nil {
+			o.Where = spokenWhere(s.Where.Text)
 		}
 		if s.State != "DOWN" {
 			o.State = strings.ToLower(s.State)
@@ -60,6 +60,17 @@ func ringsFor(items []letter.Item, n events.Notification) (all []phone.Outage) {
 		all = append(all, o)
 	}
 	return all
+}
+
+// spokenWhere returns as much as a call says about where a check breaks: the whole text, its first sentence, or nothing.
+func spokenWhere(text string) string {
+	if len(text) <= phone.MostWhere {
+		return text
+	}
+	if first, _, _ := strings.Cut(text, ". "); len(first) < phone.MostWhere {
+		return first + "."
+	}
+	return ""
 }
 
 // call is send for a phone.

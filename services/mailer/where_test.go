@@ -109,7 +109,9 @@ func TestVoiceSaysWhere(t *testing.T) {
 		"is down. Only 192.0.2.7 fails, 192.0.2.8 answers.": {"Only 192.0.2.7 fails; 192.0.2.8 answers."},
 		"com is down. For each of them: Nothing answers.":   {"Nothing answers.", "Nothing answers."},
 		"com is down.": {"Nothing answers.", "The certificate has expired."},
-		" is down.":    {strings.Repeat("Too long. ", 13)},
+		" is down.":    {strings.Repeat("Too long, ", 13)},
+
+		"is down. The name now leads to 192.0.2.8.": {"The name now leads to 192.0.2.8. " + strings.Repeat("Too long. ", 9)},
 	} {
 		var items []letter.Item
 		for i, text := range texts {
