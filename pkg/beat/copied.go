@@ -20,6 +20,8 @@ var (
 	startsAsCron = regexp.MustCompile(`^(?i)(?:\d\S*\s\S+\s|[*@~"'“‘]|H\b|cron|rate\(|schedule\b|TZ=)`)
 	quoteMarks   = regexp.MustCompile("[\"'`“”„‘’]")
 	cronLabel    = regexp.MustCompile(`^(?i)(?:(?:cron\b|schedule\b|@scheduled\b)[ :=(]*)+`)
+	cronCall     = regexp.MustCompile(`(?i)cron ?\( ?$`)
+	quotedCall   = regexp.MustCompile(`\(\s*` + quoteMarks.String())
 	zoneBefore   = regexp.MustCompile(`^(?i)(?:CRON_)?TZ ?= ?([\w/+-]+);? `)
 	zoneAfter    = regexp.MustCompile(`(?i),? (?:CRON_TZ|TZ|(?:time)?zone) ?[=:] ?([\w/+-]+)$`)
 	awsRate      = regexp.MustCompile(`^(?i)rate\((\d{1,6}) (minute|hour|day)s?\)$`)
@@ -34,7 +36,8 @@ type copied struct {
 	fields  []string
 	zone    string   // empty if it names none
 	command []string // and the user. It may have secrets, so no error quotes it.
-	called  bool     // it was in cron(...), as at AWS
+	called  bool     // it was in cron(...)
+	quoted  bool     // inside of the parentheses, as in Jenkins and never at AWS
 }
 
 // translateCron returns our schedule for a cron line of another scheduler.
@@ -73,11 +76,12 @@ func translateCron(text string) (string, error) {
 // unwrapCron takes a line apart.
 func unwrapCron(text string) (c copied, err error) {
 	text = strings.ReplaceAll(text, "–", "-") // as blogs and word processors write a range
+	c.quoted = quotedCall.MatchString(text)
 	text = strings.Join(strings.Fields(quoteMarks.ReplaceAllString(text, "")), " ")
 	label := cronLabel.FindString(text)
 	text = text[len(label):]
-	c.called = strings.Contains(label, "(")
-	if end := strings.LastIndex(text, ")"); c.called && end >= 0 {
+	c.called = cronCall.MatchString(label)
+	if end := strings.LastIndex(text, ")"); strings.Contains(label, "(") && end >= 0 {
 		text = strings.TrimSpace(text[:end] + text[end+1:])
 	}
 	var zones []string
@@ -185,8 +189,12 @@ func (c copied) wantsFive() string {
 
 func (c copied) ambiguous(all []meaning) error {
 	text := "schedulers count the weekdays differently"
-	if all[0].dialect.isGuess {
+	zonesDiffer := c.zone == "" && slices.ContainsFunc(all, func(m meaning) bool { return m.dialect.zone != all[0].dialect.zone })
+	switch {
+	case all[0].dialect.isGuess:
 		text = fmt.Sprintf("cron has %d fields instead of the 5 of a crontab, and schedulers read that differently", len(c.fields))
+	case zonesDiffer:
+		text = "the line names no time zone, and AWS uses UTC while other schedulers use the zone of their host"
 	}
 	for _, m := range all {
 		text += "; " + m.dialect.when + ", " + m.advice()
@@ -211,12 +219,39 @@ var (
 	fromMonday = unit{"weekday", 1, 7, "monday tuesday wednesday thursday friday saturday sunday"}
 )
 
-// dialects returns those that the line may be in. Quartz and AWS need a ? as the day or the weekday, so its place shows which field is which.
+const ifFromAWS = "if it is from AWS"
+
+// isFromAWS reports whether the line is written as only AWS writes it: in cron(...), without quotes, and with seconds or a year.
+func (c copied) isFromAWS() bool { return c.called && !c.quoted && len(c.fields) > cronFields }
+
+// isFromJenkins reports whether the line is written as cron('0 3 * * 1').
+func (c copied) isFromJenkins() bool { return c.called && c.quoted && len(c.fields) == cronFields }
+
+// dialects returns those that the line may be in. At AWS, a line is in UTC whichever fields it has.
 func (c copied) dialects() []dialect {
-	crontab := dialect{when: "if 1 is Monday, as in a crontab", week: weekdays}
+	all := c.dialectsOfFields()
+	mayBeFromAWS := c.called && !c.isFromJenkins()
+	switch {
+	case c.isFromAWS():
+		for i := range all {
+			all[i].zone = "UTC"
+		}
+	case mayBeFromAWS && c.zone == "" && len(all) > 0:
+		aws := all[0]
+		aws.when = ifFromAWS
+		aws.zone = "UTC"
+		return slices.Insert(all, 0, aws)
+	}
+	return all
+}
+
+// dialectsOfFields returns those that have such fields. Quartz and AWS need a ? as the day or the weekday, so its place shows which field is
+// which.
+func (c copied) dialectsOfFields() []dialect {
+	crontab := dialect{when: "if it is from a crontab", week: weekdays}
 	spring := dialect{when: "if 1 is Monday, as in Spring", hasSeconds: true, week: fromMonday}
 	quartz := dialect{when: "if 1 is Sunday, as in Quartz", hasSeconds: true, week: fromSunday}
-	aws := dialect{when: "if 1 is Sunday, as at AWS", week: fromSunday, zone: "UTC"}
+	aws := dialect{when: ifFromAWS, week: fromSunday, zone: "UTC"}
 	n := len(c.fields)
 	anyDay := slices.Index(c.fields, "?")
 	asAtAWS := anyDay == 2 || anyDay == 4
@@ -227,10 +262,9 @@ func (c copied) dialects() []dialect {
 		return []dialect{crontab, quartz}
 	case n == cronFields:
 		return []dialect{crontab}
-	case n == 6 && asAtAWS && c.called:
+	case n == 6 && asAtAWS && c.isFromAWS():
 		return []dialect{aws}
 	case n == 6 && asAtAWS:
-		aws.zone = ""
 		return []dialect{aws, crontab}
 	case n == 6 && asInQuartz:
 		return []dialect{quartz, spring}

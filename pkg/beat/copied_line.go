@@ -55,18 +55,14 @@ func (m meaning) advice() string {
 // read translates the fields of a line.
 func (d dialect) read(words []string, zone string) (meaning, error) {
 	words = strings.Fields(strings.ToUpper(strings.Join(words, " ")))
-	for i, word := range words {
-		if word == "?" {
-			words[i] = "*"
-		}
-	}
 	hasMore := len(words) > cronFields
 	if !d.hasSeconds {
 		words = slices.Insert(words, 0, "0")
 	}
 	words = append(words, "*")
-	l := line{words[0], words[1], words[2], words[3], words[4], words[5], words[6], d.week, hasMore}
 	m := meaning{dialect: d}
+	m.replaceQuestionMarks(words)
+	l := line{words[0], words[1], words[2], words[3], words[4], words[5], words[6], d.week, hasMore}
 	l = m.earliest(l)
 	parts := l.parts(!d.hasSeconds)
 	if len(parts) > 1 {
@@ -84,6 +80,19 @@ func (d dialect) read(words []string, zone string) (meaning, error) {
 		m.schedules = append(m.schedules, text)
 	}
 	return m, nil
+}
+
+// replaceQuestionMarks writes * for ? in the fields, which begin with the second. Only as the day or the weekday do all schedulers agree on that.
+func (m *meaning) replaceQuestionMarks(words []string) {
+	for i, name := range []string{"second", "minute", "hour", "day", "month", "weekday", "year"} {
+		if words[i] != "?" {
+			continue
+		}
+		words[i] = "*"
+		if name != "day" && name != "weekday" {
+			m.doubt(fmt.Sprintf("? as the %[1]s may mean one %[1]s, which you have to name, or all; if you mean every %[1]s, use *", name))
+		}
+	}
 }
 
 // countsDays reports whether the line has L or #, which only a calendar can say.
