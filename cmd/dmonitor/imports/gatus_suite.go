@@ -115,6 +115,7 @@ func (g *gatus) suiteStep(c *check, e *tree, context map[string]string, taken []
 		}
 		context[t.key], r.captures = "{{"+name+"}}", append(r.captures, [2]string{name, source})
 		c.stored = append(c.stored, context[t.key])
+		c.mayDiffer("suites that store a value, and unlike in Gatus fail if it is empty, null, longer than 8 KiB, a list or an object")
 	}
 	return r, logins, problem
 }
