@@ -20,9 +20,16 @@ type plannedFile struct {
 	windows []events.Window
 }
 
-// UnseenMaintenance returns a note for each window in a folder whose reason is public, and that no status page will announce. The catalog
-// has the folder and the other sources.
-func UnseenMaintenance(folder fs.FS, s confdir.Snapshot, c events.Catalog, now time.Time) (notes []string) {
+// Scope says which sources a catalog has.
+type Scope int
+
+const (
+	AllSources  Scope = iota // the folder and the other sources of its cluster
+	FolderAlone              // no cluster was asked, so another source may have what the folder lacks
+)
+
+// UnseenMaintenance returns a note for each window in a folder whose reason is public, and that no status page of the catalog will announce.
+func UnseenMaintenance(folder fs.FS, s confdir.Snapshot, c events.Catalog, scope Scope, now time.Time) (notes []string) {
 	isAnnouncement := func(w events.Window) bool {
 		_, public := events.PublicReason(w.Because)
 		return public && (len(w.Days) > 0 || w.Until.After(now))
@@ -40,10 +47,15 @@ func UnseenMaintenance(folder fs.FS, s confdir.Snapshot, c events.Catalog, now t
 				continue
 			}
 			why, remedy := f.whyUnseen(c, slices.ContainsFunc(hosts, audience.IsParent))
-			notes = append(notes, confdir.Problem{
+			note := confdir.Problem{
 				File: f.path, Line: lineOfWindow(folder, f.path, i),
 				Message: "the reason is public, but no customer will see it: " + why, Remedy: remedy + `, or remove "public:"`,
-			}.String())
+			}
+			if scope == FolderAlone {
+				note.Message = "the reason is public, but in this folder " + why
+				note.Remedy = "unless another source has a page that announces it, " + note.Remedy
+			}
+			notes = append(notes, note.String())
 		}
 	}
 	return notes

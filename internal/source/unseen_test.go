@@ -46,9 +46,13 @@ func TestUnseenMaintenance(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(rule, problems)
 		}
-		got := UnseenMaintenance(folder, s, s.Catalog("fra"), now)
+		got := UnseenMaintenance(folder, s, s.Catalog("fra"), AllSources, now)
 		if len(got) != min(1, len(c.want)) || !strings.Contains(strings.Join(got, ""), c.want) {
 			t.Errorf("%s: %q, want %q", rule, got, c.want)
+		}
+		alone := UnseenMaintenance(folder, s, s.Catalog("fra"), FolderAlone, now)
+		if strings.Count(strings.Join(alone, ""), "unless another source") != len(got) {
+			t.Errorf("%s, for the folder alone: %q", rule, alone)
 		}
 	}
 }

@@ -33,9 +33,9 @@ func notesOnPages(s confdir.Snapshot) (notes []string) {
 // notesOnPublic lists the public maintenance that no page announces, be the page in this folder or in another source.
 func notesOnPublic(folder fs.FS, s confdir.Snapshot, m *mergedFolder, node string) []string {
 	if m != nil {
-		return source.UnseenMaintenance(folder, s, m.next, time.Now())
+		return source.UnseenMaintenance(folder, s, m.next, source.AllSources, time.Now())
 	}
-	return source.UnseenMaintenance(folder, s, s.Catalog(node), time.Now())
+	return source.UnseenMaintenance(folder, s, s.Catalog(node), source.FolderAlone, time.Now())
 }
 
 // aloneInGroup returns the components whose group may be an accident. Who writes a second one, or a name, knows about groups.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/guard"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -34,7 +35,7 @@ func Checkout(f Folder, node Node, vet Vet, now time.Time) (Verdict, error) {
 		return Verdict{Problems: problems}, nil
 	}
 	after := events.Merge([]events.Contribution{d.next, presumed(d)})
-	more, vetted := a.vet(d, after, now)
+	more, vetted := a.vet(d, after, source.FolderAlone, now)
 	if problems = append(problems, more...); len(problems) > 0 {
 		return Verdict{Snapshot: d.read, Problems: problems[:min(len(problems), mostProblems)]}, nil
 	}

@@ -63,7 +63,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	sources := append(slices.Clone(others), d.next)
 	after := events.Merge(sources)
 	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
-	more, vetted := a.vet(d, after, now)
+	more, vetted := a.vet(d, after, source.AllSources, now)
 	problems = slices.Concat(problems, feature.Refused(&d.next, s.sources, nodes), missingRecipients(d.read, d.tree, after), more)
 	if len(problems) > 0 {
 		return plan{Result: Refused(r, problems)}
@@ -107,8 +107,8 @@ func (a Applier) draft(r Request, s state, now time.Time) (*draft, confdir.Probl
 }
 
 // vet makes the checks of Applier.Vet, and those whose notes name a line.
-func (a Applier) vet(d *draft, after events.Catalog, now time.Time) (problems confdir.Problems, notes []string) {
-	unseen := source.UnseenMaintenance(d.tree, d.read, after, now)
+func (a Applier) vet(d *draft, after events.Catalog, scope source.Scope, now time.Time) (problems confdir.Problems, notes []string) {
+	unseen := source.UnseenMaintenance(d.tree, d.read, after, scope, now)
 	if a.Vet == nil {
 		return nil, unseen
 	}
