@@ -69,7 +69,7 @@ func TestHeartbeatsThatChange(t *testing.T) {
 		t.Errorf("%d ids in\n%s", len(ids), everything(r, err))
 	}
 	for text, want := range map[string]string{
-		healthcheck(`"schedule": "0 0 LW * *"`):                               "would refuse",
+		healthcheck(`"schedule": "0 0 LW * *"`):                              "would refuse",
 		healthcheck(`"timeout": 60, "status": "paused"`):                     "paused",
 		`{"checks": [{"name": "a", "timeout": 60, "unique_key": "abcdef"}]}`: "read-only",
 	} {

@@ -57,10 +57,11 @@ func kumaKeyword(c *check, word string, present bool) want {
 		c.mayDiffer(`keywords that dmonitor doesn't find in JSON that has escapes such as \u00fc for their characters, while Kuma did`)
 		return wantText(word, present)
 	}
-	expression := literal
+	choices := []string{literal}
 	for _, k := range ways {
-		expression += "|" + onlyInJSON + k.expression
+		choices = append(choices, onlyInJSON+k.expression)
 	}
+	expression := strings.Join(choices, "|")
 	if len(quoteJSON(expression)) > maxKeywordPattern {
 		c.differs("its keyword is long, so dmonitor looks for it as it is; Kuma also found it in JSON with blanks or escapes")
 		return wantText(word, present)
