@@ -17,6 +17,8 @@ type evidence struct {
 	took   times
 	failed bool         // in the leg's phase
 	named  []netip.Addr // all addresses of the target, if the run failed there and they are known
+
+	repeatable bool // see call.repeatable
 }
 
 // evidence returns the evidence for an outcome, or nil if the run has none. For a failure it is about the last leg, and otherwise about
@@ -104,7 +106,11 @@ func (e *evidence) appendLine(b []byte) []byte {
 		return b[:start-1]
 	}
 	b[start] = '{'
-	return append(b, '}', '\n')
+	b = append(b, '}')
+	if e.repeatable {
+		b = frames.MarkRepeatable(b)
+	}
+	return append(b, '\n')
 }
 
 func (e expiry) appendFields(b []byte) []byte {

@@ -113,6 +113,9 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 	} else {
 		o = c.withAddress(check(ctx))
 		o.evidence = c.course.evidence(o)
+		if o.evidence != nil {
+			o.evidence.repeatable = c.repeatable(o.evidence, args)
+		}
 	}
 	if c.aside || env(frames.EvidenceVariable) == "" {
 		o.evidence = nil

@@ -18,3 +18,23 @@ func CutEvidence(output []byte) (evidence, rest []byte) {
 	evidence, rest, _ = bytes.Cut(output[1:], []byte("\n"))
 	return evidence, rest
 }
+
+// repeatableEnd is the end of the evidence of a failed run that the prober may repeat for the other addresses of its name. It is no part of
+// the probe, and a reader that doesn't know the key ignores it.
+const repeatableEnd = `,"repeatable":true}`
+
+// MarkRepeatable adds that mark to bytes that end with the JSON of a probe. It may overwrite them.
+func MarkRepeatable(b []byte) []byte {
+	if bytes.HasSuffix(b, []byte("{}")) {
+		return b
+	}
+	return append(bytes.TrimSuffix(b, []byte("}")), repeatableEnd...)
+}
+
+// CutRepeatable returns the evidence without that mark, and whether it was there.
+func CutRepeatable(evidence []byte) (probe []byte, repeatable bool) {
+	if probe, repeatable = bytes.CutSuffix(evidence, []byte(repeatableEnd)); repeatable {
+		probe = append(bytes.Clone(probe), '}')
+	}
+	return probe, repeatable
+}

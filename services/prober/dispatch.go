@@ -89,6 +89,9 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		} else {
 			starved = p.queue.Done(o, outcome, now)
 			surveyed = p.others.Result(o.Run, a.Probe, now)
+			if a.Status.Vote() == events.Up {
+				p.others.Worked(o.Check)
+			}
 		}
 	})
 	if a.Stopped {
@@ -109,7 +112,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	}
 	p.publish(r)
 	p.traces.Result(ctx, o.Run, a.Probe)
-	p.survey(ctx, o.Run, a.Probe)
+	p.survey(ctx, o.Run, a.Verdict)
 }
 
 // answer runs a request's plugin.

@@ -25,9 +25,9 @@ type lastVotes struct {
 }
 
 type lastVote struct {
-	status events.Status // empty: no result yet
-	seldom bool          // see seldom
-	until  time.Time     // the next job arrives before that
+	status   events.Status // empty: no result yet
+	interval time.Duration // of its jobs
+	until    time.Time     // the next job arrives before that
 }
 
 var (
@@ -50,8 +50,16 @@ func (l *lastVotes) recordRequest(c events.Check, interval time.Duration, now ti
 	if !known && len(l.checks) >= maxLastVotes {
 		return
 	}
-	last.until, last.seldom = now.Add(2*interval+schedulerGrace), interval >= seldom
+	last.until = now.Add(2*interval + schedulerGrace)
+	last.interval = interval
 	l.checks[c] = last
+}
+
+// interval returns how often this node runs a check; 0 if it gets no jobs for it.
+func (l *lastVotes) interval(c events.Check) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.checks[c].interval
 }
 
 // recordStatus records the status of a result, and returns its urgency: that of news, unless the one before it had the same.
@@ -66,7 +74,7 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 		last.status = s
 		l.checks[c] = last
 		return news
-	case last.seldom:
+	case last.interval >= seldom:
 		return unhurried
 	}
 	return repeated

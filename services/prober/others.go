@@ -6,17 +6,22 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/others"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
-// survey tries the other addresses of a run's host in the background, if package others says so. It takes no slot, and publishes nothing.
-func (p *Prober) survey(ctx context.Context, run events.Run, probe *events.Probe) {
-	if !others.Wanted(run, probe) {
+// survey tries the other addresses of a run's host in the background, if the plugin and package others say so.
+// It takes no slot, and publishes nothing.
+func (p *Prober) survey(ctx context.Context, run events.Run, v plugin.Verdict) {
+	if !v.Repeatable || !others.Wanted(run, v.Probe) {
+		return
+	}
+	if !others.IsUsableAt(p.last.interval(run.Check)) {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	busy := p.queue.Waiting() > 0
-	if p.closed || busy || !p.others.Start(run, probe, time.Now()) {
+	if p.closed || busy || !p.others.Start(run, v.Probe, time.Now()) {
 		return
 	}
 	p.runs.Go(func() {

@@ -33,6 +33,7 @@ type surveyCall struct {
 
 func (r halfBroken) Run(ctx context.Context, run events.Run, secrets ...plugin.Secret) plugin.Answer {
 	v := plugin.Verdict{Status: events.Fail, Probe: &events.Probe{Address: badAddress, Failed: events.PhaseAnswer, Named: []netip.Addr{goodAddress, badAddress}}}
+	v.Repeatable = true
 	if slices.Contains(run.Args, others.EachAddress) {
 		r.surveys <- surveyCall{run, secrets}
 		select {
@@ -66,7 +67,7 @@ func TestTheOtherAddressesAreTriedInTheBackground(t *testing.T) {
 	jobs := 0
 	next := func() events.Result {
 		jobs++
-		p.handleJob(t.Context(), events.Job{ID: strconv.Itoa(jobs), Run: run("https").Restricted().WithSecrets([]string{"token"}), Interval: events.Millis(time.Hour)})
+		p.handleJob(t.Context(), events.Job{ID: strconv.Itoa(jobs), Run: run("https").Restricted().WithSecrets([]string{"token"}), Interval: events.Millis(time.Minute)})
 		testkit.Eventually(t, "a result comes", func() bool { return len(results) > 0 })
 		got := <-results
 		if got.Status != events.Fail {
@@ -87,5 +88,40 @@ func TestTheOtherAddressesAreTriedInTheBackground(t *testing.T) {
 	keepsLimits := got.run.Plugin == events.RestrictedPlugin && got.run.Args[0] == "--deny-network=10.0.0.0/8"
 	if !keepsLimits || len(got.secrets) != 1 || len(r.surveys) > 0 {
 		t.Errorf("the survey ran as %+v, and %d more times", got, len(r.surveys))
+	}
+}
+
+func TestWhichFailureIsRepeated(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	for _, c := range []struct {
+		rule       string
+		repeatable bool
+		interval   time.Duration
+		want       int
+	}{
+		{"it is harmless", true, 5 * time.Minute, 1},
+		{"the plugin doesn't say so", false, time.Minute, 0},
+		{"the next job comes too late", true, time.Hour, 0},
+		{"no job comes", true, 0, 0},
+	} {
+		p, err := New(Options{Bus: b, Node: "tokyo", PluginDirs: []string{t.TempDir()}, Concurrency: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := halfBroken{surveys: make(chan surveyCall, 1), release: make(chan struct{})}
+		close(r.release)
+		p.runner = r
+		check := run("https")
+		if c.interval > 0 {
+			p.last.recordRequest(check.Check, c.interval, time.Now())
+		}
+		v := r.Run(t.Context(), check).Verdict
+		v.Repeatable = c.repeatable
+		p.survey(t.Context(), check, v)
+		p.runs.Wait()
+		if len(r.surveys) != c.want {
+			t.Errorf("%s: %d surveys", c.rule, len(r.surveys))
+		}
 	}
 }

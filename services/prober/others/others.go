@@ -2,13 +2,15 @@
 //
 // A plugin stays with the first address that accepts its connection. If the check fails there, the name's other addresses may work. So the node
 // runs the check once more, for each address. That run is a survey. It has no result, and only adds evidence to the check's next failures.
+// The caller asks for one only if the plugin has said that it is harmless.
 //
 // Guarantees:
 //
 //   - A survey counts for ten minutes, and only for an address that failed in it, too. Otherwise a host that had recovered meanwhile would
 //     look like one with a single broken address.
 //   - It stops counting when a run contradicts it, or when the check is changed.
-//   - A check that keeps failing is surveyed every eight minutes. No check is surveyed twice within a minute.
+//   - A check that keeps failing is surveyed every eight minutes. One that was changed or has worked since may be surveyed after a minute.
+//   - A survey that could try no other address isn't renewed, until the check or the name's addresses change, or the check has worked.
 //   - At most four surveys run at once, and after a burst one starts each second. None waits: the check's next failure asks again.
 package others
 
@@ -16,7 +18,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -28,7 +29,7 @@ const (
 	leastPause = time.Minute
 
 	maxRunning = 4
-	startEvery = time.Second // That also bounds the surveys that are remembered.
+	startEvery = time.Second
 )
 
 // EachAddress is the option that makes an included plugin run once for each address.
@@ -44,8 +45,12 @@ type State struct {
 // survey is the latest one of a check.
 type survey struct {
 	run     events.Run
+	cause   *events.Probe // of the run that it followed
 	started time.Time
+	asked   time.Time // the latest failure that wanted a survey; it is forgotten countsFor after that
 	running bool
+	worked  bool             // the check has worked since it started
+	futile  bool             // it could try only the address that had failed
 	found   []events.Attempt // sorted by address; nil if nothing counts
 	foundAt time.Time
 }
@@ -74,21 +79,25 @@ func (s *State) Result(run events.Run, p *events.Probe, now time.Time) *events.P
 
 // Start reports whether a run with this probe of its own is followed by a survey. If so, the caller runs it and calls Done.
 func (s *State) Start(run events.Run, p *events.Probe, now time.Time) bool {
-	if !Wanted(run, p) || !s.hasRoom(now) {
+	if !Wanted(run, p) {
 		return false
 	}
 	v := s.surveys[run.Check]
-	if v != nil && !v.isDue(p.Address, now) {
+	if v != nil {
+		v.asked = now
+	}
+	tooSoon := v != nil && !v.isDue(run, p, now)
+	if tooSoon || !s.hasRoom(now) {
 		return false
 	}
-	next := &survey{run: run, started: now, running: true}
+	next := &survey{run: run, cause: p, started: now, asked: now, running: true}
 	if v != nil && sameCall(v.run, run) {
 		next.found, next.foundAt = v.found, v.foundAt
 	}
 	if s.surveys == nil {
 		s.surveys = map[events.Check]*survey{}
 	}
-	maps.DeleteFunc(s.surveys, func(_ events.Check, old *survey) bool { return !old.running && now.Sub(old.started) > countsFor })
+	maps.DeleteFunc(s.surveys, func(_ events.Check, old *survey) bool { return !old.running && now.Sub(old.asked) > countsFor })
 	s.surveys[run.Check] = next
 	s.running++
 	if s.paid.Before(now) {
@@ -105,8 +114,19 @@ func (s *State) Done(check events.Check, p *events.Probe) {
 	v.running = false
 	if p != nil {
 		v.found, v.foundAt = attempts(p), v.started
+		v.futile = len(v.found) == 1 && v.found[0].Address == v.cause.Address
 	}
 }
+
+// Worked takes the news that a run of a check was up.
+func (s *State) Worked(check events.Check) {
+	if v := s.surveys[check]; v != nil {
+		v.worked = true
+	}
+}
+
+// IsUsableAt reports whether a survey still counts at the next job of a check with this interval. It is 0 if no job will come.
+func IsUsableAt(interval time.Duration) bool { return interval > 0 && interval <= countsFor }
 
 // Wanted reports whether a run has failed at an address that it reached, and has left other addresses untried.
 func Wanted(run events.Run, p *events.Probe) bool {
@@ -114,14 +134,7 @@ func Wanted(run events.Run, p *events.Probe) bool {
 		return false
 	}
 	someUntried := slices.ContainsFunc(p.Named, func(a netip.Addr) bool { return !tried(p, a) })
-	return someUntried && len(run.Args) < events.MaxArgs && !slices.ContainsFunc(run.Args, rulesOutSurvey)
-}
-
-// rulesOutSurvey reports whether an argument makes a survey useless or harmful. An MQTT broker disconnects other clients with the same id,
-// so a survey could spoil the check's next run.
-func rulesOutSurvey(arg string) bool {
-	option, _, _ := strings.Cut(arg, "=")
-	return option == EachAddress || option == "--client-id"
+	return someUntried && len(run.Args) < events.MaxArgs
 }
 
 // SurveyOf returns the run for a check's survey. It keeps the secrets, and the limits of an editor's check.
@@ -135,13 +148,19 @@ func (s *State) hasRoom(now time.Time) bool {
 	return s.running < maxRunning && s.paid.Sub(now) <= (maxRunning-1)*startEvery
 }
 
-// isDue reports whether a failure at an address is worth another survey.
-func (v *survey) isDue(a netip.Addr, now time.Time) bool {
-	pause := leastPause
-	if v.failedAt(a) {
-		pause = renewAfter
+// isDue reports whether a failed run is worth another survey.
+func (v *survey) isDue(run events.Run, p *events.Probe, now time.Time) bool {
+	age := now.Sub(v.started)
+	failsAnew := v.worked && !v.failedAt(p.Address)
+	switch {
+	case v.running:
+		return false
+	case failsAnew || !sameCall(v.run, run):
+		return age >= leastPause
+	case v.futile && !v.worked && slices.Equal(v.cause.Named, p.Named):
+		return false
 	}
-	return !v.running && now.Sub(v.started) >= pause
+	return age >= renewAfter
 }
 
 func (v *survey) failedAt(a netip.Addr) bool {

@@ -48,8 +48,6 @@ func TestWhichRunIsWorthASurvey(t *testing.T) {
 		"its address is a secret":  func(_ *events.Run, p *events.Probe) { p.Address = netip.Addr{} },
 		"the name has one address": func(_ *events.Run, p *events.Probe) { p.Named = p.Named[:1] },
 		"the other one was tried":  func(_ *events.Run, p *events.Probe) { p.Others = []events.Attempt{wrongAt(b)} },
-		"it tries all that it can": func(r *events.Run, _ *events.Probe) { r.Args = []string{EachAddress} },
-		"it has a fixed client id": func(r *events.Run, _ *events.Probe) { r.Args = []string{"--client-id=pump"} },
 		"no more arguments fit":    func(r *events.Run, _ *events.Probe) { r.Args = make([]string, events.MaxArgs) },
 	} {
 		run, p := shop, failing(a)
@@ -96,17 +94,57 @@ func TestWhatASurveyAdds(t *testing.T) {
 
 func TestPauses(t *testing.T) {
 	t.Parallel()
-	for pause, found := range map[time.Duration]*events.Probe{renewAfter: onlyBWorks(), leastPause: nil} {
-		s, due := surveyed(t, found), start.Add(pause)
-		if s.Start(shop, failing(a), due.Add(-1)) || !s.Start(shop, failing(a), due) {
-			t.Errorf("the pause isn't %v", pause)
+	edited := shop
+	edited.Args = []string{"-p", "8443"}
+	for _, c := range []struct {
+		rule          string
+		found, worked *events.Probe
+		run           events.Run
+		pause         time.Duration
+		counts        bool
+	}{
+		{"it keeps failing", onlyBWorks(), nil, shop, renewAfter, true},
+		{"the survey had no result", nil, nil, shop, renewAfter, false},
+		{"only the survey worked", &events.Probe{Address: b, Others: []events.Attempt{{Address: a}}}, nil, shop, renewAfter, false},
+		{"it has worked at the good address", onlyBWorks(), &events.Probe{Address: b}, shop, renewAfter, true},
+		{"it has worked at the bad address", onlyBWorks(), &events.Probe{Address: a}, shop, leastPause, false},
+		{"it was changed", onlyBWorks(), nil, edited, leastPause, false},
+	} {
+		s, due := surveyed(t, c.found), start.Add(c.pause)
+		if c.worked != nil {
+			s.Result(shop, c.worked, start)
+			s.Worked(shop.Check)
 		}
-		if found != nil && s.Result(shop, failing(a), due).Others == nil {
-			t.Error("the last survey doesn't count while the next one runs")
+		if s.Start(c.run, failing(a), due.Add(-1)) || !s.Start(c.run, failing(a), due) {
+			t.Errorf("%s: the pause isn't %v", c.rule, c.pause)
 		}
-		if s.Start(shop, failing(a), due.Add(time.Hour)) {
-			t.Error("two surveys of a check run at once")
+		if c.counts && s.Result(shop, failing(a), due).Others == nil {
+			t.Errorf("%s: the last survey doesn't count while the next one runs", c.rule)
 		}
+		if s.Start(c.run, failing(a), due.Add(time.Hour)) {
+			t.Errorf("%s: two surveys of a check run at once", c.rule)
+		}
+	}
+}
+
+func TestASurveyOfOneAddressIsNotRenewed(t *testing.T) {
+	t.Parallel()
+	s, later := surveyed(t, failing(a)), start
+	another := shop
+	another.Host = "another.example"
+	for range 5 {
+		later = later.Add(renewAfter)
+		if s.Start(another, failing(a), later) { // That is when old surveys are forgotten.
+			s.Done(another.Check, nil)
+		}
+		if s.Start(shop, failing(a), later) {
+			t.Fatalf("it is renewed after %v", later.Sub(start))
+		}
+	}
+	grown := failing(a)
+	grown.Named = append(grown.Named, b.Next())
+	if !s.Start(shop, grown, later) {
+		t.Error("it isn't renewed for a new address")
 	}
 }
 

@@ -41,6 +41,9 @@ type Verdict struct {
 	Detail string // further lines, and what the plugin wrote to standard error
 	Perf   []events.Perf
 	Probe  *events.Probe // only from an included plugin
+
+	// Repeatable is set if the plugin has failed, and says that running it for the other addresses of the name is harmless.
+	Repeatable bool
 }
 
 // Judge returns the result of a run. The first matching row decides:

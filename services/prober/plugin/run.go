@@ -155,6 +155,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	}
 	secrets = append(sent(run), secrets...)
 	a.Verdict = judgeMasked(o.Seen, secrets)
+	evidence, a.Repeatable = frames.CutRepeatable(evidence)
 	a.Probe = readProbe(evidence, secrets)
 	r.buffers.Put(buf) // Judge has copied what it needs
 	return a

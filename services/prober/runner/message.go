@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
@@ -93,6 +94,9 @@ func appendAnswer(b []byte, a *plugin.Answer) []byte {
 	}
 	if a.Probe != nil {
 		probe, _ := json.Marshal(a.Probe) // It is within its limits. Without it the answer is still valid.
+		if a.Repeatable && len(probe) > 0 {
+			probe = frames.MarkRepeatable(probe)
+		}
 		b = append(b, probe...)
 	}
 	return b
@@ -133,7 +137,9 @@ func parseAnswer(body []byte) (a plugin.Answer, ok bool) {
 	}
 	if len(f.rest) > 0 && f.rest[0] == '{' {
 		a.Probe = new(events.Probe)
-		f.bad = a.Probe.UnmarshalJSON(f.next(uint64(len(f.rest)))) != nil || f.bad
+		probe, repeatable := frames.CutRepeatable(f.next(uint64(len(f.rest))))
+		a.Repeatable = repeatable
+		f.bad = a.Probe.UnmarshalJSON(probe) != nil || f.bad
 	}
 	return a, f.done() && slices.Contains(events.Statuses, a.Status)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
 // A prober that doesn't ask for probes would take an answer with one for invalid.
@@ -54,6 +55,15 @@ func TestProbesOnlyOnRequest(t *testing.T) {
 				t.Errorf("%+v", a)
 			}
 			return
+		}
+	}
+}
+
+func TestAnAnswerSaysWhetherToRepeat(t *testing.T) {
+	for _, repeatable := range []bool{false, true} {
+		sent := plugin.Answer{Verdict: plugin.Verdict{Status: events.Fail, Probe: &events.Probe{Port: 80}, Repeatable: repeatable}}
+		if got, ok := parseAnswer(appendAnswer(nil, &sent)); !ok || got.Repeatable != repeatable || got.Probe.Port != 80 {
+			t.Errorf("%+v, want %+v", got, sent)
 		}
 	}
 }
