@@ -838,8 +838,14 @@ type Probe struct {
 	Failed *string `json:"failed,omitempty"`
 
 	// Fault How it failed, such as timeout or refused.
-	Fault  *string  `json:"fault,omitempty"`
+	Fault *string `json:"fault,omitempty"`
+
+	// Lost Packets were lost.
+	Lost   *bool    `json:"lost,omitempty"`
 	NameMs *float32 `json:"name_ms,omitempty"`
+
+	// Named All addresses of the name, if the run failed and they are known.
+	Named *[]string `json:"named,omitempty"`
 
 	// Others The other addresses of the host that were tried.
 	Others *[]struct {
@@ -847,8 +853,17 @@ type Probe struct {
 		Failed  *string `json:"failed,omitempty"`
 		Fault   *string `json:"fault,omitempty"`
 	} `json:"others,omitempty"`
-	Port  *int     `json:"port,omitempty"`
-	TlsMs *float32 `json:"tls_ms,omitempty"`
+
+	// Place The place of that certificate in the chain; 1 is the server's own.
+	Place *int `json:"place,omitempty"`
+	Port  *int `json:"port,omitempty"`
+
+	// Root That certificate is a root authority's.
+	Root *bool `json:"root,omitempty"`
+
+	// Status The code of the answer that made the run fail, such as 502.
+	Status *int     `json:"status,omitempty"`
+	TlsMs  *float32 `json:"tls_ms,omitempty"`
 
 	// Transport udp or icmp; none for TCP.
 	Transport *string `json:"transport,omitempty"`

@@ -152,6 +152,11 @@ schemas:
       failed: {type: string, description: "The phase that failed: name, connect, tls or answer."}
       fault: {type: string, description: "How it failed, such as timeout or refused."}
       expired: {type: string, format: date-time, description: When the certificate expired.}
+      place: {type: integer, description: "The place of that certificate in the chain; 1 is the server's own."}
+      root: {type: boolean, description: That certificate is a root authority's.}
+      status: {type: integer, description: "The code of the answer that made the run fail, such as 502."}
+      lost: {type: boolean, description: Packets were lost.}
+      named: {type: array, items: {type: string}, description: "All addresses of the name, if the run failed and they are known."}
       elsewhere: {type: boolean, description: The address and the failure are those of a proxy or of the target of a redirect.}
       others:
         type: array
