@@ -125,8 +125,13 @@ func (c *clientCert) warn(o outcome) outcome {
 		return o
 	}
 	now := time.Now()
-	if why := orElse(c.lapse(now), c.nearEnd(now)); why != "" {
-		o.exit, o.text = exitWarning, why+"; "+o.text
+	switch why := orElse(c.lapse(now), c.nearEnd(now)); {
+	case why == "":
+	case o.exit == exitWarning: // Lists drop what follows the certificate, and the host's warning must stay.
+		o.text += "; " + why
+	default:
+		o.exit = exitWarning
+		o.text = why + "; " + o.text
 	}
 	return o
 }

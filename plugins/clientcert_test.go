@@ -178,3 +178,18 @@ func TestWebServersThatRefuseThisNode(t *testing.T) {
 	t.Cleanup(s.Close)
 	expectRun(t, nil, "https", []string{s.Listener.Addr().String(), "--insecure", "-k", "X Y: z"}, exitUnknown, "invalid header")
 }
+
+// Lists show only the first part of a warning that begins with the client certificate. So a warning about the host comes before it.
+func TestOwnCertificateFollowsTheHostsWarning(t *testing.T) {
+	t.Parallel()
+	soon := issue(t, newDoorman(t).ca, "node", false, 300*day, 20*day)
+	c := clientCert{certFile: "c.pem", chain: []*x509.Certificate{soon.cert}}
+	for want, o := range map[string]outcome{
+		"too small; this node's client certificate c.pem expires": {exit: exitWarning, text: "too small"},
+		"this node's client certificate c.pem expires":            good("200"),
+	} {
+		if got := c.warn(o); got.exit != exitWarning || !strings.HasPrefix(got.text, want) {
+			t.Errorf("got %d %q, want %q", got.exit, got.text, want)
+		}
+	}
+}
