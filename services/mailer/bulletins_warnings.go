@@ -232,6 +232,9 @@ func (m *Mailer) readWarnings(ctx context.Context, now time.Time) (all []digest.
 	stored, err := m.bus.Findings(ctx)
 	for _, s := range stored {
 		f := digest.Finding{Finding: s.Finding, Down: m.hasOutage(s.Check)}
+		if f.Down {
+			m.ask(func(state *outbox.State, _ time.Time) { f.DownSince = state.DownSince(s.Check) })
+		}
 		if until, covered := m.coveredUntil(f.Check, f.Alert, now); covered {
 			f.CoveredUntil = until
 		}

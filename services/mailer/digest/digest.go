@@ -51,6 +51,7 @@ type Finding struct {
 	CoveredUntil time.Time // a silence or maintenance covers the check now; zero: none does
 	BeganCovered bool      // one covered it when the finding was noted
 	Down         bool      // the check has an open outage
+	DownSince    time.Time // when that began; zero: it isn't known
 	Unwanted     bool      // the recipient isn't notified of the check
 
 	Remedy string // what to do, if the finding is about dmonitor itself

@@ -174,8 +174,7 @@ func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
 		if late[id] && !f.Noted.After(d.Until) {
 			f.Noted = d.Until
 		}
-		isOutageNow := f.Kind == events.FindingPartial && f.Down // "Down for one node only" would be untrue.
-		isWanted := !f.Unwanted && !suppressed[id] && !isOutageNow
+		isWanted := !f.Unwanted && !suppressed[id] && !f.isOutageNow()
 		if isWanted && (f.CoveredUntil.IsZero() || IsNew(f.Finding, d.From, d.Until)) {
 			all = append(all, v.withText(f))
 		}
@@ -184,6 +183,13 @@ func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
 	b.Title, b.Text = Write(all, d.From, d.Until, v.Zone, v.Mode == events.WarningsNow)
 	b.Title, b.Text = withShort(b.Title, b.Text, v.shortIn(d.From, d.Until), v.Zone)
 	return b, b.Title != ""
+}
+
+// isOutageNow reports whether a partial outage has become the check's open outage. Then "down for one node only" would be untrue.
+func (f *Finding) isOutageNow() bool {
+	const skew = time.Minute // between the clocks of the nodes that ended the one and opened the other
+	endedBefore := !f.Ended.IsZero() && f.Ended.Add(skew).Before(f.DownSince)
+	return f.Kind == events.FindingPartial && f.Down && !endedBefore
 }
 
 func (v *View) kind() events.BulletinKind {

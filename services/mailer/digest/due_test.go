@@ -339,3 +339,18 @@ func TestOutageIsNotDownForOneNode(t *testing.T) {
 	www.Down = true
 	s.reads(3*time.Hour, "db")
 }
+
+// What ended before the outage began is another story, and this digest is the only one that can tell it.
+func TestEarlierPartialOutageStaysInTheDigest(t *testing.T) {
+	t.Parallel()
+	s := newStory(t, events.WarningsDaily)
+	opened := s.Now.Add(90 * time.Minute)
+	for host, ended := range map[string]time.Time{"earlier": opened.Add(-time.Hour), "became": opened.Add(-time.Second)} {
+		f := s.warn(host, 0)
+		f.Kind = events.FindingPartial
+		f.Ended = ended
+		f.Down = true
+		f.DownSince = opened
+	}
+	s.reads(3*time.Hour, "earlier")
+}

@@ -137,6 +137,9 @@ func (s *State) Covered(c events.Check, alert *events.Alert, now time.Time) (unt
 // Down reports whether a check has an open outage.
 func (s *State) Down(c events.Check) bool { return s.book.Down(c) }
 
+// DownSince returns when that outage began; zero if there is none, or if that isn't known.
+func (s *State) DownSince(c events.Check) time.Time { return s.book.DownSince(c) }
+
 // CaughtUp reports whether the logs were read since the start, and since messages were last missed.
 func (s *State) CaughtUp() bool { return s.read }
 

@@ -193,6 +193,14 @@ func (b *Book) Down(c events.Check) bool {
 	return x != nil && x.closed.IsZero()
 }
 
+// DownSince returns when the open outage of the check began; zero if there is none, or if that isn't known.
+func (b *Book) DownSince(c events.Check) time.Time {
+	if !b.Down(c) {
+		return time.Time{}
+	}
+	return b.last(c).opened
+}
+
 // checkedBy returns when a new check has surely run since it was added to the configuration. Until then an outage from before
 // may have ended.
 func (b *Book) checkedBy(c events.Check) time.Time {
