@@ -81,7 +81,8 @@ func (a *Arbiter) reportSites() {
 			if !a.claims.accepts(node, claim.site, func(string) bool { return true }) {
 				now[node] = true
 				a.problems.Report(kindSite+" "+node, events.Problem{
-					Kind: kindSite, Text: noProof(node, claim.site) + ", so its results don't count beside those of that site's other nodes",
+					Kind: kindSite, Node: node,
+					Text:   noProof(node, claim.site) + ", so its results don't count beside those of that site's other nodes",
 					Remedy: fmt.Sprintf("create new credentials for it: dmonitor creds prober %s --site %s", node, cmp.Or(claim.site, node)),
 				})
 			}

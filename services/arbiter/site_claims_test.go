@@ -36,3 +36,17 @@ func TestSiteClaims(t *testing.T) {
 	c.gone("old")
 	want("nobody else is left", "thief", "fra", true)
 }
+
+// The problem is that of the node without a proof, not that of the member that reports it.
+func TestSiteProblemNamesItsNode(t *testing.T) {
+	t.Parallel()
+	problems := problemList{}
+	a := &Arbiter{node: "fra", problems: problems}
+	a.claims.members = map[string]string{"fra": ""}
+	a.claims.record("fra", "eu", true)
+	a.claims.record("far", "eu", false)
+	a.reportSites()
+	if p := problems["site far"]; p.Node != "far" {
+		t.Errorf("%+v", problems)
+	}
+}
