@@ -70,7 +70,7 @@ func (c whyCmd) Run(a *app) error {
 func printAnswers(w io.Writer, answers []why.Answer) {
 	var rows [][]string
 	for _, a := range answers {
-		rows = append(rows, []string{nameFor(a.Check, a.Report), a.ForPeople().Answer})
+		rows = append(rows, []string{nameFor(a.Check, a.Report), a.Answer})
 		if where := whereLine(a); where != "" {
 			rows = append(rows, []string{"", where})
 		}

@@ -81,3 +81,29 @@ func TestPrintWhyNotWaitedFor(t *testing.T) {
 		}
 	}
 }
+
+// The answers for several checks have no lines for people, so each sentence says who was notified.
+func TestPrintAnswersNamesRecipients(t *testing.T) {
+	t.Parallel()
+	check := events.Check{Host: "www.example.com", Test: "ssh"}
+	now := time.Now()
+	opened := now.Add(-time.Minute)
+	e := why.Evidence{Check: check, At: now, Now: now, Definition: &events.Definition{Run: events.Run{Check: check}, Agree: 2}}
+	e.Outages = []events.Outage{{ID: "o-opened", Outage: "o", Event: events.Opened, Check: check, Time: opened, Opened: opened, Agree: 2, Able: 3}}
+	for _, node := range []string{"fra", "nyc"} {
+		e.Nodes = append(e.Nodes, events.Presence{Node: node, Site: node})
+		e.Outages[0].Votes = append(e.Outages[0].Votes, events.NodeVote{Node: node, Site: node, Vote: events.Down, Status: events.Fail, Time: opened})
+	}
+	e.Rounds = []events.Round{{
+		ID: "r", Check: check, Verdict: events.DeclaredDown, Started: opened, Ended: opened, Agree: 2, Able: 2, Outage: "o", Votes: e.Outages[0].Votes,
+	}}
+	e.Recipients = []string{"ann@x", "bob@x", "cy@x"}
+	for _, to := range e.Recipients {
+		e.Deliveries = append(e.Deliveries, events.Delivery{Outcome: events.Sent, Outage: "o", Event: events.Opened, Check: check, Recipient: to, Time: opened})
+	}
+	var out bytes.Buffer
+	printAnswers(&out, []why.Answer{why.Explain(e)})
+	if !strings.Contains(out.String(), "bob@x") {
+		t.Error(out.String())
+	}
+}
