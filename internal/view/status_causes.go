@@ -126,7 +126,7 @@ func (s *Status) blindOnce(time.Time) (found []Finding) {
 			others = append(others, b.String())
 		}
 		f := s.blindFinding(group[0])
-		f.Text = alike.Quoted(f.Text) + alike.SameFor(others)
+		f.Text += alike.SameFor(others)
 		found = append(found, f)
 	}
 	if more > 0 {
@@ -190,7 +190,7 @@ func (s *Status) unfitOnce(time.Time) (found []Finding) {
 				others = append(others, "check_"+other[0].plugin)
 			}
 			f := unfitFinding(nodesOf(same[0]), same[0][0].plugin, same[0][0].why)
-			f.Text = alike.Quoted(f.Text) + alike.SameFor(others)
+			f.Text += alike.SameFor(others)
 			found = append(found, f)
 		}
 	}

@@ -21,6 +21,8 @@ var (
 	reply = regexp.MustCompile(`\b[45]\d\d[ -].*`)
 	// longWord matches what may be the id of a session or a message.
 	longWord = regexp.MustCompile(`[[:alnum:].-]{12,}`)
+	// dottedQuad matches an IPv4 address, also as a part of a name.
+	dottedQuad = regexp.MustCompile(`\b\d{1,3}(?:\.\d{1,3}){3}\b`)
 )
 
 // Groups returns the items by their key. Groups and items keep their order.
@@ -46,7 +48,7 @@ func Gist(text string, names ...string) string {
 	return reply.ReplaceAllStringFunc(text, func(answer string) string { return longWord.ReplaceAllStringFunc(answer, unlessID) })
 }
 
-// unlessID returns a word, or nothing if it has as many digits as ids have.
+// unlessID returns a word, or nothing if it has as many digits as ids have. An address is no id: a blocklist has to drop each one.
 func unlessID(word string) string {
 	const fewestDigits = 6
 	digits := 0
@@ -55,7 +57,7 @@ func unlessID(word string) string {
 			digits++
 		}
 	}
-	if digits >= fewestDigits {
+	if digits >= fewestDigits && !dottedQuad.MatchString(word) {
 		return ""
 	}
 	return word

@@ -29,6 +29,25 @@ func TestCauses(t *testing.T) {
 			[]alike.Report{report("nyc", "clock", "this node's clock is 5 min behind")},
 			"[nyc] node nyc's clock is 5 min behind",
 		},
+		"a server's reply and quoted settings stay as they are": {
+			[]alike.Report{
+				report("fra", "mail", "a@x can't be notified: 550 no such user on this machine or this node"),
+				report("fra", "config", `f: unknown key "this node"; can't do this processing`), report("fra", "x", "this nodeset is odd"),
+			},
+			`[fra] a@x can't be notified: 550 no such user on this machine or this node|` +
+				`[fra] f: unknown key "this node"; can't do this processing|[fra] this nodeset is odd`,
+		},
+		"each blocked address has to be delisted": {
+			[]alike.Report{report("fra", "mail", "554 203.0.113.10 is listed"), report("nyc", "mail", "554 203.0.113.11 is listed")},
+			"[fra] 554 203.0.113.10 is listed|[nyc] 554 203.0.113.11 is listed",
+		},
+		"also at the end of a sentence or in a name": {
+			[]alike.Report{
+				report("fra", "mail", "554 blocked: 203.0.113.10."), report("nyc", "mail", "554 blocked: 203.0.113.11."),
+				report("fra", "mail", "554 10.113.0.203.bl.test"), report("nyc", "mail", "554 11.113.0.203.bl.test"),
+			},
+			"[fra] 554 blocked: 203.0.113.10|[nyc] 554 blocked: 203.0.113.11|[fra] 554 10.113.0.203.bl.test|[nyc] 554 11.113.0.203.bl.test",
+		},
 		"each node has its own port and session": {
 			[]alike.Report{
 				urgent(report("nyc", "mail", "read tcp 10.0.0.2:40002->10.0.0.9:25: 421 busy a1sm7654321wr.2"), events.EverybodyByMail),
@@ -85,11 +104,36 @@ func TestTroubles(t *testing.T) {
 		TroubleKey: events.TroubleKey{Kind: events.TroubleReach}, Recipients: []string{"x/a"}, By: "fra",
 		Reason: "node nyc reports: This node can't notify x/a: no program",
 	}
-	if got := alike.Reason(trouble); !cause.Repeats(trouble) || got != "node nyc reports: node nyc can't notify x/a: no program" {
+	if got := alike.Reason(trouble); !cause.Repeats(trouble) || got != trouble.Reason {
 		t.Errorf("repeats: %t; %s", cause.Repeats(trouble), got)
 	}
 	trouble.Reason = "node sgp reports: x/a can't be notified: 404"
 	if cause.Repeats(trouble) {
 		t.Error("a trouble with another reason is hidden")
+	}
+}
+
+// Only dmonitor's own words about a node that is down get the name of the node that says them.
+func TestReasonNamesWhoHasWaited(t *testing.T) {
+	t.Parallel()
+	trouble := events.Trouble{
+		TroubleKey: events.TroubleKey{Kind: events.TroubleNode}, By: "fra", Reason: "node nyc is down: this node has waited for a message",
+	}
+	if got := alike.Reason(trouble); got != "node nyc is down: node fra has waited for a message" {
+		t.Error(got)
+	}
+}
+
+func TestOwnWarning(t *testing.T) {
+	t.Parallel()
+	for output, want := range map[string]string{
+		"WARNING this node's client certificate c.pem expires; 200":                      "the node's client certificate c.pem expires",
+		`WARNING the intermediate "i" in this node's client certificate c.pem ends; 200`: `the intermediate "i" in the node's client certificate c.pem ends`,
+		"WARNING too small; this node's client certificate c.pem expires":                "",
+		"WARNING this node's disk is almost full; /data 97%":                             "",
+	} {
+		if got := alike.OwnWarning(output); got != want {
+			t.Errorf("%s: got %q, want %q", output, got, want)
+		}
 	}
 }

@@ -16,8 +16,8 @@ type Report struct {
 	Problem events.Problem
 }
 
-// Cause is what people read of all reports with one cause. Its text and remedy don't say "this node". It is urgent if one report is, and
-// lasts since the first one.
+// Cause is what people read of all reports with one cause. It is urgent if one report is, and lasts since the first one. Its text
+// and remedy may say "this node", so whoever shows them puts Nodes before them.
 type Cause struct {
 	events.Problem
 	Nodes   []string // that have the problem with what the text names first, sorted
@@ -27,6 +27,8 @@ type Cause struct {
 var (
 	// missingSecret matches the reports of the mailers and of the scheduler, which have different words for the rest.
 	missingSecret = regexp.MustCompile(`the secret \S+ is missing`)
+	// ofItself matches the first words of a text in which a node speaks of itself.
+	ofItself = regexp.MustCompile(`^[Tt]his node\b`)
 	// fileOf matches a file that is named after a recipient or a check, perhaps with a line.
 	fileOf = regexp.MustCompile(`(?:^|/)(?:alert|hosts)\.d/([^:]+)`)
 )
@@ -121,14 +123,15 @@ func causeOf(group []Report) Cause {
 		}
 		others = append(others, name)
 	}
-	inText, inRemedy := "the node", "each of these nodes"
-	if len(c.Nodes) == 1 {
-		inText = "node " + c.Nodes[0]
-		inRemedy = inText
-	}
-	c.Text = strings.TrimRight(naming(c.Text, inText), ".") + SameFor(others)
-	c.Remedy = naming(c.Remedy, inRemedy)
+	c.Text = strings.TrimRight(naming(c.Text, c.Nodes), ".") + SameFor(others)
 	return c
+}
+
+// IsOfNodes reports whether Nodes have the problem. Otherwise they only report it.
+func (c Cause) IsOfNodes() bool {
+	isOfAll := c.Kind == events.ProblemUnheard || c.Kind == string(events.TroubleMajority)
+	isInNoFolder := strings.Contains(c.Text, "(the file is in the source ")
+	return !isOfAll && !isInNoFolder
 }
 
 func nodesOf(all []Report) (nodes []string) {
@@ -139,13 +142,11 @@ func nodesOf(all []Report) (nodes []string) {
 	return slices.Compact(nodes)
 }
 
-// naming replaces the words by which a node speaks of itself. Whoever reads them on another node would take them for that one.
-func naming(text, who string) string {
-	whose := strings.Replace(who, "each of these nodes", "each node", 1) + "'s"
-	return strings.NewReplacer(
-		"this node's", whose, "This node's", whose, "this machine's", whose,
-		"this node", who, "This node", who, "this machine", who,
-		"this process", "a process on "+who, "This process", "a process on "+who,
-		"ran here", "ran there",
-	).Replace(text)
+// naming names the node in a text that begins with "this node". The rest stays, because it may quote a server, a program or a file.
+func naming(text string, nodes []string) string {
+	who := "the node"
+	if len(nodes) == 1 {
+		who = "node " + nodes[0]
+	}
+	return ofItself.ReplaceAllLiteralString(text, who)
 }

@@ -31,20 +31,13 @@ func quotes(t events.Trouble, r Report) bool {
 	return text != "" && strings.Contains(Gist(t.Reason), text[:min(len(text), compared)])
 }
 
-// Reason returns the reason of a trouble, with the name of the node that it calls "this node".
+// Reason returns the reason of a trouble, with the name of the node that has waited for another one. Reasons of other kinds quote
+// nodes, each after its name, and stay as they are.
 func Reason(t events.Trouble) string {
-	who := "that node" // It quotes several nodes, each after its name.
-	reporter, _, isQuote := strings.Cut(t.Reason, " reports: ")
-	isOwnWords := t.Kind == events.TroubleNode || t.Kind == events.TroubleMajority
-	switch {
-	case t.Kind == events.TroubleDisk:
-		who = "node " + t.Node
-	case t.Kind == events.TroubleReach && isQuote:
-		who = reporter
-	case isOwnWords && t.By != "":
-		who = "node " + t.By
+	if t.Kind != events.TroubleNode || t.By == "" {
+		return t.Reason
 	}
-	return naming(t.Reason, who)
+	return strings.Replace(t.Reason, "this node has waited", "node "+t.By+" has waited", 1)
 }
 
 // leaderless matches what the bus says when a log can't be used because there is no majority.

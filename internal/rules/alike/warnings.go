@@ -2,16 +2,16 @@ package alike
 
 import "strings"
 
-// OwnWarning returns what a plugin's warning says about the node that ran it, such as that its client certificate expires. All checks that
-// use the certificate have that warning. It is empty if the warning is about the host.
+// ownCertificate is how dmonitor's plugins name the certificate that they show.
+const ownCertificate = "this node's client certificate "
+
+// OwnWarning returns what a plugin's warning says about the client certificate of the node that ran it. All checks that use the
+// certificate have that warning. It is empty if the warning is also about the host: then the plugin says that first.
 func OwnWarning(output string) string {
 	line, _, _ := strings.Cut(output, "\n")
 	first, _, _ := strings.Cut(line, "; ")
-	if !strings.Contains(first, "this node's ") {
+	if !strings.Contains(first, ownCertificate) {
 		return ""
 	}
-	return Quoted(strings.TrimPrefix(first, "WARNING "))
+	return strings.Replace(strings.TrimPrefix(first, "WARNING "), ownCertificate, "the node's client certificate ", 1)
 }
-
-// Quoted returns what a node has said about itself, for a line that has the node's name before it.
-func Quoted(text string) string { return naming(text, "the node") }
