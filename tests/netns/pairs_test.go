@@ -30,7 +30,7 @@ var newAddress = pair{
 }
 
 var oneOfTwoAddresses = pair{
-	kind: events.WhereAddress, says: `Only {A} fails; {B} answers`, first: `{A}`, firstKind: events.WhereApplication,
+	kind: events.WhereAddress, says: `^{A} fails; {B} answered when it was last tried`, first: `{A}`, firstKind: events.WhereApplication,
 	causes: [2]fault{
 		{name: "broken-backend", play: firstOfTwoCrashes, untrue: filterActs},
 		{name: "filtered-backend", play: twoAddresses, at: hosts, rule: request + " reject with tcp reset", untrue: serverActs},

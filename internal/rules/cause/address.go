@@ -85,6 +85,18 @@ func (f *facts) workingAddresses() (all []netip.Addr) {
 	return distinct(all)
 }
 
+// answeredInRun returns the addresses that are known to have worked in a vote's own run. If the run failed after it had connected, the prober
+// may have added what it found in the background, minutes ago.
+func answeredInRun(v events.NodeVote) []netip.Addr {
+	if v.Probe.Failed == events.PhaseTLS || v.Probe.Failed == events.PhaseAnswer {
+		return nil
+	}
+	return addresses(v, false)
+}
+
+// answeredEarlier reports whether no vote shows that a working address still answers. It may have died since it was tried.
+func (f *facts) answeredEarlier(a netip.Addr) bool { return !slices.Contains(f.answerNow, a) }
+
 // named returns the addresses that the failing nodes get for the name, as far as they say.
 func (f *facts) named() (all []netip.Addr) {
 	for _, v := range f.failing {
@@ -113,6 +125,9 @@ func otherAddressWorks(f *facts) string {
 		return ""
 	case !oneNodeCompared:
 		text = fmt.Sprintf("%s for %s; %s %s.", f.addressesFail(), list(nodesOf(f.failing)), answer, list(nodesOf(f.working)))
+	case slices.ContainsFunc(good, f.answeredEarlier):
+		text = fmt.Sprintf("%s; %s last tried, which may be minutes ago.", f.addressesFail(),
+			subject(texts(good), "answered when it was", "answered when they were"))
 	case len(untried) > 0:
 		text = fmt.Sprintf("%s; %s.", f.addressesFail(), answer)
 	default:

@@ -11,6 +11,7 @@ import (
 const (
 	moved      = "name: The name now leads to 192.0.2.8; until 2026-03-14 03:11 UTC it led to 192.0.2.7."
 	badGateway = "application: All nodes get an answer with status 502."
+	lastTried  = " answered when it was last tried, which may be minutes ago."
 )
 
 func named(all ...netip.Addr) change { return func(p *events.Probe) { p.Named = all } }
@@ -72,11 +73,15 @@ func TestTheAddressThatFailsIsNamed(t *testing.T) {
 		{name: "the only one isn't", votes: gets502(named(host)), want: badGateway},
 		{
 			name: "the other works", votes: gets502(named(host, v6), attempt(v6, "", "")),
-			want: "address: Only 192.0.2.7 fails; 2001:db8::7 answers. 192.0.2.7 returns status 502.",
+			want: "address: 192.0.2.7 fails; 2001:db8::7" + lastTried + " 192.0.2.7 returns status 502.",
 		},
 		{
-			name: "one has missed the renewal", want: "address: Only 192.0.2.7 fails; 192.0.2.8 answers. At 192.0.2.7, all nodes get a certificate that has expired.",
+			name: "one has missed the renewal", want: "address: 192.0.2.7 fails; 192.0.2.8" + lastTried + " At 192.0.2.7, all nodes get a certificate that has expired.",
 			votes: both(handshake, events.FaultExpired, named(host, second), attempt(second, "", ""), func(p *events.Probe) { p.Place = 1 }),
+		},
+		{
+			name: "and a node's vote says so", votes: gets502(named(host, v6), attempt(v6, "", "")).and(ok("tokyo", 5, address(v6))),
+			want: "address: Only 192.0.2.7 fails; 2001:db8::7 answers. 192.0.2.7 returns status 502.",
 		},
 		{
 			name: "a third wasn't tried", votes: both(connect, refused, named(host, second, v6), attempt(second, "", "")),
@@ -99,7 +104,7 @@ func TestAnAddressAnswersUntilANodeFailsThere(t *testing.T) {
 	}
 }
 
-func TestAnAddressAnswersForTenMinutes(t *testing.T) {
+func TestAnAnswerIsRememberedForTenMinutes(t *testing.T) {
 	const only = "address: Only 192.0.2.7 fails; 192.0.2.8 answers."
 	for fault, later := range map[events.Fault]string{refused: closed + " The check fails at 192.0.2.7, one of the name's addresses.", timeout: ""} {
 		fails := func(start float64, c ...change) votes {
@@ -108,9 +113,12 @@ func TestAnAddressAnswersForTenMinutes(t *testing.T) {
 		}
 		e := cause.Evidence{Test: "https", Since: at(0), Watched: at(0), Tried: cause.AddTried(nil, fails(0, attempt(second, "", ""))[0])}
 		var d cause.Diagnosis
-		for i, want := range []string{only, only, later} {
+		for i, want := range []string{only, "address: 192.0.2.7 fails; 192.0.2.8" + lastTried, later} {
 			start := float64(i) * 400
 			e.Votes = fails(start)
+			if i == 0 {
+				e.Votes = fails(start, attempt(second, "", ""))
+			}
 			d, _ = d.Revise(cause.Locate(e), nil, at(start))
 			if got := said(d); got != want {
 				t.Errorf("%s after %v s: got %q, want %q", fault, start, got, want)

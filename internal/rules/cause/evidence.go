@@ -50,12 +50,14 @@ type facts struct {
 	unclear bool // a node fails in an unknown phase, or not at the host
 
 	addresses []netip.Addr // that fail, sorted
+	answerNow []netip.Addr // that have worked in the run of a failing or working vote
 	move      *move        // nil unless the name has lost the address that worked
 	signs     []sign
 	paths     []path
 }
 
 func sift(e Evidence) *facts {
+	asSent := e.Votes
 	e.Votes = slices.Clone(e.Votes)
 	f := &facts{Evidence: e}
 	for i, v := range e.Votes {
@@ -65,7 +67,7 @@ func sift(e Evidence) *facts {
 		}
 	}
 	f.Known = moment.Later(f.Known, f.Since)
-	for _, v := range e.Votes {
+	for i, v := range e.Votes {
 		switch {
 		case f.isPending(v):
 			f.pending = append(f.pending, v.Node)
@@ -74,6 +76,7 @@ func sift(e Evidence) *facts {
 			f.unclear = true
 			f.until = moment.Later(f.until, started(v))
 		default:
+			f.answerNow = append(f.answerNow, answeredInRun(asSent[i])...)
 			v = f.withTried(v)
 			f.failing = append(f.failing, v)
 			f.until = moment.Later(f.until, lastTried(v))
@@ -153,6 +156,7 @@ func (f *facts) addWorking(v events.NodeVote) {
 	}
 	if p := v.Probe; f.ranDuring(v) && p != nil && !p.Elsewhere && p.Address.IsValid() {
 		f.working = append(f.working, v)
+		f.answerNow = append(f.answerNow, answeredInRun(v)...)
 	} else {
 		f.doubt = true
 	}

@@ -149,7 +149,11 @@ func (f *facts) lines() []string {
 		p := v.Probe
 		g.add(v.Node, outcome(doorOf(p), events.Attempt{Address: p.Address, Failed: p.Failed, Fault: p.Fault}))
 		for _, a := range p.Others {
-			g.add(v.Node, outcome(doorOf(p), a))
+			if a.Failed == "" && f.answeredEarlier(a.Address) {
+				g.add(v.Node, fmt.Sprintf("got|got the expected answer from %s when it was last tried", a.Address))
+			} else {
+				g.add(v.Node, outcome(doorOf(p), a))
+			}
 		}
 	}
 	for _, v := range f.working {

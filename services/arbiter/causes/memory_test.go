@@ -35,7 +35,7 @@ func TestOtherAddressesAreTriedOnce(t *testing.T) {
 				w.start(3)
 			}
 			w.runs(web, refused, nodes...)
-			w.want("Only 192.0.2.7 fails; 192.0.2.8 answers.", 0)
+			w.want("192.0.2.7 fails; 192.0.2.8 answered when it was last tried, which may be minutes ago.", 0)
 		}
 	})
 }
