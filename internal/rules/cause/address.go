@@ -134,6 +134,9 @@ func otherAddressWorks(f *facts) string {
 		text = fmt.Sprintf("Only %s; %s.", f.addressesFail(), answer)
 	}
 	if status := f.status(); status != "" {
+		if f.soundsHealthy() {
+			status += ", but not the expected answer"
+		}
 		text += " " + subject(texts(f.observedAt()), "returns", "return") + " " + status + "."
 	}
 	if fault := f.handshakeFault(); fault != "" {

@@ -77,6 +77,8 @@ func answerFails(f *facts) string {
 		return ""
 	}
 	switch {
+	case f.status() != "" && f.soundsHealthy():
+		return f.who("gets", "get") + " an answer with " + f.status() + ", but not the expected one."
 	case f.status() != "":
 		return f.who("gets", "get") + " an answer with " + f.status() + "."
 	case f.failBy(events.FaultWrong):
@@ -107,6 +109,14 @@ func (f *facts) status() string {
 	}
 	slices.Sort(codes)
 	return "status " + strings.Join(slices.Compact(codes), " or ")
+}
+
+// firstError is the lowest status that means an error in HTTP, SMTP and FTP.
+const firstError = 400
+
+// soundsHealthy reports whether a failing node's status doesn't explain by itself why the check fails.
+func (f *facts) soundsHealthy() bool {
+	return !f.all(func(p *events.Probe) bool { return p.Status >= firstError })
 }
 
 // waited returns " for 60 s", with the shortest wait for an answer; nothing if that is no whole second.

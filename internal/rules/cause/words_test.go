@@ -19,3 +19,21 @@ func TestAnAnswerFromTheBackgroundIsInThePast(t *testing.T) {
 		"fra and nyc get an unexpected answer from 192.0.2.7 on port 443.",
 		"fra and nyc got the expected answer from 192.0.2.8 when it was last tried.")
 }
+
+func TestAStatusThatSoundsHealthy(t *testing.T) {
+	gets := func(code uint16, c ...change) votes {
+		return both(answer, events.FaultWrong, append(c, status(code))...)
+	}
+	tell(t, []story{
+		{name: "a page in place of a WebSocket", votes: gets(200), want: "application: All nodes get an answer with status 200, but not the expected one."},
+		{name: "the first error", votes: gets(400), want: "application: All nodes get an answer with status 400."},
+		{
+			name: "a redirect for one node", votes: votes{gets(302)[0], gets(502)[1]},
+			want: "application: All nodes get an answer with status 302 or 502, but not the expected one.",
+		},
+		{
+			name: "at one address", votes: gets(200, attempt(second, "", "")),
+			want: "address: 192.0.2.7 fails; 192.0.2.8" + lastTried + " 192.0.2.7 returns status 200, but not the expected answer.",
+		},
+	})
+}
