@@ -147,7 +147,7 @@ func (f *facts) lines() []string {
 	var g groups
 	for _, v := range f.failing {
 		p := v.Probe
-		g.add(v.Node, outcome(doorOf(p), events.Attempt{Address: p.Address, Failed: p.Failed, Fault: p.Fault}))
+		g.add(v.Node, f.failure(p))
 		for _, a := range p.Others {
 			if a.Failed == "" && f.answeredEarlier(a.Address) {
 				g.add(v.Node, fmt.Sprintf("got|got the expected answer from %s when it was last tried", a.Address))
@@ -176,6 +176,7 @@ func (f *facts) lines() []string {
 	}
 	for _, s := range f.signsThat(func(s sign) bool { return s.silent() || s.alive() && !s.late }) {
 		switch {
+		case s.silent() && s.door == f.door() && f.refused(): // Another check meets the same filter.
 		case s.answered && s.door.transport == "": // That server may hang, too.
 			g.add(s.node, fmt.Sprintf("connects|connect to %s %s", s.address, s.door.at()))
 		case s.answered:
@@ -189,6 +190,19 @@ func (f *facts) lines() []string {
 		lines[i] += "."
 	}
 	return lines[:min(len(lines), events.MaxEvidence)]
+}
+
+// failure says how a run failed. A filter that refuses with ICMP makes the host look unreachable, and may not answer every packet.
+func (f *facts) failure(p *events.Probe) string {
+	refusedInTrace := p.Unreached() && p.Address.IsValid() && f.refused()
+	switch {
+	case !refusedInTrace:
+		return outcome(doorOf(p), events.Attempt{Address: p.Address, Failed: p.Failed, Fault: p.Fault})
+	case p.Fault == events.FaultUnreachable:
+		return fmt.Sprintf(`is|are refused at %s %s, with the error "unreachable"`, p.Address, doorOf(p).at())
+	default:
+		return fmt.Sprintf("times|time out at %s %s", p.Address, doorOf(p).at())
+	}
 }
 
 // outcome says how one address did in a run.

@@ -37,3 +37,19 @@ func TestAStatusThatSoundsHealthy(t *testing.T) {
 		},
 	})
 }
+
+// A filter on the host that says "administratively prohibited" makes the connection fail as unreachable. It limits how often it says so.
+func TestARefusalIsNoSilence(t *testing.T) {
+	s := story{
+		votes:   votes{run("fra", 0, connect, unreachable), silent("nyc", 10)},
+		results: results{sibling("api", run("fra", 6, connect, unreachable)), sibling("ping", ok("fra", 7, icmp))},
+		traces:  traced(events.TraceRefused, gateway).when(5).by("fra"),
+		want:    closed,
+	}
+	tell(t, []story{s})
+	wantLines(t, s,
+		`fra is refused at 192.0.2.7 on port 443, with the error "unreachable".`,
+		"nyc times out at 192.0.2.7 on port 443.",
+		"fra traces the path to its end, where the connection is refused.",
+		"fra gets an answer from 192.0.2.7 to ping.")
+}
