@@ -23,6 +23,7 @@ type plannedFile struct {
 // Scope says which sources a catalog has.
 type Scope int
 
+// The scopes.
 const (
 	AllSources  Scope = iota // the folder and the other sources of its cluster
 	FolderAlone              // no cluster was asked, so another source may have what the folder lacks
