@@ -172,7 +172,7 @@ func (k *course) noteStatus(code int) {
 // maxStatus is the highest code with three digits.
 const maxStatus = 999
 
-// noteNoMessage stores that the conversation has worked, and that the awaited message hasn't come in time.
+// noteNoMessage stores that the conversation has worked, and that no message at all has come in time.
 func (k *course) noteNoMessage() {
 	k.change(func(l *leg) { l.fault, l.noted = faultNoMessage, true })
 }

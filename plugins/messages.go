@@ -63,10 +63,10 @@ func (a *awaited) missed(ctx context.Context, c *call, conn *talk, pings *pinged
 		o = fail("%s, but no %s came within %s%s", state, a.what(), fineSpan(c.budget), a.seen())
 		if pings.answered(time.Now()) {
 			c.course.noteNoMessage()
-			return o
+		} else {
+			c.course.note(err)
+			o.text += "; a ping got no answer"
 		}
-		c.course.note(err)
-		o.text += "; a ping got no answer"
 	default:
 		o = c.lost(ctx, conn, protocol, "before a "+a.what()+" came", err)
 		o.text += a.seen()

@@ -83,10 +83,10 @@ pub -r -t live -m old; while sleep 0.2; do pub -t live -m fresh; done & true`)
 	})
 	fails(t, "check_mqtt", []failure{
 		{"no message", topic("garden/#", brief), "answer no_message", "garden/#"},
-		{"a wrong answer", topic("home/door", "-e", "open", brief), "answer no_message", "closed"},
-		{"the text only in the topic", topic("home/door", "-e", "door", brief), "answer no_message", ""},
+		{"a wrong answer", topic("home/door", "-e", "open", brief), "answer wrong", "closed"},
+		{"the text only in the topic", topic("home/door", "-e", "door", brief), "answer wrong", ""},
 		{"only a retained message", topic("home/door", "--no-retained", brief), "answer no_message", "retained"},
-		{"the text only in the retained message", topic("live", "--no-retained", "-e", "old", brief), "answer no_message", ""},
+		{"the text only in the retained message", topic("live", "--no-retained", "-e", "old", brief), "answer wrong", "fresh"},
 	})
 }
 
