@@ -177,13 +177,16 @@ func TestEvidenceOfEndpoints(t *testing.T) {
 		{"grpc hangs", "grpc 127.0.0.1 -t 0.2 -p " + serve(t, grpcServer(hangingHandler)), stalled},
 		{"a silent socket", socket + serve(t, socketSays()), stalled},
 		{"other messages", socket + serve(t, socketSays("\x81\x02no")), wrong},
+		{"other messages, and pongs", socket + serve(t, socketServer("", socketAnswers(pong+"\x81\x02no", ""))), wrong},
+		{"a message, and a drop", "websocket 127.0.0.1:" + serve(t, socketServer("", quits("\x81\x02no"))), "fail 127.0.0.1 answer closed"},
 		{"a socket without life", "websocket -t 0.2 127.0.0.1:" + serve(t, socketSays()), stalled},
 		{"a dropped socket", "websocket 127.0.0.1:" + serve(t, socketServer("", closing)), "fail 127.0.0.1 answer closed"},
 		{"a closed socket", socket + serve(t, socketSays("\x88\x00")), "fail 127.0.0.1 answer closed"},
 		{"a silent topic", broker + serve(t, brokerSays(accepted, granted)), noMessage},
 		{"a broker that freezes", broker + serve(t, func(c net.Conn) { brokerQuits(accepted, granted)(c); silent(c) }), stalled},
 		{"a socket that only answers pings", socket + serve(t, socketServer("", socketAnswers("\x8a\x00", ""))), noMessage},
-		{"other payloads", broker + serve(t, brokerSays(accepted, granted+published(0, "a", "no"))), noMessage},
+		{"other payloads", broker + serve(t, brokerSays(accepted, granted+published(0, "a", "no"))), wrong},
+		{"an ignored retained one", "mqtt 127.0.0.1 --topic a --no-retained -t 0.2 -p " + serve(t, brokerSays(accepted, granted+published(1, "a", "no"))), noMessage},
 	})
 }
 

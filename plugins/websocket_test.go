@@ -59,12 +59,28 @@ func healthySocket(c net.Conn) { socketAnswers(pong, goodbye)(c) }
 func TestWebSocketNeedsASignOfLife(t *testing.T) {
 	t.Parallel()
 	answers := func(ping, closing string) func(net.Conn) { return socketServer("", socketAnswers(ping, closing)) }
+	const hi, dropped = "\x81\x02hi", "after a message, without a pong or a closing frame"
+	greets := func(then func(net.Conn)) func(net.Conn) {
+		return socketServer("", func(c net.Conn) {
+			_, _ = io.WriteString(c, hi)
+			then(c)
+		})
+	}
 	const lifeless, ended = "before a pong or a message came", "ended it at once"
 	// The long timeout shows a run that waits for it.
 	send, brief, long := []string{"-s", "hello"}, []string{"-t", "0.3"}, []string{"-t", "10m"}
 	runVerdictCases(t, "check_websocket", []verdictCase{
 		{"only a pong", answers(pong, ""), long, exitOK, "is open"},
-		{"only a message", socketServer("", quits("\x81\x02hi")), long, exitOK, "is open"},
+		{"only a message", socketSays(hi), long, exitOK, "is open"},
+		{"a message, and the end of TCP for a goodbye", greets(func(c net.Conn) { clientFrame(c); clientFrame(c) }), long, exitOK, "is open"},
+		{"a message, and half of the next", socketSays(hi, "\x81\x09hi"), long, exitOK, "is open"},
+		{"a message, a pong, and a drop", greets(func(c net.Conn) { clientFrame(c); quits(pong)(c) }), nil, exitOK, "is open"},
+		{"a message, its goodbye, and a drop", greets(quits(goodbye)), nil, exitOK, "is open"},
+		{"a feed that never reads", greets(endless("\x81\x7d" + strings.Repeat("x", 125))), long, exitOK, "is open"},
+		{"a message, and a drop", greets(closing), nil, exitFail, dropped},
+		{"two messages, and a drop", greets(quits(hi)), nil, exitFail, dropped},
+		{"a message, and a reset", greets(readReset), nil, exitFail, dropped},
+		{"a message, and an error for an answer", greets(socketAnswers("", "\x88\x02\x03\xf3")), nil, exitFail, ended + ": code 1011"},
 		{"a message without an end", socketServer("", func(c net.Conn) {
 			quits("\x81\x7f\x00\x00\x01\x00\x00\x00\x00\x00")(c)
 			endless(strings.Repeat("x", 4096))(c)
