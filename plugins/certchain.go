@@ -44,16 +44,16 @@ func inspect(certs []*x509.Certificate, name string, roots *x509.CertPool, now t
 	var invalid x509.CertificateInvalidError
 	switch {
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && invalid.Cert != nil:
-		f.hold(append(sentChain(certs), invalid.Cert)) // one of the others isn't valid today
+		f.hold(append(sentChain(certs), invalid.Cert), certs) // one of the others isn't valid today
 		return f, now
 	case err != nil:
 		f.trust = chainError{err, certs}
-		f.hold(sentChain(certs))
+		f.hold(sentChain(certs), certs)
 		return f, now
 	}
 	for _, chain := range chains {
 		other := f
-		other.hold(chain)
+		other.hold(chain, certs)
 		if other.ends.After(f.ends) {
 			f = other
 		}
@@ -61,8 +61,8 @@ func inspect(certs []*x509.Certificate, name string, roots *x509.CertPool, now t
 	return f, now
 }
 
-// hold stores how long all certificates of a chain are valid.
-func (f *findings) hold(chain []*x509.Certificate) {
+// hold stores how long all certificates of a chain are valid. Sent has the certificates as the server sent them.
+func (f *findings) hold(chain, sent []*x509.Certificate) {
 	f.last, f.begins, f.ends = chain[0], chain[0].NotBefore, chain[0].NotAfter
 	for _, c := range chain[1:] {
 		if c.NotAfter.Before(f.ends) {
@@ -72,7 +72,7 @@ func (f *findings) hold(chain []*x509.Certificate) {
 			f.begins = c.NotBefore
 		}
 	}
-	f.place = placeIn(chain, f.last)
+	f.place = placeIn(sent, f.last)
 }
 
 // sentChain returns the chain from the server's own certificate upwards, as far as the server sent it.

@@ -31,8 +31,10 @@ func TestWhichCertificateHasExpired(t *testing.T) {
 	}{
 		{"its own", []issued{ended(middle, "127.0.0.1"), middle}, ownPlace, "certificate of 127.0.0.1 expired"},
 		{"its issuer's", []issued{valid(oldMiddle, "127.0.0.1"), oldMiddle}, chainPlace{number: 2}, `intermediate certificate "CN=Old Middle" in the chain`},
-		{"sent in another order", []issued{valid(lower, "127.0.0.1"), oldMiddle, lower}, chainPlace{number: 3}, `intermediate certificate "CN=Old Middle"`},
-		{"a root that isn't sent", []issued{valid(belowOldRoot, "127.0.0.1"), belowOldRoot}, chainPlace{3, true}, `root certificate "CN=Old Root"`},
+		{"sent in another order", []issued{valid(lower, "127.0.0.1"), oldMiddle, lower}, chainPlace{number: 2}, `intermediate certificate "CN=Old Middle"`},
+		{"a root that isn't sent", []issued{valid(belowOldRoot, "127.0.0.1"), belowOldRoot}, chainPlace{root: true}, `root certificate "CN=Old Root"`},
+		{"a root that is sent", []issued{valid(belowOldRoot, "127.0.0.1"), oldRoot, belowOldRoot}, chainPlace{2, true}, `root certificate "CN=Old Root"`},
+		{"after the root", []issued{valid(oldMiddle, "127.0.0.1"), root, oldMiddle}, chainPlace{number: 3}, `intermediate certificate "CN=Old Middle"`},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -14,25 +14,21 @@ type expiry struct {
 	chainPlace
 }
 
-// chainPlace is where a certificate stands in its chain.
+// chainPlace is where a certificate stands among those that the server sent, and so in its chain file.
 type chainPlace struct {
-	number int  // 1 is the server's own, 2 its issuer's; 0: unknown
+	number int  // 1 is the server's own; 0: it wasn't sent, or that is unknown
 	root   bool // it is a root authority's
 }
 
 // ownPlace is that of the server's own certificate.
 var ownPlace = chainPlace{number: 1}
 
-// placeIn returns the place of a certificate in a chain that begins with the server's own. A root needn't be in the chain.
-func placeIn(chain []*x509.Certificate, cert *x509.Certificate) chainPlace {
-	if cert.Equal(chain[0]) {
+// placeIn returns the place of a certificate among those that a server sent, its own first. One from this node's store gets no number.
+func placeIn(sent []*x509.Certificate, cert *x509.Certificate) chainPlace {
+	if cert.Equal(sent[0]) {
 		return ownPlace
 	}
-	place := chainPlace{root: issuedBy(cert, cert)}
-	if i := slices.IndexFunc(chain, func(c *x509.Certificate) bool { return issuedBy(c, cert) }); i >= 0 {
-		place.number = i + 2
-	}
-	return place
+	return chainPlace{number: slices.IndexFunc(sent, cert.Equal) + 1, root: issuedBy(cert, cert)}
 }
 
 // issuedBy reports whether a certificate names another one as its issuer.
@@ -54,7 +50,7 @@ func placeOf(cert *x509.Certificate, err error) chainPlace {
 	if !ok {
 		return chainPlace{}
 	}
-	return placeIn(sentChain(chain.sent[:min(len(chain.sent), maxShown)]), cert)
+	return placeIn(chain.sent[:min(len(chain.sent), maxShown)], cert)
 }
 
 // distrust returns the fault of a chain that leads to no known authority.
