@@ -44,6 +44,18 @@ func (u unit) value(text string) (int, error) {
 	return int(n), nil
 }
 
+// step reads what follows a slash. People write */90 for "every 90 minutes", but cron runs that once an hour, so the error names both.
+func (u unit) step(text string) (int, error) {
+	steps := unit{name: "step of the " + u.name, low: 1, high: u.high - u.low + 1}
+	step, err := steps.value(text)
+	n, _ := strconv.ParseUint(text, 10, 16) // 0 unless it is a number
+	letter, isPeriod := map[unit]string{seconds: "s", minutes: "m", hours: "h", days: "d"}[u]
+	if !isPeriod || int(n) <= steps.high {
+		return step, err
+	}
+	return 0, fmt.Errorf("%w; cron runs */%d like a plain %d; if your job does run every %d %ss, write: every %d%s", err, n, u.low, n, u.name, n, letter)
+}
+
 // fields reads lists of values, and remembers the first mistake.
 type fields struct {
 	to  string // between the ends of a range
@@ -73,7 +85,7 @@ func (f *fields) item(u unit, item string, down bool) (from, to, step int, err e
 	span, stepText, stepped := strings.Cut(item, "/")
 	step = 1
 	if stepped {
-		if step, err = (unit{name: "step of the " + u.name, low: 1, high: u.high - u.low + 1}).value(stepText); err != nil {
+		if step, err = u.step(stepText); err != nil {
 			return 0, 0, 0, err
 		}
 	}
