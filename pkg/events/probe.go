@@ -67,7 +67,7 @@ type Probe struct {
 	Failed    Phase     `json:"failed,omitempty"`    // empty if the run didn't fail, or the plugin can't tell in which phase
 	Fault     Fault     `json:"fault,omitempty"`     // empty if the plugin can't tell
 	Expired   time.Time `json:"expired,omitzero"`    // with FaultExpired
-	Place     uint8     `json:"place,omitempty"`     // with FaultExpired: that certificate's place in the chain; 1 is the server's own, 0 unknown
+	Place     uint8     `json:"place,omitempty"`     // with FaultExpired: that certificate's place among those sent; 1 is the server's own, 0 unknown or not sent
 	Root      bool      `json:"root,omitempty"`      // that certificate is a root authority's
 	Status    uint16    `json:"status,omitempty"`    // the code of the answer that made the run fail: HTTP's, or that of SMTP or FTP
 	Lost      bool      `json:"lost,omitempty"`      // packets were lost: some pings, or a part of the connection that failed
