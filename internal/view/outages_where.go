@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -29,6 +30,28 @@ func AddDiagnoses(ctx context.Context, b *bus.Bus, all []Outage) {
 	err := store.NewDiagnoses(b).Refresh(ctx, opened)
 	for i, o := range opened {
 		all[i].Where, all[i].WhereUnread = o.Where, err != nil && o.Alert == nil
+	}
+	markUnconfirmed(ctx, b, all)
+}
+
+// markUnconfirmed marks the sentences of open outages that the present results don't support. If no node answers, it marks none.
+func markUnconfirmed(ctx context.Context, b *bus.Bus, all []Outage) {
+	speaksOfNow := func(o Outage) bool { return o.State == OutageOpen && o.Where != nil }
+	if !slices.ContainsFunc(all, speaksOfNow) {
+		return
+	}
+	states, err := b.AskStates(ctx, events.StatesRequest{Unusual: true, Blind: 1})
+	if err != nil {
+		return
+	}
+	latest := map[events.Check][]events.NodeVote{}
+	for _, c := range states.Described {
+		latest[c.Check] = c.Votes
+	}
+	for i, o := range all {
+		if speaksOfNow(o) {
+			all[i].Where = cause.AsOfNow(o.Where, latest[o.Check], o.Agree)
+		}
 	}
 }
 
@@ -107,5 +130,7 @@ func withTraces(ctx context.Context, b *bus.Bus, o Outage) Outage {
 	if d != nil {
 		o.Where, o.Traces = d.Where, d.Traces
 	}
-	return o
+	one := []Outage{o}
+	markUnconfirmed(ctx, b, one)
+	return one[0]
 }

@@ -123,6 +123,7 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 		data.Note = b.Known().Checks[c].Note
 		if data.Closed.IsZero() {
 			data.Quiet, data.Together = b.Quiet(c, d.now()), b.Together(c.Host)
+			data.Where = b.WhereNow(&data.Span, d.now())
 		}
 	})
 	data.Story = data.Span.Story(data.Closing)

@@ -86,6 +86,27 @@ func TestWhereAnOutageBreaks(t *testing.T) {
 	s.untilGone(check, "Last words.")
 }
 
+// An outage stays open while its check is blind, but its sentence is no longer about the present.
+func TestWhereABlindCheckBroke(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{})
+	s.configure(shop)
+	o := opening(shop, "timeout")
+	o.Where = &events.Where{Kind: events.WhereHost, Text: "Nothing answers."}
+	_, err := s.bus.Propose(t.Context(), o, 0)
+	must(t, err)
+	pages := []string{"/outage/" + o.Outage, "/check/" + shop.String(), "/why/" + shop.String()}
+	s.result(shop, "fra", events.Unknown, "the client certificate has expired")
+	for _, page := range pages {
+		s.until(page, "Seen earlier, but not confirmed now: Nothing answers.")
+	}
+	s.result(shop, "fra", events.Fail, "timeout")
+	s.result(shop, "nyc", events.Fail, "timeout")
+	for _, page := range pages {
+		s.untilGone(page, "Seen earlier")
+	}
+}
+
 // A check that is down for one node shows that node's path only as long as the node fails, without a break and in the same way.
 func TestWhereOneNodeBreaks(t *testing.T) {
 	t.Parallel()

@@ -88,6 +88,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 		if s.Check == c && s.Closed.IsZero() && !s.Opened.IsZero() {
 			one := *s
 			one.Quiet, one.Together = d.Quiet, b.Together(c.Host)
+			one.Where = b.WhereNow(s, now)
 			d.Open, d.Report = &one, s.Report
 		}
 	}

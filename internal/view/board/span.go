@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
@@ -179,6 +180,14 @@ func (b *Board) Diagnosis(outage string, where *events.Where, seq uint64) (news 
 		s.Where, s.diagnosed = where, seq
 	}
 	return news
+}
+
+// WhereNow returns where an open outage breaks, marked as old if the present results don't support it.
+func (b *Board) WhereNow(s *Span, now time.Time) *events.Where {
+	if s.Where == nil {
+		return nil
+	}
+	return cause.AsOfNow(s.Where, b.Latest(s.Check, now), s.Agree)
 }
 
 // Remark adds a remark.

@@ -36,17 +36,30 @@ func TestOperatorsReadDiagnoses(t *testing.T) {
 		return len(e.Results) == 1 && e.Results[0].Response != 0 && e.Results[0].Probe != nil && w != nil && w.Text == "one node"
 	})
 
+	const old = "Seen earlier, but not confirmed now: all nodes"
 	_, err := member.Propose(ctx, outage(events.Opened, "o1", now, now), 0)
 	must(t, err)
 	testkit.Eventually(t, "the outage's diagnosis is read", func() bool {
 		w := why.Explain(gather(ctx)).Where
-		return w != nil && w.Text == "all nodes"
+		return w != nil && w.Text == old // Only one node has a result.
 	})
 	all, err := view.Outages(ctx, operator, view.OutageFilter{})
 	must(t, err)
 	testkit.Eventually(t, "the list has it", func() bool {
 		view.AddDiagnoses(ctx, operator, all)
 		return all[0].Where != nil && !all[0].WhereUnread
+	})
+
+	blind := events.DescribedCheck{Votes: []events.NodeVote{{Node: "sgp", Site: "sgp", Vote: events.None, Status: events.Unknown, Time: now}}}
+	blind.Check = www
+	arbiter, err := member.AnswerStates(func(_ events.StatesRequest, send func(*events.States, bool) error) error {
+		return send(&events.States{Node: "sgp", Described: []events.DescribedCheck{blind}}, false)
+	})
+	must(t, err)
+	t.Cleanup(arbiter.Stop)
+	testkit.Eventually(t, "the list marks the sentence of a blind check", func() bool {
+		view.AddDiagnoses(ctx, operator, all)
+		return all[0].Where != nil && all[0].Where.Text == old
 	})
 
 	over, cancel := context.WithCancel(ctx)

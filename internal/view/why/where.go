@@ -45,11 +45,20 @@ func (m *incident) where() (*events.Where, []events.Trace) {
 	case !needed:
 		return nil, nil
 	case d != nil && d.Outage == outage && (outage != "" || StillFails(m.Results, d.Time, m.Now)):
-		return d.Where, d.Traces
+		return m.asOfNow(d.Where), d.Traces
 	case m.opened != nil:
-		return m.opened.Where, nil
+		return m.asOfNow(m.opened.Where), nil
 	}
 	return nil, nil
+}
+
+// asOfNow marks the sentence of an open outage if the present results don't support it.
+func (m *incident) asOfNow(w *events.Where) *events.Where {
+	isOpen := m.opened != nil && m.closed == nil
+	if !isOpen {
+		return w
+	}
+	return cause.AsOfNow(w, m.resultsAt(m.Now), m.opened.Agree)
 }
 
 // StillFails reports whether a diagnosis of a time, without an outage, is about the present. results are the check's, oldest first.
