@@ -60,6 +60,8 @@ func (f *facts) expiry() string {
 	find := f.who("finds", "find") // A root comes from the node's own store.
 	samePlace := f.all(func(p *events.Probe) bool { return p.Place == first.Place && p.Root == first.Root })
 	switch {
+	case samePlace && first.Root && first.Place == 0: // The server hasn't sent it.
+		return find + " that the root certificate of the chain " + expired
 	case !samePlace || first.Place == 0:
 		return find + " that a certificate of the chain " + expired
 	case first.Place == 1:

@@ -47,6 +47,10 @@ func TestOneSentenceForTwoCauses(t *testing.T) {
 			want: "tls: All nodes find that the intermediate certificate, number 2 in the chain," + when,
 		},
 		{
+			name: "the nodes have an old root, or the authority has ended", votes: expired(0, true),
+			want: "tls: All nodes find that the root certificate of the chain" + when,
+		},
+		{
 			name: "the server sends an old root, or the nodes have one", votes: expired(3, true),
 			want: "tls: All nodes find that the root certificate, number 3 in the chain," + when,
 		},
