@@ -112,11 +112,9 @@ func (s *Status) problemsOnce(time.Time) (found []Finding) {
 
 // blindOnce lists the blind checks by their reason.
 func (s *Status) blindOnce(time.Time) (found []Finding) {
-	gist := func(b board.BlindCheck) string {
-		return fmt.Sprint(b.Able, b.Agree, alike.Gist(strings.Join(b.Why, "\n"), b.String(), b.Host))
-	}
+	isOpen := slices.ContainsFunc(s.Troubles, func(t events.Trouble) bool { return t.Kind == events.TroubleBlind })
 	more := s.MoreBlind
-	for i, group := range alike.Groups(s.Blind, gist) {
+	for i, group := range alike.Groups(s.Blind, board.BlindCheck.Cause) {
 		if i >= MostBlind {
 			more += len(group)
 			continue
@@ -126,16 +124,14 @@ func (s *Status) blindOnce(time.Time) (found []Finding) {
 			others = append(others, b.String())
 		}
 		f := s.blindFinding(group[0])
+		if isOpen { // These lines stand for the trouble.
+			f.Remedy = cmp.Or(f.Remedy, group[0].Remedy())
+		}
 		f.Text += alike.SameFor(others)
 		found = append(found, f)
 	}
 	if more > 0 {
 		found = append(found, Finding{What: "BLIND", Text: fmt.Sprintf("and %d more", more)})
-	}
-	i := slices.IndexFunc(s.Troubles, func(t events.Trouble) bool { return t.Kind == events.TroubleBlind })
-	if i >= 0 && len(found) > 0 { // These lines stand for the trouble.
-		last := &found[len(found)-1]
-		last.Remedy = cmp.Or(last.Remedy, s.troubleFinding(s.Troubles[i]).Remedy)
 	}
 	return found
 }

@@ -56,3 +56,15 @@ func TestLostMajorityIsOneLine(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+// Another node would not help a check whose plugin says UNKNOWN. It would help one whose node is down.
+func TestEachBlindCauseHasItsRemedy(t *testing.T) {
+	s := Status{Troubles: []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}}}}
+	for _, why := range []string{"nyc is down", "fra reports UNKNOWN (c.pem has expired)"} {
+		s.Blind = append(s.Blind, board.BlindCheck{Check: events.Check{Host: "db", Test: "https"}, Agree: 2, Why: []string{why}})
+	}
+	got := s.blindOnce(time.Now())
+	if len(got) != 2 || !strings.HasPrefix(got[0].Remedy, "start or add a node") || !strings.HasPrefix(got[1].Remedy, "repair what the plugin") {
+		t.Errorf("%+v", got)
+	}
+}

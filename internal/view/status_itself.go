@@ -84,7 +84,7 @@ func (s *Status) troubleFinding(t events.Trouble) Finding {
 	if about := t.TroubleKey.String(); !strings.HasPrefix(text, about+" ") || !strings.Contains(text, Moment(t.Began)) {
 		text = fmt.Sprintf("%s, since %s: %s", about, Moment(t.Began), text)
 	}
-	return Finding{What: "TROUBLE", Text: text, Remedy: t.Remedy(bus.RoleOf(t.Node, s.Members.members))}
+	return Finding{What: "TROUBLE", Text: text, Remedy: board.Remedy(t, bus.RoleOf(t.Node, s.Members.members))}
 }
 
 // hasTrouble reports whether the log of troubles has the absence of a node.
@@ -130,7 +130,7 @@ func (s *Status) findBlind(time.Time) (found []Finding) {
 
 func (s *Status) blindFinding(b board.BlindCheck) Finding {
 	needed := events.Count(b.Agree, events.Voter(events.NodesHaveSites(s.Nodes)))
-	f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, because(b.Why))}
+	f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, b.Because())}
 	if len(b.Why) == 0 && b.Agree > 1 {
 		f.Remedy = "add a node, or set DMONITOR_AGREE=1 to trust a single node"
 	}
@@ -262,37 +262,4 @@ func (s *Status) findDifferences(time.Time) (found []Finding) {
 		})
 	}
 	return append(found, s.findFileConflicts()...)
-}
-
-// because joins sentences such as "fra is down", which begin with a node. Nodes with the same reason share it: "fra, nyc are down".
-func because(why []string) string {
-	if len(why) == 0 {
-		return ""
-	}
-	var reasons []string
-	nodes := map[string][]string{}
-	for _, sentence := range why {
-		node, reason, _ := strings.Cut(sentence, " ")
-		if nodes[reason] == nil {
-			reasons = append(reasons, reason)
-		}
-		nodes[reason] = append(nodes[reason], node)
-	}
-	for i, reason := range reasons {
-		who := nodes[reason]
-		if len(who) > 1 {
-			reason = inPlural(reason)
-		}
-		reasons[i] = strings.Join(who, ", ") + " " + reason
-	}
-	return ": " + strings.Join(reasons, "; ")
-}
-
-// inPlural adapts a reason of board.BlindCheck to several nodes.
-func inPlural(reason string) string {
-	verb, rest, _ := strings.Cut(reason, " ")
-	if many, ok := map[string]string{"is": "are", "has": "have", "reports": "report"}[verb]; ok {
-		verb = many
-	}
-	return verb + " " + strings.Replace(rest, " it can run", " they can run", 1)
 }

@@ -14,6 +14,7 @@ type Causes struct {
 	Urgent   []alike.Cause // because of these, people may not be notified of an outage
 	Calm     []alike.Cause
 	Troubles []OpenTrouble // without those that repeat one of the others
+	Blind    []BlindCause  // the lines below the trouble about blind checks
 }
 
 // Causes returns the problems and troubles by their cause.
@@ -30,6 +31,11 @@ func (o Overview) Causes() (c Causes) {
 			continue
 		}
 		t.Reason = alike.Reason(t.Trouble)
+		if t.Kind == events.TroubleBlind && o.blindReason != "" {
+			t.Reason = o.blindReason
+			t.Remedy = "" // Each cause has its own.
+			c.Blind = o.blindCauses
+		}
 		namesNoNodes := t.Kind == events.TroubleMajority && t.By == "" // The bus knows only their addresses.
 		if namesNoNodes && len(o.Absent) > 0 {
 			t.Reason += "; no message from " + alike.List(o.Absent)

@@ -44,6 +44,9 @@ type Overview struct {
 	Troubles  []OpenTrouble    `json:"troubles"`
 	Silences  []events.Silence `json:"silences"`  // in force
 	Dismissed []events.Round   `json:"dismissed"` // rounds of the last day that were no part of an outage, the newest first
+
+	blindReason string // see refreshBlind; empty: the trouble's own reason is shown
+	blindCauses []BlindCause
 }
 
 // Warned is a check that is up, with the warnings of the nodes.
@@ -84,6 +87,7 @@ func (b *Board) Overview(now time.Time) Overview {
 		return cmp.Or(b.Closed.Compare(a.Closed), strings.Compare(a.Check.String(), b.Check.String()))
 	})
 	b.count(&o, now)
+	b.refreshBlind(&o, now)
 	return o
 }
 
@@ -204,7 +208,7 @@ func (b *Board) HasMajority() bool { return b.cut == nil }
 
 func (b *Board) openTroubles() []OpenTrouble {
 	out := []OpenTrouble{}
-	add := func(t events.Trouble) { out = append(out, OpenTrouble{t, t.Remedy(b.role(t.Node))}) }
+	add := func(t events.Trouble) { out = append(out, OpenTrouble{t, Remedy(t, b.role(t.Node))}) }
 	if b.cut != nil {
 		add(*b.cut)
 	}

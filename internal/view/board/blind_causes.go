@@ -1,0 +1,125 @@
+package board
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// mostBlindCauses is how many causes of blind checks the web page lists. It counts the checks of the others.
+const mostBlindCauses = 5
+
+// BlindCause is one line about checks that are blind for the same reason.
+type BlindCause struct {
+	Text   string
+	Remedy string // empty if the next line has the same one
+}
+
+// Remedy returns what to do about a trouble. If a plugin runs and says UNKNOWN, it would say the same on a further node.
+func Remedy(t events.Trouble, role events.Role) string {
+	pluginAbstains := strings.Contains(t.Reason, " reports UNKNOWN") && !strings.Contains(t.Reason, events.OutputDropped)
+	if t.Kind == events.TroubleBlind && pluginAbstains {
+		return "repair what the plugin gives as its reason for UNKNOWN; dmonitor try HOST/TEST then asks all nodes again"
+	}
+	return t.Remedy(role)
+}
+
+// Remedy returns what to do about a blind check.
+func (b BlindCheck) Remedy() string {
+	return Remedy(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}, Reason: strings.Join(b.Why, "; ")}, events.RoleUnknown)
+}
+
+// Cause returns a key that checks share if they are blind for the same reason.
+func (b BlindCheck) Cause() string {
+	return fmt.Sprint(b.Able, b.Agree, alike.Gist(strings.Join(b.Why, "\n"), b.String(), b.Host))
+}
+
+// refreshBlind finds out what people read in place of an open trouble about blind checks, which has the count and an example from the time
+// when it was committed. If no node is up, nothing newer is known.
+func (b *Board) refreshBlind(o *Overview, now time.Time) {
+	isOpen := slices.ContainsFunc(o.Troubles, func(t OpenTrouble) bool { return t.Kind == events.TroubleBlind })
+	if !isOpen || o.NodesUp == 0 {
+		return
+	}
+	all := b.BlindChecks(now)
+	o.blindReason = countBlind(o.Blind, len(all)-o.Blind)
+	o.blindCauses = blindCauses(all)
+}
+
+// countBlind says how many checks are blind. The summary counts those with an open outage as DOWN, so they are named apart.
+func countBlind(blind, down int) string {
+	switch {
+	case down > 0 && blind > 0:
+		return fmt.Sprintf("too few nodes can run %s, and %d more with an open outage", events.Count(blind, "check"), down)
+	case down > 0:
+		return "too few nodes can run " + events.Count(down, "check") + " with an open outage"
+	case blind > 0:
+		return "too few nodes can run " + events.Count(blind, "check")
+	default:
+		return "some checks were blind, but none is now"
+	}
+}
+
+// blindCauses lists the causes, those with the most checks first.
+func blindCauses(all []BlindCheck) (lines []BlindCause) {
+	groups := alike.Groups(all[:min(len(all), events.MaxBlindListed)], BlindCheck.Cause)
+	slices.SortStableFunc(groups, func(a, b []BlindCheck) int { return cmp.Compare(len(b), len(a)) })
+	groups = groups[:min(len(groups), mostBlindCauses)]
+	more := len(all)
+	for i, group := range groups {
+		var names []string
+		for _, b := range group {
+			names = append(names, b.String())
+		}
+		first := group[0]
+		why := cmp.Or(first.Because(), fmt.Sprintf(": only %d of the %d needed votes can be cast", first.Able, first.Agree))
+		line := BlindCause{Text: alike.List(names) + why, Remedy: first.Remedy()}
+		if i+1 < len(groups) && groups[i+1][0].Remedy() == line.Remedy {
+			line.Remedy = ""
+		}
+		lines = append(lines, line)
+		more -= len(group)
+	}
+	if more > 0 {
+		lines = append(lines, BlindCause{Text: "and " + events.Count(more, "more check")})
+	}
+	return lines
+}
+
+// Because returns the end of a sentence about the check. Nodes with the same reason share it: ": fra, nyc are down".
+func (b BlindCheck) Because() string {
+	if len(b.Why) == 0 {
+		return ""
+	}
+	var reasons []string
+	nodes := map[string][]string{}
+	for _, sentence := range b.Why {
+		node, reason, _ := strings.Cut(sentence, " ")
+		if nodes[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		nodes[reason] = append(nodes[reason], node)
+	}
+	for i, reason := range reasons {
+		who := nodes[reason]
+		if len(who) > 1 {
+			reason = inPlural(reason)
+		}
+		reasons[i] = strings.Join(who, ", ") + " " + reason
+	}
+	return ": " + strings.Join(reasons, "; ")
+}
+
+// inPlural adapts a reason of BlindCheck to several nodes.
+func inPlural(reason string) string {
+	verb, rest, _ := strings.Cut(reason, " ")
+	if many, ok := map[string]string{"is": "are", "has": "have", "reports": "report"}[verb]; ok {
+		verb = many
+	}
+	return verb + " " + strings.Replace(rest, " it can run", " they can run", 1)
+}
