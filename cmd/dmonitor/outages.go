@@ -192,7 +192,7 @@ func printOutages(w io.Writer, all []view.Outage, now time.Time, since time.Dura
 		}
 		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), lasted(o.Opened, end, now), sure, output})
 	}
-	table(w, []string{"STATE", "CHECK", "DOWN SINCE", "DURATION", "REPORTED BY", "OUTPUT"}, rows)
+	table(w, []string{"STATE", "CHECK", "DOWN SINCE", "DURATION", "FIRST REPORTED BY", "FIRST OUTPUT [LATEST DIAGNOSIS]"}, rows)
 }
 
 // follower passes on committed events in the order of the log, each once.

@@ -21,13 +21,15 @@ func (s *status) print(w io.Writer, now time.Time) {
 		if cause, ok := s.Behind[o.Check]; ok {
 			behind = fmt.Sprintf(", behind %s, which is down", cause)
 		}
+		reporters := "first reported by " + howSure(o)
 		if o.Alert != nil {
+			reporters = howSure(o)
 			alerts++
 			if alerts > mostAlerts {
 				continue
 			}
 		}
-		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), lasted(o.Opened, now, now), moment(o.Opened), howSure(o), behind)
+		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), lasted(o.Opened, now, now), moment(o.Opened), reporters, behind)
 		if o.Alert == nil {
 			fmt.Fprintf(w, "         %s\n", seen(o.Votes, events.Down))
 		} else {
