@@ -91,6 +91,7 @@ func (g *gathering) gather(ctx context.Context, cat events.Catalog) {
 			g.Unread = append(g.Unread, part.source)
 		}
 	}
+	g.retries(ctx)
 	g.changes(ctx)
 	g.alert(ctx)
 }

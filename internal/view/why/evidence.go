@@ -43,6 +43,7 @@ type Evidence struct {
 	Changes    []Change          // of the check, before those outages
 	Diagnosis  *cause.Diagnosis  // the one that Diagnosed names; nil: none is stored
 	Waiting    uint64            // all notifications in the queue
+	Retries    []events.Waiting  // those about the outages above whose last attempt has failed
 
 	Unread []Source // sources that could not be read
 }

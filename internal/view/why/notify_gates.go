@@ -259,7 +259,7 @@ func (m *incident) sent() Gate {
 	}
 	// Today's recipients may not have been recipients then. So they are only mentioned if there are notifications in the queue.
 	if len(waiting) > 0 && m.Waiting > 0 {
-		parts = append(parts, stillWaiting(waiting, waited))
+		parts = append(parts, m.stillWaiting(waiting, waited))
 		g.queued = waiting
 	}
 	g.Why = strings.Join(parts, "; ")
@@ -290,13 +290,17 @@ func gaveUp(people []string, last *events.Delivery) string {
 }
 
 // stillWaiting says why some notifications have no result yet.
-func stillWaiting(recipients []string, waited time.Duration) string {
+func (m *incident) stillWaiting(recipients []string, waited time.Duration) string {
 	isText := func(r string) bool { channel, _ := events.ChannelOf(r); return channel != phone.Channel }
 	if !slices.ContainsFunc(recipients, isText) {
 		return fmt.Sprintf("the call to %s has had no result for %s: it waits for an acknowledgement, its next try, or Twilio", few(recipients), fineSpan(waited))
 	}
-	return fmt.Sprintf("the notification to %s has waited for %s: %s has not accepted it yet; the logs of the nodes have the reason",
-		few(recipients), fineSpan(waited), serverOf(recipients))
+	reason := "the logs of the nodes have the reason"
+	if failed := m.lastAttempt(recipients[0]); failed != "" && len(recipients) == 1 {
+		reason = failed
+	}
+	return fmt.Sprintf("the notification to %s has waited for %s: %s has not accepted it yet; %s",
+		few(recipients), fineSpan(waited), serverOf(recipients), reason)
 }
 
 // serverOf names what has to accept notifications to these recipients.

@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -77,7 +78,7 @@ func wasSent(d events.Delivery) bool { return d.Outcome == events.Sent }
 // storyOf says what has become of the notifications to one address. Without a result, the first one is in the queue.
 func (m *incident) storyOf(address string, results []events.Delivery) string {
 	if len(results) == 0 {
-		return "due since " + m.clock(m.dueSince([]string{address})) + ", no result yet"
+		return "due since " + m.clock(m.dueSince([]string{address})) + ", " + cmp.Or(m.lastAttempt(address), "no result yet")
 	}
 	var parts []string
 	for _, same := range alike.Groups(results, wasSent) {
@@ -95,6 +96,16 @@ func (m *incident) storyOf(address string, results []events.Delivery) string {
 		parts = append(parts, part)
 	}
 	return strings.Join(append(parts, m.followUps(address)...), ", ")
+}
+
+// lastAttempt says why a notification to an address waits for another attempt. It is empty if none is known to have failed.
+func (m *incident) lastAttempt(address string) string {
+	for _, w := range m.Retries {
+		if n := &w.Notice; n.Outage.Outage == m.outage() && events.SameRecipient(n.Recipient, address) {
+			return "the last attempt failed" + aside(n.Waited.Failure)
+		}
+	}
+	return ""
 }
 
 // fallbackFor returns who was notified at once because some notifications have failed.
