@@ -95,7 +95,7 @@ func TestWhereABlindCheckBroke(t *testing.T) {
 	o.Where = &events.Where{Kind: events.WhereHost, Text: "Nothing answers."}
 	_, err := s.bus.Propose(t.Context(), o, 0)
 	must(t, err)
-	pages := []string{"/outage/" + o.Outage, "/check/" + shop.String(), "/why/" + shop.String()}
+	pages := []string{"/", "/host/" + shop.Host, "/outage/" + o.Outage, "/check/" + shop.String(), "/why/" + shop.String()}
 	s.result(shop, "fra", events.Unknown, "the client certificate has expired")
 	for _, page := range pages {
 		s.until(page, "Seen earlier, but not confirmed now: Nothing answers.")
