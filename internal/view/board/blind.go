@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -52,11 +53,8 @@ func (b *Board) obstacles(def *events.Definition, up map[string]bool) []string {
 		case lacks != "":
 			why = append(why, name+" has no check_"+lacks+" it can run")
 		case events.Undecided(r.status, r.output):
-			text := name + " reports " + strings.ToUpper(string(r.status))
-			if first, _, _ := strings.Cut(r.output, "\n"); first != "" {
-				text += " (" + first + ")"
-			}
-			why = append(why, text)
+			first, _, _ := strings.Cut(r.output, "\n")
+			why = append(why, name+" "+alike.Reports(r.status, first))
 		}
 	}
 	return why

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -115,25 +115,13 @@ func (s *State) obstacles(c *check) []Obstacle {
 		}
 		reason := s.obstacle(c, name)
 		if i, ok := c.find(name); reason == "" && ok && c.results[i].undecided() {
-			reason = reportsUndecided(c.results[i].status, c.results[i].output)
+			reason = alike.Reports(c.results[i].status, firstLine(c.results[i].output))
 		}
 		if reason != "" {
 			out = append(out, Obstacle{Node: name, Reason: reason})
 		}
 	}
 	return out
-}
-
-// reportsUndecided returns "reports UNKNOWN (no key)". Most plugins begin their output with the status, which isn't repeated.
-func reportsUndecided(status events.Status, output string) string {
-	word, line := strings.ToUpper(string(status)), firstLine(output)
-	if first, rest, _ := strings.Cut(line, " "); strings.TrimSuffix(first, ":") == word {
-		line = strings.TrimPrefix(rest, "- ")
-	}
-	if line == "" {
-		return "reports " + word
-	}
-	return "reports " + word + " (" + line + ")"
 }
 
 // able returns the sites that can run the check: at least one of their nodes can, and its latest result, if there is one, is not
