@@ -39,7 +39,8 @@ func (d *Dashboard) why(r *http.Request) (whyData, error) {
 	if err := c.Validate(); err != nil {
 		return whyData{}, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
 	}
-	at := d.now()
+	now := d.now() // Only once: with a later one, the question would be about the past.
+	at := now
 	if text := r.URL.Query().Get("at"); text != "" {
 		t, err := time.Parse(time.RFC3339, text)
 		if err != nil || t.After(at) {
@@ -49,14 +50,14 @@ func (d *Dashboard) why(r *http.Request) (whyData, error) {
 	}
 	var known evidence.Known
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		known = evidence.Known{Catalog: b.Known(), Nodes: b.Present(d.now()), Latest: b.Latest(c, d.now())}
+		known = evidence.Known{Catalog: b.Known(), Nodes: b.Present(now), Latest: b.Latest(c, now)}
 	})
 	ctx, stop := context.WithTimeout(r.Context(), whyWait)
 	defer stop()
 	if _, configured := known.Catalog.Checks[c]; configured {
-		return whyData(why.Explain(evidence.GatherMore(ctx, d.bus, known, c, at, d.now()))), nil
+		return whyData(why.Explain(evidence.GatherMore(ctx, d.bus, known, c, at, now))), nil
 	}
-	e, err := evidence.Gather(ctx, d.bus, c, at, d.now(), known.Nodes)
+	e, err := evidence.Gather(ctx, d.bus, c, at, now, known.Nodes)
 	if err != nil {
 		return whyData{}, err
 	}
