@@ -40,7 +40,11 @@ func markUnconfirmed(ctx context.Context, b *bus.Bus, all []Outage) {
 	if !slices.ContainsFunc(all, speaksOfNow) {
 		return
 	}
-	states, err := b.AskStates(ctx, events.StatesRequest{Unusual: true, Blind: 1})
+	request := events.StatesRequest{Unusual: true, Blind: 1}
+	if len(all) == 1 { // A script may fetch each outage of a storm.
+		request = events.StatesRequest{Pattern: all[0].Check.String()}
+	}
+	states, err := b.AskStates(ctx, request)
 	if err != nil {
 		return
 	}

@@ -20,6 +20,11 @@ type BlindCheck struct {
 
 // BlindChecks lists the checks that too few sites can judge, by name. It includes those that are down, and all of them if no node is up.
 func (b *Board) BlindChecks(now time.Time) []BlindCheck {
+	return b.blindChecks(now, len(b.catalog.Checks))
+}
+
+// blindChecks is BlindChecks, but says why only for the first ones. If a node is gone, all checks may be blind.
+func (b *Board) blindChecks(now time.Time, explained int) []BlindCheck {
 	all, able, up := []BlindCheck{}, b.ableSites(now), b.up(now)
 	for c, def := range b.catalog.Checks {
 		n := 0
@@ -27,10 +32,14 @@ func (b *Board) BlindChecks(now time.Time) []BlindCheck {
 			n = able(&def)
 		}
 		if n < def.Agree {
-			all = append(all, BlindCheck{c, n, def.Agree, b.obstacles(&def, up)})
+			all = append(all, BlindCheck{Check: c, Able: n, Agree: def.Agree})
 		}
 	}
 	slices.SortFunc(all, func(a, b BlindCheck) int { return a.Compare(b.Check) })
+	for i := range min(explained, len(all)) {
+		def := b.catalog.Checks[all[i].Check]
+		all[i].Why = b.obstacles(&def, up)
+	}
 	return all
 }
 

@@ -46,7 +46,7 @@ func (b *Board) refreshBlind(o *Overview, now time.Time) {
 	if !isOpen || o.NodesUp == 0 {
 		return
 	}
-	all := b.BlindChecks(now)
+	all := b.blindChecks(now, events.MaxBlindListed)
 	o.blindReason = countBlind(o.Blind, len(all)-o.Blind)
 	o.blindCauses = blindCauses(all)
 }

@@ -59,6 +59,13 @@ type Warned struct {
 
 // Overview returns the present state of everything.
 func (b *Board) Overview(now time.Time) Overview {
+	o := b.counted(now)
+	b.refreshBlind(&o, now)
+	return o
+}
+
+// counted returns the overview without the causes of blind checks, which take another pass over all checks.
+func (b *Board) counted(now time.Time) Overview {
 	o := Overview{
 		Now: now, Checks: len(b.catalog.Checks), Open: []Span{}, Resolved: []Span{},
 		Troubles: b.openTroubles(), Silences: b.InForce(now), Dismissed: b.dismissed(now), Problems: b.Problems(), Warnings: []Warned{}, Suspected: []SuspectedCheck{}, Partial: b.partial(),
@@ -87,7 +94,6 @@ func (b *Board) Overview(now time.Time) Overview {
 		return cmp.Or(b.Closed.Compare(a.Closed), strings.Compare(a.Check.String(), b.Check.String()))
 	})
 	b.count(&o, now)
-	b.refreshBlind(&o, now)
 	return o
 }
 
@@ -167,7 +173,7 @@ func (b *Board) warnings(c events.Check, now time.Time) (out []SharedOutput) {
 
 // Summary returns the state of the cluster, and one line about it.
 func (b *Board) Summary(now time.Time) (State, string) {
-	o := b.Overview(now)
+	o := b.counted(now)
 	return o.State, o.Summary
 }
 
