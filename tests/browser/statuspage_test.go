@@ -143,7 +143,7 @@ func unpackReaders(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.Command("../../.ci/unpack", tree, "nginx", "python3-feedparser", "python3-icalendar").CombinedOutput(); err != nil {
+	if out, err := exec.Command("../../.ci/unpack", tree, "nginx", "nginx-common", "python3-feedparser", "python3-icalendar").CombinedOutput(); err != nil {
 		t.Fatalf("%s(%v)", out, err)
 	}
 	return tree
