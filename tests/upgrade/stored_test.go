@@ -96,6 +96,9 @@ func storedHistory(t *testing.T, commit string) {
 	s.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
 	s.downUnnoticed("quiet.example")
 	s.finished(0)
+	if open := s.openOutages(); len(open) != 2 {
+		t.Fatalf("the open outages are %v, want those of taken.example and quiet.example", open)
+	}
 
 	stillAnswers := s.remember("outages --json", "silences --json", "why past.example/tcp --json", "why taken.example/tcp --json",
 		"why quiet.example/tcp --json")
@@ -144,11 +147,12 @@ func (s *stage) remember(commands ...string) (stillAnswers func()) {
 }
 
 // openOutages returns the ids of the outages that are open.
-func (s *stage) openOutages() (ids []any) {
+func (s *stage) openOutages() (ids []string) {
 	s.t.Helper()
-	for _, value := range s.wholeAnswer([]string{"outages", "--json"}) {
-		if outage, _ := value.(map[string]any); outage["state"] == "open" {
-			ids = append(ids, outage["id"])
+	for _, o := range s.history(0) {
+		ids = slices.DeleteFunc(ids, func(id string) bool { return id == o.Outage })
+		if o.Event == events.Opened {
+			ids = append(ids, o.Outage)
 		}
 	}
 	return ids
@@ -156,9 +160,9 @@ func (s *stage) openOutages() (ids []any) {
 
 // forgetWording leaves only the kind of "where it breaks" in an answer about an open outage. Nodes go on rewriting the rest as votes come
 // and go. A node of format 5 does so even while the others stop: it then stores that it alone is refused.
-func forgetWording(value any, open []any) {
+func forgetWording(value any, open []string) {
 	answer, _ := value.(map[string]any)
-	if !slices.Contains(open, answer["id"]) && !slices.Contains(open, answer["outage"]) {
+	if id, _ := answer["outage"].(string); !slices.Contains(open, id) {
 		return
 	}
 	delete(answer, "traces")
