@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 // A mailer has recorded a digest and died. Another one finds in the logs which outages were too short, and how long they lasted.

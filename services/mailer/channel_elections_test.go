@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 // TestChannelsWithoutMajority is TestWithoutMajority for channels: they also get each outage once. The record of that is no reference to a message.

@@ -17,11 +17,11 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 // executioner is a proxy between a mailer and the bus. It kills the mailer at one of its writes: right before the write reaches

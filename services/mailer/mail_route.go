@@ -10,13 +10,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/mailer/letter"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/token"
 )
 
 // mailRoute is how this node sends mail now. Each of server, sender and page is from the node's variable, or else from cluster.yaml, or
@@ -103,7 +102,7 @@ func (r *mailRoute) useFile(secrets named.Secrets, o smtp.Options) {
 	r.scope = server.Scope
 	if err == nil {
 		o.SecretUser = server.URL != secrets.Catalog.Cluster.SMTPURL
-		r.client, err = smtp.New(withServer(o, server))
+		r.client, err = smtp.New(o.WithServer(server))
 	}
 	if err != nil {
 		r.client = nil
@@ -114,17 +113,6 @@ func (r *mailRoute) useFile(secrets named.Secrets, o smtp.Options) {
 	if r.defaultSender { // A server with OAuth takes no other sender than the mailbox, unless an admin allows it.
 		r.from = cmp.Or(r.client.Mailbox(), r.from)
 	}
-}
-
-// withServer returns the options with the server in cluster.yaml, and its login.
-func withServer(o smtp.Options, server named.MailServer) smtp.Options {
-	o.URL = server.URL
-	if server.ByToken {
-		o.OAuth = &token.Client{URL: server.TokenURL, ID: server.ClientID, Secret: server.Secret.Reveal(), Scope: server.Scope}
-	} else {
-		o.Password = server.Secret.Reveal()
-	}
-	return o
 }
 
 // awaitSettings waits for a moment until this mailer has read the configuration. It reports whether it knows its mail server: a new node

@@ -5,8 +5,8 @@ import (
 	"net"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 )
 
 // patience is how long tests wait for something that should come at once: the machine may be busy.

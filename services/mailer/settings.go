@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 )
 
 // errNoBus is what New returns if nothing else is wrong with the options.
@@ -23,7 +23,7 @@ func CheckSettings(e *proc.Env) error {
 
 // CheckServer returns what is wrong with the mail server in cluster.yaml, once it has its secrets. It connects to nothing.
 func CheckServer(server named.MailServer) error {
-	if _, err := smtp.New(withServer(smtp.Options{}, server)); err != nil {
+	if _, err := smtp.New(smtp.Options{}.WithServer(server)); err != nil {
 		return errors.New(inClusterFile.Replace(err.Error()))
 	}
 	return nil
@@ -31,7 +31,7 @@ func CheckServer(server named.MailServer) error {
 
 // NotesOnServer returns what Microsoft would refuse about the mail server in cluster.yaml. From is the sender, if people have set one.
 func NotesOnServer(server named.MailServer, from string) []string {
-	notes := smtp.Notes(withServer(smtp.Options{}, server), from)
+	notes := smtp.Notes(smtp.Options{}.WithServer(server), from)
 	for i, note := range notes {
 		notes[i] = strings.ReplaceAll(note, "DMONITOR_SMTP_URL", "smtp_url")
 	}

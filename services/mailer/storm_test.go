@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 // withName counts, for each recipient, how often the mails name each check as being in one of these states.

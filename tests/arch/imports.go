@@ -20,7 +20,7 @@ var floors = [][]string{
 	{"internal/store"},
 	{"internal/access", "internal/acme", "internal/source"},
 	{"internal/view"},
-	{"internal/feature"},
+	{"internal/feature", "internal/mail"},
 	{"internal/desk"},
 }
 
@@ -63,6 +63,7 @@ var house = []layer{
 	onFloor("internal/source"),
 	onFloor("internal/view"),
 	onFloor("internal/feature", "plugins/webcheck"),
+	onFloor("internal/mail"),
 	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
 	onFloor("internal/desk"),
 	{"internal/shape", []string{"pkg/testkit"}}, // It is for the tests of every floor.
@@ -152,7 +153,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
-	"pkg/testkit", "internal/shape", "pkg/bus/bustest", "services/mailer/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
+	"pkg/testkit", "internal/shape", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
 	"internal/desk/desktest",
 }
 

@@ -10,7 +10,7 @@ import (
 
 const (
 	mailsPage = "../../docs/reference/mails.md"
-	mailsDir  = "../../services/mailer/letter/testdata"
+	mailsDir  = "../../internal/mail/letter/testdata"
 )
 
 // The mail on the page is one that the mailer writes. The test is not parallel, because it may write the page.

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

@@ -28,7 +28,7 @@ var leftOut = []string{
 	"pkg/beat", "internal/rules/customer", "internal/rules/history/report", "internal/rules/history/summary",
 	"internal/view/board", "internal/view/graph", "internal/view/why",
 	"services/arbiter/findings", "services/arbiter/round", "services/arbiter/trouble",
-	"services/mailer/batch", "services/mailer/digest", "services/mailer/letter", "services/mailer/outbox", "services/mailer/quiet",
+	"services/mailer/batch", "services/mailer/digest", "internal/mail/letter", "services/mailer/outbox", "services/mailer/quiet",
 	"services/mailer/told", "services/scheduler/plan", "services/statuspage/site",
 }
 

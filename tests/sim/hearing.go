@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 )
 
 // The stories of this file are about the safety net. Their outages are long, and their teams have gaps: patterns that miss a host, no

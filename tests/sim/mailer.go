@@ -3,9 +3,9 @@ package sim
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp"
 )
 
 // stopWithin is how long the service manager waits for a proper stop.

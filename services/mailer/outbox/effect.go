@@ -3,8 +3,8 @@ package outbox
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/letter"
 )
 
 // Effect is something for the caller to do. Effects may run at the same time. If ID isn't 0, exactly one Result with this id must follow.

@@ -9,9 +9,9 @@ import (
 
 	gosmtp "github.com/wneessen/go-mail/smtp"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/token"
 )
 
 const xoauth2 = "XOAUTH2"

@@ -9,9 +9,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/letter"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 // noticeOf makes a notice of an outage of ssh on www.example.com.

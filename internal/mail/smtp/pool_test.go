@@ -12,8 +12,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
 // service is a mail server with simulated time. It replies to each command after a delay, through a function that may refuse it.
@@ -234,7 +232,7 @@ func TestSlowServer(t *testing.T) {
 			}}
 			c := s.client(t)
 			var slow sync.WaitGroup
-			for range 2 * usual {
+			for range 2 * UsualConnections {
 				slow.Go(func() { _, _ = c.Send(t.Context(), far) })
 			}
 			synctest.Wait()
@@ -257,17 +255,17 @@ func TestSlowServer(t *testing.T) {
 			}}
 			c := s.client(t)
 			var slow sync.WaitGroup
-			for i := range batch.Mails - batch.Spare { // as fast as they begin
+			for i := range MostConnections * 4 / 5 { // as fast as they begin
 				far := hello
 				far.To = fmt.Sprintf("<far%d@example.com>", i)
 				slow.Go(func() { _, _ = c.Send(t.Context(), far) })
-				time.Sleep(batch.Slow / batch.Quick)
+				time.Sleep(Slow / UsualConnections)
 				if i%10 > 0 {
 					continue
 				}
 				began := time.Now()
 				// It may wait for a few mails in turn until they count as slow, but never for their end.
-				if _, f := c.Send(t.Context(), hello); f != nil || time.Since(began) > 5*batch.Slow {
+				if _, f := c.Send(t.Context(), hello); f != nil || time.Since(began) > 5*Slow {
 					t.Errorf("with %d slow mails under way: %v after %v", i+1, f, time.Since(began))
 				}
 			}

@@ -5,16 +5,15 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
-// Limits of a pool. Package batch begins mails while others are slow, so that these delay nobody. Each needs a connection then.
+// Limits of a pool. A mailer begins mails while others are slow, so that these delay nobody. Each needs a connection then.
 // If a pool allowed fewer, the mails would wait here instead.
 const (
-	usual     = batch.Quick            // connections, unless some are slow
-	most      = batch.Mails            // connections in any case
-	slow      = batch.Slow             // a connection that is busy for longer doesn't keep others from being opened
+	UsualConnections = 4           // unless some are slow
+	MostConnections  = 100         // in any case
+	Slow             = time.Second // a connection that is busy for longer doesn't keep others from being opened
+
 	tryMore   = time.Minute            // after the server has refused a connection, one more is tried as often
 	lookAgain = 250 * time.Millisecond // how often a waiting mail checks whether others have become slow
 )
@@ -90,9 +89,9 @@ func (p *pool) changes() <-chan struct{} {
 
 // limit returns how many connections there may be now.
 func (p *pool) limit(now time.Time) int {
-	n := usual
+	n := UsualConnections
 	for _, s := range p.all {
-		if !s.since.IsZero() && now.Sub(s.since) > slow {
+		if !s.since.IsZero() && now.Sub(s.since) > Slow {
 			n++
 		}
 	}
@@ -102,7 +101,7 @@ func (p *pool) limit(now time.Time) int {
 	if p.allowed > 0 {
 		n = min(n, p.allowed)
 	}
-	return min(n, most)
+	return min(n, MostConnections)
 }
 
 // another waits until another connection is free or has failed as well, and returns true; false if there is none.

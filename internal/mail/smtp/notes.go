@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/token"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 )
 
 // Mailbox returns the address that OAuth logs in to. It is empty for another login, and for a user's name that is no address or is secret.

@@ -5,7 +5,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 )
 
 // clientTo makes a client from a DMONITOR_SMTP_URL, whose connections go to addr, whatever the URL's host is.

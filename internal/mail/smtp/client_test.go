@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
 )
 
 var hello = Message{From: "<dmonitor@example.com>", To: "<ops@example.com>", Data: []byte("Subject: x\r\n\r\n.dots\r\n")}

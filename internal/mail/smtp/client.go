@@ -10,8 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/token"
 )
 
 // maxMails is how many mails go through one connection; many servers end one after a hundred.
@@ -53,6 +54,17 @@ type Options struct {
 	Dial     func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
 	Problems Reporter                                                          // nil: what Watch finds is reported nowhere
 	Roots    *x509.CertPool                                                    // nil: those of the system
+}
+
+// WithServer returns the options with the server that a file names, and its login.
+func (o Options) WithServer(server named.MailServer) Options {
+	o.URL = server.URL
+	if server.ByToken {
+		o.OAuth = &token.Client{URL: server.TokenURL, ID: server.ClientID, Secret: server.Secret.Reveal(), Scope: server.Scope}
+	} else {
+		o.Password = server.Secret.Reveal()
+	}
+	return o
 }
 
 // Client sends mails through one server. It decides itself how many connections it uses: see pool. It is safe for concurrent use.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/token"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 )
 
 // The replies are from Microsoft's documents and from public bug reports. None may count against the recipient or the text.

@@ -15,7 +15,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 )
 
 // FuzzFailure: whatever the mail server replies becomes one short line without the password. Only a 5xx at or after RCPT TO

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 )
 
 // authServer is a mail server that offers these mechanisms, of which not all work.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/token"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 )
 
 const mailbox = "monitor@example.com"

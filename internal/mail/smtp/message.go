@@ -10,7 +10,7 @@ import (
 	gomail "github.com/wneessen/go-mail"
 	"golang.org/x/net/idna"
 
-	"github.com/dmonitor/dmonitor/services/mailer/letter"
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 )
 
 // Message is a mail ready to be sent: its envelope, and its bytes with CRLF line ends.

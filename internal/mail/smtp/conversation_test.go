@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 )
 
 // TestRepliesWithoutText: a reply may be a bare code, at every step, with or without a space after it, and any 2xx means yes.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/services/mailer/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 )
 
 // TestPipelining: a server that allows it gets sender, recipient and DATA at once. If it refuses one of them, the failure is
