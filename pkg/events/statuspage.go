@@ -51,6 +51,7 @@ type StatusPage struct {
 	Language   string            `json:"language,omitempty"`  // such as de; empty: English
 	Words      map[string]string `json:"words,omitempty"`     // the page's own texts, by key
 	Subscribe  string            `json:"subscribe,omitempty"` // where people subscribe to its updates
+	Mail       *PageMail         `json:"mail,omitempty"`      // nil unless people subscribe by mail; Subscribe is empty then
 	Edited     time.Time         `json:"edited"`              // when one of its files was last changed
 	From       string            `json:"-"`                   // the source whose folder is in force; set by Merge
 }

@@ -22,3 +22,12 @@ func addressOf(page *events.StatusPage, cluster *events.Cluster) string {
 	}
 	return base + Path + page.Name
 }
+
+// FormAddress returns the address below which the nodes take a page's forms, for the links in mails and for an exported page. The page's own
+// url may lead to a server that has only the exported files, so public_url comes first. The result is empty if the nodes have no address.
+func FormAddress(page *events.StatusPage, cluster *events.Cluster) string {
+	if cluster != nil && cluster.PublicURL != "" {
+		return cluster.PublicURL + Path + page.Name
+	}
+	return addressOf(page, cluster)
+}
