@@ -10,6 +10,8 @@ import (
 
 	"github.com/cenkalti/backoff/v5"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func (m *member) prepare(ctx context.Context) error {
@@ -151,18 +153,27 @@ func (m *member) changed(members []memberReport) bool {
 // agelessFormat is the first format whose members leave the logs without a MaxAge. Older ones set theirs again whenever they look.
 const agelessFormat = 6
 
+// roomyFormat is the first format whose members give RECORDS its present size. Older ones would shrink it again whenever they look.
+const roomyFormat = 6
+
 // forMembers returns the settings that a stream of a cluster should have now. members are the reports of all members, which only
 // maintainMembers has. Without them, what depends on the members stays as it is.
 func forMembers(have, want jetstream.StreamConfig, members []memberReport) jetstream.StreamConfig {
-	unknown := len(members) == 0
-	if unknown {
+	if len(members) == 0 {
 		want.Replicas = have.Replicas
 	}
-	older := slices.ContainsFunc(members, func(r memberReport) bool { return r.Format < agelessFormat })
-	if want.MaxAge == 0 && (unknown || older) {
+	if want.MaxAge == 0 && !allHaveFormat(members, agelessFormat) {
 		want.MaxAge = have.MaxAge
 	}
+	if want.Name == events.StreamRecords && !allHaveFormat(members, roomyFormat) {
+		want.MaxBytes = have.MaxBytes
+	}
 	return want
+}
+
+// allHaveFormat reports whether the members are known, and none is older than a format.
+func allHaveFormat(members []memberReport, format int) bool {
+	return len(members) > 0 && !slices.ContainsFunc(members, func(r memberReport) bool { return r.Format < format })
 }
 
 // changeStream gives a stream the settings it should have and returns its number of copies, 0 if nothing had to be changed.

@@ -28,7 +28,7 @@ const (
 	historyBytes   = 512 << 20      // 2,000 checks on three nodes: 50 MB of summaries, and the records of rounds
 	historyMemory  = 2 * time.Hour  // within this time each round and summary is written only once
 	leaseMarker    = time.Second
-	recordsBytes   = 1 << 30 // internal/store/kinds.go has the share of each kind of record
+	recordsBytes   = 1<<30 + 32<<20 // internal/store/kinds.go has the share of each kind of record
 	recordsMemory  = time.Hour
 	auditBytes     = 128 << 20 // an entry has 0.3 KB
 	beatsBytes     = 256 << 20
