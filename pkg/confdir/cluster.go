@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"net/mail"
 	"slices"
 	"strings"
 	"time"
@@ -78,10 +77,7 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 		case strings.Contains(text, "{{"):
 			l.report(f.line, f.key+": placeholders don't work here", "write the value itself; it is no secret")
 		case f.key == "mail_from":
-			if _, err := mail.ParseAddress(text); err != nil {
-				l.report(f.line, "mail_from: want one mail address", "write for example dmonitor@example.com, or Monitoring <dmonitor@example.com>")
-			}
-			c.MailFrom = text
+			c.MailFrom = l.mailFrom(scalar{text, f.line}, "dmonitor@example.com, or Monitoring <dmonitor@example.com>")
 		case f.key == "public_url":
 			c.PublicURL = l.publicURL(scalar{text, f.line})
 		case f.key == "public_listen":
@@ -93,21 +89,20 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 			}
 		}
 	}
-	oauth := l.oauth(fields)
+	oauth := l.oauth(fields, clusterMailSecret)
 	c.HTTPS = l.https(fields, c.URL)
 	l.publicWithHTTPS(fields, &c)
 	if len(l.problems) > 0 { // What follows would miss the lines that are wrong.
 		return c, nil, l.problems
 	}
+	account := l.mailAccount(server, password, oauth, clusterMailSecret)
+	c.SMTPURL = account.url
+	c.Secrets = account.names
 	if oauth == nil {
-		c.SMTPURL, password = l.mailServer(server, password)
-		c.Secrets = l.named(l.named(nil, "smtp_url", server.line, c.SMTPURL), "smtp_password", password.line, password.text)
-		c.Password = l.mailSecret(password, "a password", mode, own)
+		c.Password = l.mailSecret(account.secret, "a password", mode, own)
 	} else {
-		c.SMTPURL = l.oauthServer(server, password, oauth)
-		c.Secrets = l.named(l.named(oauth.names, "smtp_url", server.line, c.SMTPURL), "client_secret", oauth.secret.line, oauth.secret.text)
 		c.OAuth = &oauth.MailOAuth
-		c.OAuth.Secret = l.mailSecret(oauth.secret, "a client secret", mode, own)
+		c.OAuth.Secret = l.mailSecret(account.secret, "a client secret", mode, own)
 	}
 	return c, own, l.problems
 }

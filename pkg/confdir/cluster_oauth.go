@@ -23,8 +23,8 @@ type oauthLogin struct {
 	names            []string // the secrets that the other keys name, sorted
 }
 
-// oauth reads smtp_oauth. It returns nil if the file doesn't have the key, or if its value has no keys.
-func (l *lines) oauth(fields []field) *oauthLogin {
+// oauth reads smtp_oauth. It returns nil if the file doesn't have the key, or if its value has no keys. Remedies suggest a name for the secret.
+func (l *lines) oauth(fields []field, suggested string) *oauthLogin {
 	at := slices.IndexFunc(fields, func(f field) bool { return f.key == oauthKey })
 	if at < 0 {
 		return nil
@@ -55,7 +55,7 @@ func (l *lines) oauth(fields []field) *oauthLogin {
 		}
 	}
 	if len(l.problems) == before { // Otherwise a key may only be misspelled.
-		l.completeOAuth(o)
+		l.completeOAuth(o, suggested)
 	}
 	return o
 }
@@ -79,11 +79,11 @@ func oauthMistake(key, text string) string {
 }
 
 // completeOAuth reports the keys that are missing.
-func (l *lines) completeOAuth(o *oauthLogin) {
+func (l *lines) completeOAuth(o *oauthLogin, suggested string) {
 	for _, k := range []struct{ key, value, remedy string }{
 		{"token_url", o.TokenURL, "at Microsoft it is https://login.microsoftonline.com/TENANT/oauth2/v2.0/token, with your tenant's id"},
 		{"client_id", o.ClientID, "write the id of the application"},
-		{"client_secret", o.secret.text, `add client_secret: "{{secret.smtp}}", and write the secret's value to ` + SecretsDir + "/smtp"},
+		{"client_secret", o.secret.text, `add client_secret: "{{secret.` + suggested + `}}", and write the secret's value to ` + SecretFile(suggested)},
 	} {
 		if k.value == "" {
 			l.report(o.line, oauthKey+": "+k.key+" is missing", k.remedy)

@@ -13,7 +13,7 @@ import (
 )
 
 // mailServer checks smtp_url and smtp_password. It returns the address without a password, and the password from either of them.
-func (l *lines) mailServer(server, password scalar) (string, scalar) {
+func (l *lines) mailServer(server, password scalar, suggested string) (string, scalar) {
 	if server.text == "" {
 		if password.text != "" {
 			l.report(password.line, "smtp_password: there is no smtp_url", "write the server that it is for, such as smtp_url: smtp://USER@mail.example.com:587")
@@ -39,7 +39,8 @@ func (l *lines) mailServer(server, password scalar) (string, scalar) {
 	case user == "" && password.text != "" && !(named && u.User == nil):
 		l.report(server.line, "smtp_url: names no user for the password", "write smtp://USER@HOST:587")
 	case u.User != nil && password.text == "" && !named:
-		l.report(server.line, "smtp_url: names a user, but there is no password", `add smtp_password: "{{secret.smtp}}", and write the password to `+SecretsDir+"/smtp")
+		l.report(server.line, "smtp_url: names a user, but there is no password",
+			`add smtp_password: "{{secret.`+suggested+`}}", and write the password to `+SecretFile(suggested))
 	case user != "" && u.Query().Get("tls") == "off" && !isLoopback(u.Hostname()):
 		l.report(server.line, "smtp_url: tls=off would send the password in the clear", "leave it out, or use smtps://")
 	}

@@ -21,7 +21,7 @@ const (
 // defaultPageAfter is how long an outage must last to become an incident.
 const defaultPageAfter = 2 * time.Minute
 
-var pageKeys = []string{"title", "url", "home", "after", "login", "components", "recipients", "language", "subscribe"}
+var pageKeys = append([]string{"title", "url", "home", "after", "login", "components", "recipients", "language", "subscribe"}, pageMailKeys...)
 
 func (r *reader) pages() {
 	if !r.isDir(StatusDir, true) {
@@ -96,7 +96,10 @@ func otherPageFile(name string, known []string) string {
 }
 
 func (l *lines) page(data []byte, p *events.StatusPage, hasWords bool) {
-	for _, f := range l.fields(data, pageKeys) {
+	l.secret = namesMailAccount.Match(events.PlainText(data))
+	fields := l.fields(data, pageKeys)
+	mailLine := 0
+	for _, f := range fields {
 		switch f.key {
 		case "title":
 			p.Title = l.checked(f, validatePageText)
@@ -115,10 +118,16 @@ func (l *lines) page(data []byte, p *events.StatusPage, hasWords bool) {
 		case "language":
 			p.Language = l.language(f, hasWords)
 		case "subscribe":
-			if s, ok := l.one(f); ok && l.fitsPage(s.line, "", events.StatusPage{Subscribe: s.text}) {
-				p.Subscribe = s.text
-			}
+			p.Subscribe, mailLine = l.subscribe(f)
 		}
+	}
+	switch {
+	case mailLine > 0 && p.Login:
+		l.report(mailLine, "subscribe: a page with login: true has no subscribers, because anybody could subscribe", "name its readers in recipients, or remove login")
+	case mailLine > 0:
+		p.Mail = l.pageMail(fields, mailLine)
+	case len(l.problems) == 0: // Otherwise subscribe may only be misspelled.
+		l.noPageMail(fields)
 	}
 	if len(p.Components) == 0 && len(l.problems) == 0 {
 		l.report(0, "the page has no components", "write components: and below it lines such as \"  Web shop: www.example.com/https\"")

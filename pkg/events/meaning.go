@@ -62,6 +62,7 @@ func (c Cluster) meaning() Cluster {
 func (p StatusPage) meaning() StatusPage {
 	p.Recipients, p.Edited, p.From, p.Components = asSet(p.Recipients), time.Time{}, "", omitEmpty(slices.Clone(p.Components))
 	p.LogoSVG, p.LogoPNG = omitEmpty(p.LogoSVG), omitEmpty(p.LogoPNG)
+	p.Mail = p.Mail.tidied()
 	if len(p.Words) == 0 {
 		p.Words = nil
 	}

@@ -139,7 +139,7 @@ func (p *StatusPage) Validate() error {
 	}
 	err := cmp.Or(ValidatePage(p.Name), ValidateLine("title", p.Title, MaxPageText), ValidatePageURL(p.URL), ValidatePageURL(p.Home),
 		inRange("after", p.After, 0, MaxPageAfter), validateText("style", p.Style, MaxStyle), validateTime("edited", p.Edited),
-		validateLanguage(p.Language), validateSubscribe(p.Subscribe), validateWords(p.Words))
+		validateLanguage(p.Language), validateSubscribe(p.Subscribe), validateWords(p.Words), p.validateMail())
 	for _, c := range p.Components {
 		err = cmp.Or(err, ValidateComponent(c.Name))
 		if c.Title != "" {
@@ -174,6 +174,7 @@ func tidyPages(all []StatusPage) (out []StatusPage) {
 		if len(p.Words) == 0 {
 			p.Words = nil
 		}
+		p.Mail = p.Mail.tidied()
 		out = append(out, p)
 	}
 	return out

@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// MailServer is the mail server in cluster.yaml, with its secrets.
+// MailServer is the mail server in cluster.yaml or of a status page, with its secrets.
 type MailServer struct {
 	URL    string
 	Secret events.SecretValue // the password, or the client secret
@@ -40,6 +40,29 @@ func (s Secrets) MailServer() (MailServer, error) {
 	if err != nil {
 		return MailServer{}, err
 	}
+	return s.fillMailServer(m, secret)
+}
+
+// PageMailServerAsWritten is MailServerAsWritten for a status page.
+func PageMailServerAsWritten(m *events.PageMail) MailServer {
+	return MailServerAsWritten(&events.Cluster{SMTPURL: m.SMTPURL, OAuth: m.OAuth})
+}
+
+// PageMailServer returns the mail server of a status page. The error is an Error if a secret can't be read.
+func (s Secrets) PageMailServer(m *events.PageMail) (MailServer, error) {
+	secret := "" // As a placeholder, it can't name the password that stands in cluster.yaml.
+	switch {
+	case m.OAuth != nil:
+		secret = "{{secret." + m.OAuth.Secret + "}}"
+	case m.Password != "":
+		secret = "{{secret." + m.Password + "}}"
+	}
+	return s.fillMailServer(PageMailServerAsWritten(m), secret)
+}
+
+// fillMailServer puts the secrets into a mail server and its secret, both as written.
+func (s Secrets) fillMailServer(m MailServer, secret string) (MailServer, error) {
+	var err error
 	for _, text := range []*string{&m.URL, &secret, &m.TokenURL, &m.ClientID, &m.Scope} {
 		if *text, err = s.Text(*text); err != nil {
 			return MailServer{}, err
