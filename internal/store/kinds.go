@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/rules/retention"
+	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -23,7 +24,7 @@ var kinds = []row{
 	checkKind.row(), historyKind.row(), pieceKind.row(), conflictsKind.row(), editsKind.row(),
 	alertKind.row(), diagnosisKind.row(), heardKind.row(),
 	dutyKind.row(), callsKind.row(), repliesKind.row(), shiftsKind.row(), servedKind.row(), prunedKind.row(), drillKind.row(),
-	pageKind.row(), updateKind.row(), maintenanceKind.row(), departureKind.row(),
+	pageKind.row(), updateKind.row(), maintenanceKind.row(), departureKind.row(), subscribersKind.row(), mailingKind.row(),
 	spentKind.row(), feedKind.row(), certificateKind.row(), expiryKind.row(),
 	formatKind.row(), countedKind.row(),
 
@@ -235,6 +236,29 @@ var (
 		life:       untilDeleted[customer.Departure],
 		unreadable: isAbsent,
 		share:      reckoned(lot{largePages * 52, 250}), // likewise
+	}
+)
+
+// mailingBytes is what the record of a mailing takes with all the retries that it may have.
+const mailingBytes = 128 << 10
+
+// The subscribers of status pages.
+var (
+	// The secret of a page's list, or a part of the list. Both are encrypted. 20,000 usual addresses take less than a MiB.
+	subscribersKind = kind[[]byte]{
+		name:       "subscribers",
+		encoding:   verbatim[[]byte](),
+		life:       untilDeleted[[]byte],
+		unreadable: isError, // It shows when it is decrypted: see ErrListKey.
+		share:      enforced(28<<20, "Subscribers.Add and Subscribers.Ask refuse more"),
+	}
+	// How far the mails of a page have come.
+	mailingKind = kind[subscriber.Mailing]{
+		name:       "mailing",
+		encoding:   packedJSON(marshal[subscriber.Mailing]),
+		life:       untilDeleted[subscriber.Mailing],
+		unreadable: isAbsent, // The updates of the last hours are sent again.
+		share:      enforced(largePages*mailingBytes, "Mailing.Advance limits its retries, and each list counts with room for one"),
 	}
 )
 

@@ -189,7 +189,7 @@ func (h *Health) Rehearsal(recipients []string) (m Message, ok bool) {
 // recipient last failed; the zero time if only mails to others did. The caller holds the lock.
 func (h *Health) refusedEnvelope(recipient string) (from string, refusedAt time.Time) {
 	serverFails := h.server != nil
-	refusal := h.people[strings.ToLower(inDNS(recipient))]
+	refusal := h.people[strings.ToLower(InDNS(recipient))]
 	switch {
 	case refusal != nil && (serverFails || refusal.Step == RcptTo):
 		return refusal.from, refusal.last
@@ -223,7 +223,7 @@ func (h *Health) Problems(server string, recipients []string, now time.Time) map
 	}
 	refused := 0
 	for _, to := range recipients {
-		t := h.people[strings.ToLower(inDNS(to))]
+		t := h.people[strings.ToLower(InDNS(to))]
 		if t == nil || now.Sub(t.last) > forgetAfter || t.mayPass() && now.Sub(t.since) < greylisted {
 			continue
 		}

@@ -83,11 +83,12 @@ func parse(s string) (*mail.Address, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.Address = inDNS(a.Address)
+	a.Address = InDNS(a.Address)
 	return a, nil
 }
 
-func inDNS(address string) string {
+// InDNS returns an address with its domain in ASCII, if that is possible.
+func InDNS(address string) string {
 	at := strings.LastIndexByte(address, '@')
 	if isASCII(address[at+1:]) {
 		return address

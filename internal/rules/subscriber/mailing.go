@@ -1,0 +1,162 @@
+package subscriber
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Limits of a mailing.
+const (
+	BeginWithin = 6 * time.Hour      // an older update is sent only if one before it was
+	EndWithin   = 7 * 24 * time.Hour // then an update is given up
+
+	keptPositions = 100  // also when they are finished and old, so that a clock that was wrong repeats no update
+	mostRetries   = 5000 // of all positions
+)
+
+// Update is the latest thing that a page has said about an incident or about maintenance.
+type Update struct {
+	events.Bulletin
+	Topic  string // the same for the updates that replace each other
+	Number int    // is higher for a later one of them
+	Rank   Rank
+}
+
+// Rank says which updates go first.
+type Rank int
+
+// The ranks, the most urgent first.
+const (
+	OpenIncident Rank = iota
+	EndedIncident
+	Maintenance
+)
+
+// Mailing is how far a page has come with its updates, as it is stored. It has no address.
+type Mailing struct {
+	Positions []Position `json:"positions,omitempty"` // in the order in which their updates came
+	Failure   Failure    `json:"failure,omitzero"`
+}
+
+func (m *Mailing) index(topic string) int {
+	return slices.IndexFunc(m.Positions, func(p Position) bool { return p.Topic == topic })
+}
+
+// Advance gives new updates their positions, and ends what is over. It returns how many mails it has given up.
+func (m *Mailing) Advance(updates []Update, l List, now time.Time) (givenUp int) {
+	for _, u := range updates {
+		m.take(u, l, now)
+	}
+	retries := 0
+	for i := range slices.Backward(m.Positions) {
+		p := &m.Positions[i]
+		maps.DeleteFunc(p.Retries, func(id ID, _ Retry) bool { return !l.Find(id).Subscribed() })
+		p.Done = len(first(1, p.ahead(l, now))) == 0
+		if now.Sub(p.Time).Abs() > EndWithin {
+			givenUp += p.waiting(l, now)
+			p.Done = true
+			p.Retries = nil
+		}
+		givenUp += p.keepRetries(mostRetries - retries)
+		retries += len(p.Retries)
+	}
+	m.forget(now)
+	if !m.Busy(l, now) {
+		m.Failure = Failure{}
+	}
+	return givenUp
+}
+
+// take gives an update its position, unless it has one.
+func (m *Mailing) take(u Update, l List, now time.Time) {
+	next := Position{Topic: u.Topic, Key: u.Key, Number: u.Number, Time: u.Time}
+	i := m.index(u.Topic)
+	if i < 0 {
+		if now.Sub(u.Time) < BeginWithin && next.waiting(l, now) > 0 {
+			m.Positions = append(m.Positions, next)
+		}
+		return
+	}
+	old := m.Positions[i]
+	isNewer := u.Key != old.Key && u.Number > old.Number // This node may not have read the latest one yet.
+	if isNewer {
+		next.Start = cmp.Or(old.Last, old.Start)
+		m.Positions = append(slices.Delete(m.Positions, i, i+1), next) // At the end, so that frequent updates starve no other incident.
+	}
+}
+
+// keepRetries gives up the retries beyond a number, and returns how many those are.
+func (p *Position) keepRetries(most int) (givenUp int) {
+	if len(p.Retries) <= most {
+		return 0
+	}
+	beyond := slices.Sorted(maps.Keys(p.Retries))[most:]
+	for _, id := range beyond {
+		delete(p.Retries, id)
+	}
+	return len(beyond)
+}
+
+// forget drops old positions whose updates would not begin again.
+func (m *Mailing) forget(now time.Time) {
+	spare := len(m.Positions) - keptPositions
+	m.Positions = slices.DeleteFunc(m.Positions, func(p Position) bool {
+		spare--
+		return spare >= 0 && p.finished() && now.Sub(p.Time) > 2*BeginWithin
+	})
+}
+
+// Busy reports whether an update or a link has yet to be sent, now or later.
+func (m *Mailing) Busy(l List, now time.Time) bool {
+	return slices.ContainsFunc(m.Positions, func(p Position) bool { return !p.finished() }) ||
+		slices.ContainsFunc(l, func(e Entry) bool { return e.awaitsLink(now) })
+}
+
+// Waiting returns how many mails with updates have yet to be sent.
+func (m *Mailing) Waiting(l List, now time.Time) (n int) {
+	for _, p := range m.Positions {
+		n += p.waiting(l, now)
+	}
+	return n
+}
+
+// Batch is some mails with one update.
+type Batch struct {
+	Update Update
+	To     []Entry
+}
+
+// Next returns the mails to send now, at most so many. Retries come after all first attempts. The caller has called Advance.
+func (m *Mailing) Next(updates []Update, l List, most int, now time.Time) (Batch, bool) {
+	if !m.Failure.Since.IsZero() {
+		most = 1
+	}
+	underWay := m.underWay(updates)
+	for _, u := range underWay {
+		if to := first(most, m.Positions[m.index(u.Topic)].ahead(l, now)); len(to) > 0 {
+			return Batch{u, to}, true
+		}
+	}
+	for _, u := range underWay {
+		if to := first(most, m.Positions[m.index(u.Topic)].dueAgain(l, now)); len(to) > 0 {
+			return Batch{u, to}, true
+		}
+	}
+	return Batch{}, false
+}
+
+// underWay returns the updates that somebody waits for, the most urgent first.
+func (m *Mailing) underWay(updates []Update) (all []Update) {
+	for _, p := range m.Positions {
+		i := slices.IndexFunc(updates, func(u Update) bool { return u.Topic == p.Topic && u.Key == p.Key })
+		if i >= 0 && !p.finished() {
+			all = append(all, updates[i])
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Update) int { return cmp.Compare(a.Rank, b.Rank) })
+	return all
+}

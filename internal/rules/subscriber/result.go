@@ -1,0 +1,97 @@
+package subscriber
+
+import "time"
+
+// Outcome is what has become of one attempt to send a mail.
+type Outcome int
+
+// The outcomes.
+const (
+	Accepted    Outcome = iota
+	Unclear             // the server has the whole mail, but its reply was lost
+	PutOff              // the server may take this mail later
+	Denied              // it refuses this mail because of our sender, our quota or the text
+	Refused             // it refuses the recipient for good, as a server with wrong settings may refuse everybody
+	NoMailbox           // it says that the recipient doesn't exist
+	Unreachable         // it takes no mail at all now
+	Unusable            // it takes no mail at all until somebody corrects the account
+)
+
+// ofAccount reports whether the outcome would have been the same for any recipient.
+func (o Outcome) ofAccount() bool { return o == Unreachable || o == Unusable }
+
+// Result is an outcome with its evidence, which has no address.
+type Result struct {
+	Outcome Outcome
+	Text    string
+	Remedy  string
+}
+
+// The pause before another attempt doubles each time.
+const (
+	firstPause   = 10 * time.Second
+	longestPause = 15 * time.Minute
+)
+
+// Retry is the failed attempts to send one mail.
+type Retry struct {
+	Tries int       `json:"tries"`
+	Last  time.Time `json:"last"`
+}
+
+func (r Retry) failed(now time.Time) Retry { return Retry{Tries: r.Tries + 1, Last: stamp(now)} }
+
+// isDue reports whether the pause is over. That is also so if there was no attempt, or the clock was set back further than the pause.
+func (r Retry) isDue(now time.Time) bool {
+	pause := firstPause
+	for range r.Tries - 1 {
+		pause = min(2*pause, longestPause)
+	}
+	return now.Sub(r.Last).Abs() >= pause
+}
+
+// Failure says that the account of a page doesn't get its mails out. The zero value means that it does.
+type Failure struct {
+	Since   time.Time `json:"since"`
+	Text    string    `json:"text"`
+	Remedy  string    `json:"remedy,omitempty"`
+	Certain bool      `json:"certain,omitempty"` // it won't pass by itself
+}
+
+// Timing of a failure.
+const (
+	problemAfter  = 30 * time.Second
+	shortestBreak = 2 * time.Second
+	longestBreak  = time.Minute
+)
+
+func (f Failure) with(r Result, now time.Time) Failure {
+	if f.Since.IsZero() {
+		f.Since = stamp(now)
+	}
+	return Failure{Since: f.Since, Text: r.Text, Remedy: r.Remedy, Certain: r.Outcome == Unusable}
+}
+
+// IsProblem reports whether the team should hear of the failure by now.
+func (f Failure) IsProblem(now time.Time) bool {
+	if f.Since.IsZero() {
+		return false
+	}
+	return f.Certain || now.Sub(f.Since).Abs() >= problemAfter
+}
+
+// pause returns how long to leave the server alone.
+func (f Failure) pause(now time.Time) time.Duration {
+	return min(max(now.Sub(f.Since).Abs()/2, shortestBreak), longestBreak)
+}
+
+// MostAtOnce is how many mails are sent between two stored positions. So many may be doubled when a node dies.
+const MostAtOnce = 4
+
+// AtOnce returns how many mails go out together at a pace.
+func AtOnce(perMinute int) int { return min(max(perMinute/60, 1), MostAtOnce) }
+
+// Takes returns how long some mails take at a pace.
+func Takes(mails, perMinute int) time.Duration {
+	return time.Duration(mails) * time.Minute / time.Duration(max(perMinute, 1))
+}

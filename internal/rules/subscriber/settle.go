@@ -1,0 +1,89 @@
+package subscriber
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	mostTries = 100 // for one mail, in about a day
+	longRow   = 10  // if so many addresses fail in a row, the account is at fault
+)
+
+// Settled is what follows from some results.
+type Settled struct {
+	Aside   map[ID]string // whom to set aside, with the server's reply
+	GivenUp int
+	Pause   time.Duration // above 0: the account fails, and nothing is to be sent for so long
+}
+
+// Settle notes the results of a batch that Next has returned, one for each mail.
+func (m *Mailing) Settle(b Batch, results []Result, now time.Time) Settled {
+	s := Settled{Aside: map[ID]string{}}
+	p := &m.Positions[m.index(b.Update.Topic)]
+	if !slices.ContainsFunc(results, func(r Result) bool { return !r.Outcome.ofAccount() }) {
+		s.Pause = m.Note(results[0], now)
+		return s
+	}
+	for i, r := range results {
+		m.settle(p, b.To[i].ID, r, now, &s)
+	}
+	if p.Failed >= longRow && !p.Done {
+		s.Pause = m.Failure.pause(now)
+	}
+	return s
+}
+
+func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled) {
+	retry, isRetry := p.Retries[id]
+	delete(p.Retries, id)
+	if !isRetry {
+		p.Last = id
+	}
+	// A server that loses each of its replies must not get the same mail all day.
+	arrived := r.Outcome == Accepted || r.Outcome == Unclear && isRetry
+	// A server without DNS may refuse everybody for good. So a refusal counts only if it comes again, and the server takes the others.
+	refusedAgain := r.Outcome == Refused && isRetry && p.othersArrive()
+	switch {
+	case arrived:
+		p.Sent++
+		p.Failed = 0
+		m.Failure = Failure{}
+	case r.Outcome == NoMailbox || refusedAgain:
+		s.Aside[id] = r.Text
+	case retry.Tries+1 >= mostTries:
+		s.GivenUp++
+	default:
+		p.putOff(id, retry.failed(now))
+		if !p.othersArrive() {
+			m.Failure = m.Failure.with(r, now)
+		}
+	}
+}
+
+func (p *Position) putOff(id ID, retry Retry) {
+	if p.Retries == nil {
+		p.Retries = map[ID]Retry{}
+	}
+	p.Retries[id] = retry
+	if retry.Tries == 1 {
+		p.Failed++
+	}
+}
+
+func (p *Position) othersArrive() bool { return p.Sent > 0 && p.Failed < longRow }
+
+// Note notes what a result says about the account, and returns how long to send nothing. What the server says about one address causes no
+// pause, because a stranger may have entered it.
+func (m *Mailing) Note(r Result, now time.Time) time.Duration {
+	switch {
+	case r.Outcome == Accepted:
+		m.Failure = Failure{}
+	case r.Outcome == Denied:
+		m.Failure = m.Failure.with(r, now)
+	case r.Outcome.ofAccount():
+		m.Failure = m.Failure.with(r, now)
+		return m.Failure.pause(now)
+	}
+	return 0
+}
