@@ -51,7 +51,7 @@ type Guard struct {
 
 	discovery discovery
 
-	failures, writes, logins, returns limits
+	failures, writes, logins, returns Limits
 }
 
 // Of returns the guard that the parts of a process share. The process runs it.
@@ -81,10 +81,10 @@ func New(o Options) *Guard {
 	g := &Guard{
 		o: o, known: make(chan struct{}), changed: make(chan struct{}, 1), began: time.Now(),
 		metrics: newMetrics(o.Metrics), ledger: newLedger(o),
-		returns:  limits{atOnce: returnsAtOnce, every: returnEvery},
-		failures: limits{atOnce: failuresAtOnce, every: failureEvery},
-		writes:   limits{atOnce: writesAtOnce, every: writeEvery},
-		logins:   limits{atOnce: loginsAtOnce, every: loginEvery},
+		returns:  Limits{atOnce: returnsAtOnce, every: returnEvery},
+		failures: Limits{atOnce: failuresAtOnce, every: failureEvery},
+		writes:   Limits{atOnce: writesAtOnce, every: writeEvery},
+		logins:   Limits{atOnce: loginsAtOnce, every: loginEvery},
 	}
 	g.recall()
 	return g
@@ -168,7 +168,7 @@ func bearer(r *http.Request) (token string, ok bool) {
 
 // Write counts a change that a person is about to make. It returns a refusal if there were too many.
 func (g *Guard) Write(p Person) error {
-	if g.writes.allow(p.Name, time.Now()) {
+	if g.writes.Allow(p.Name, time.Now()) {
 		return g.withinShare(p)
 	}
 	return refusal.New(refusal.TooOften, "Too many changes: a person may make 100 at once, and then 10 a second. Wait a moment.")
@@ -236,7 +236,7 @@ func (g *Guard) failed(r *http.Request, way method, err error) error {
 		return err
 	}
 	g.metrics.failed.WithLabelValues(string(way)).Inc()
-	if !g.failures.allow(network(sender(r)), time.Now()) {
+	if !g.failures.Allow(network(sender(r)), time.Now()) {
 		return refusal.New(refusal.TooOften, "Too many failed logins from this address. Wait a minute. A valid token still works.")
 	}
 	g.o.Log.Warn().Err(err).Msgf("somebody at %s could not log in (%s)", sender(r), way)

@@ -25,8 +25,8 @@ const (
 	mostLimited                  = 10_000                      // addresses or people; all further ones share one limit
 )
 
-// limits has one rate limit for each key.
-type limits struct {
+// Limits has one rate limit for each key. It is safe for concurrent use.
+type Limits struct {
 	atOnce int
 	every  time.Duration
 
@@ -35,8 +35,11 @@ type limits struct {
 	swept time.Time
 }
 
-// allow reports whether a key is within its limit, and counts one more use if it is.
-func (l *limits) allow(key string, now time.Time) bool {
+// NewLimits returns limits of so many uses at once, and then one per period.
+func NewLimits(atOnce int, every time.Duration) *Limits { return &Limits{atOnce: atOnce, every: every} }
+
+// Allow reports whether a key is within its limit, and counts one more use if it is.
+func (l *Limits) Allow(key string, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if now.Sub(l.swept) > time.Minute {
@@ -69,13 +72,30 @@ func sender(r *http.Request) netip.Addr {
 	return a.Addr().Unmap().WithZone("")
 }
 
+// forwardedFor returns the address from which the last proxy says that it has got a request.
+func forwardedFor(r *http.Request) (netip.Addr, bool) {
+	all := strings.Join(r.Header.Values("X-Forwarded-For"), ",") // HAProxy adds a line of its own.
+	said, err := netip.ParseAddr(strings.TrimSpace(all[strings.LastIndexByte(all, ',')+1:]))
+	return said.Unmap().WithZone(""), err == nil
+}
+
 // origin returns where a request came from, for the audit.
 func origin(r *http.Request) string {
-	all := r.Header.Get("X-Forwarded-For")
-	if said, err := netip.ParseAddr(strings.TrimSpace(all[strings.LastIndexByte(all, ',')+1:])); err == nil {
-		return said.WithZone("").String() + " through " + sender(r).String()
+	if said, ok := forwardedFor(r); ok {
+		return said.String() + " through " + sender(r).String()
 	}
 	return sender(r).String()
+}
+
+// Visitor returns the key by which to limit a stranger. Behind a proxy all strangers would share one limit, so it believes a proxy on this
+// machine or in a private network. That is too trusting for a limit on logins.
+func Visitor(r *http.Request) string {
+	from := sender(r)
+	isNear := from.IsLoopback() || from.IsPrivate()
+	if said, ok := forwardedFor(r); ok && isNear {
+		return network(said)
+	}
+	return network(from)
 }
 
 // network returns what one machine can send from: an address, or a /64 of IPv6.

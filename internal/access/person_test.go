@@ -110,18 +110,18 @@ func TestRights(t *testing.T) {
 
 // A limit lets so many through at once, recovers with time, and needs little memory however many addresses there are.
 func TestLimits(t *testing.T) {
-	l, now := limits{atOnce: 2, every: time.Second}, time.Now()
-	got := []bool{l.allow("a", now), l.allow("a", now), l.allow("a", now), l.allow("b", now), l.allow("a", now.Add(time.Second))}
+	l, now := Limits{atOnce: 2, every: time.Second}, time.Now()
+	got := []bool{l.Allow("a", now), l.Allow("a", now), l.Allow("a", now), l.Allow("b", now), l.Allow("a", now.Add(time.Second))}
 	if !slices.Equal(got, []bool{true, true, false, true, true}) {
 		t.Errorf("%v; want two at once for each key, and then one a second", got)
 	}
 	for i := range 2 * mostLimited {
-		l.allow(time.Duration(i).String(), now)
+		l.Allow(time.Duration(i).String(), now)
 	}
 	if len(l.all) > mostLimited+1 {
 		t.Errorf("%d limits are kept", len(l.all))
 	}
-	if l.allow("a", now.Add(time.Hour)); len(l.all) != 1 {
+	if l.Allow("a", now.Add(time.Hour)); len(l.all) != 1 {
 		t.Errorf("%d limits are kept after an hour", len(l.all))
 	}
 }

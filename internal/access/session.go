@@ -98,7 +98,7 @@ func (g *Guard) LogInByLink(w http.ResponseWriter, r *http.Request, text string)
 }
 
 func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person, how string) error {
-	if !g.logins.allow(p.Name, time.Now()) {
+	if !g.logins.Allow(p.Name, time.Now()) {
 		return refusal.New(refusal.TooOften,
 			"You have logged in too often. Wait a minute. A script needs no login: it sends its token as Authorization: Bearer TOKEN.")
 	}

@@ -111,7 +111,7 @@ func (g *Guard) EndSignOn(w http.ResponseWriter, r *http.Request) (to string, er
 // signedOnClaim asks the provider who has logged in.
 func (g *Guard) signedOnClaim(r *http.Request, cat events.Catalog, a attempt) (claim, error) {
 	q := r.URL.Query()
-	if !g.returns.allow(network(sender(r)), time.Now()) {
+	if !g.returns.Allow(network(sender(r)), time.Now()) {
 		return claim{}, refusal.New(refusal.TooOften, "Too many logins from this address. Wait a moment, or use a token.")
 	}
 	reason := events.CleanText(cmp.Or(q.Get("error_description"), q.Get("error")), 300)
@@ -145,7 +145,7 @@ func (g *Guard) signedOnClaim(r *http.Request, cat events.Catalog, a attempt) (c
 // providerFailed counts and logs a failure of the provider. Strangers can see the returned error, so only the log has the reason.
 func (g *Guard) providerFailed(err error) error {
 	g.metrics.provider.Inc()
-	if g.failures.allow("the provider", time.Now()) {
+	if g.failures.Allow("the provider", time.Now()) {
 		g.o.Log.Error().Msgf("single sign-on fails at the identity provider in %s: %s", confdir.LoginFile, events.CleanText(err.Error(), 1000))
 	}
 	return refusal.New(refusal.ProviderFailed,

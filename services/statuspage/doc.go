@@ -1,9 +1,9 @@
 // Package statuspage serves the status pages for customers, stores what they say, and queues their updates for their
-// recipients. Package customer decides what a page says, and package site makes its files.
+// recipients. Package customer decides what a page says, package site makes its files, and package subscription looks after its subscribers.
 //
 // Guarantees:
 //
-//   - A request is answered from memory. It causes no work on the bus, and needs no majority.
+//   - A request for a file is answered from memory. It causes no work on the bus, and needs no majority.
 //   - A node that doesn't know the states of the checks says so. It never shows a component as operational then.
 //   - An update is shown and sent only when it is stored. A node that can't read what is stored says so.
 //   - Each recipient gets each update once, however many nodes queue it.

@@ -42,6 +42,7 @@ func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[strin
 		}
 	}
 	cat.Pages = slices.DeleteFunc(slices.Clone(cat.Pages), func(p events.StatusPage) bool { return p.Login })
+	cluster := cat.Cluster
 	cat.Cluster = nil // An exported page is for when the nodes are down, so it must not link to their common name.
 	f, err := currentFacts(ctx, b, cat)
 	if err != nil {
@@ -49,6 +50,7 @@ func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[strin
 	}
 	all := map[string]map[string][]byte{}
 	for i, p := range f.Pages() {
+		p.FormURL = customer.FormAddress(&cat.Pages[i], cluster)
 		if all[p.Name], err = site.Files(&p, &cat.Pages[i]); err != nil {
 			return nil, err
 		}

@@ -9,11 +9,13 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
 )
 
 // Part returns the status pages as a part of a process. They are served on the address of the operators' page, and on the public one.
 func Part(p *proc.Process) (proc.Part, error) {
-	s := New(Options{Bus: p.Bus, Now: p.Clock.Now, Clock: p.Clock, Problems: p.Problems, Log: p.Log})
+	node := subscription.Node{Name: p.Env.Node, Hostname: proc.Host(), Ring: p.Ring, Config: p.Env.Config, PagerURL: p.Env.SMTPURL}
+	s := New(Options{Bus: p.Bus, Now: p.Clock.Now, Clock: p.Clock, Problems: p.Problems, Log: p.Log, Node: node})
 	public, all := s.Public(), s.handler(p.BehindLogin)
 	p.ServePublic(s.isPublic, public)
 	p.HTTP.Handle(Path+"{page}", all)

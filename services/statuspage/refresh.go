@@ -44,6 +44,7 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 	}
 	pages, showErr := s.show(f)
 	if r.reliable() {
+		s.subscriptions.Offer(*f)
 		err = errors.Join(err, step(ctx, func(ctx context.Context) error { return s.spread(ctx, f) }))
 	}
 

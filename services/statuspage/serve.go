@@ -15,8 +15,10 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
+	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
 )
 
 // servedSite is the files of a page. It doesn't change.
@@ -113,8 +115,26 @@ func (s *Service) locate(r *http.Request) (one *servedSite, rest string) {
 	return s.site(name), rest
 }
 
+// visit reports whether a request is for one of the subscribers' forms. People can also leave a page that was removed or made private. The
+// answer then shows nothing of it.
+func (s *Service) visit(r *http.Request) (subscription.Visit, bool) {
+	one, rest := s.locate(r)
+	v := subscription.Visit{Action: subscriber.Action(strings.TrimPrefix(rest, "/"))}
+	if one == nil || one.page.Login {
+		v.Page, _ = split(r)
+		return v, v.Action == subscriber.Unsubscribe && events.ValidatePage(v.Page) == nil
+	}
+	v.Page = one.page.Name
+	v.Settings = one.settings
+	joins := v.Action == subscriber.Subscribe || v.Action == subscriber.Confirm
+	return v, v.Action == subscriber.Unsubscribe || joins && one.settings.Mail != nil
+}
+
 // isPublic reports whether Public has something at the address of a request.
 func (s *Service) isPublic(r *http.Request) bool {
+	if _, ok := s.visit(r); ok {
+		return true
+	}
 	one, rest := s.locate(r)
 	return one != nil && !one.page.Login && (one.file(rest) != nil || one.file(rest+"/") != nil)
 }
@@ -133,9 +153,12 @@ func (s *Service) handler(login func(http.Handler) http.Handler) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		one, rest := s.locate(r)
+		visit, isForm := s.visit(r)
 		switch {
 		case s.sites.Load() == nil:
 			notYet(w, s.wordsFor(r).Say(words.Starting))
+		case isForm:
+			s.subscriptions.Serve(w, r, visit)
 		case one != nil && one.page.Login:
 			private.ServeHTTP(w, r)
 		default:
@@ -180,7 +203,7 @@ func (s *servedSite) serve(w http.ResponseWriter, r *http.Request, address strin
 		http.Error(w, "only GET is answered", http.StatusMethodNotAllowed)
 		return
 	}
-	h.Set("Content-Security-Policy", site.Policy)
+	h.Set("Content-Security-Policy", site.Policy(s.page, s.settings))
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Vary", "Accept-Encoding")
 	if !s.page.Login {

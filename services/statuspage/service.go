@@ -18,6 +18,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
 )
 
 // Timing of the pages. Outages, silences, updates and edits are shown without waiting for the next turn.
@@ -37,6 +38,7 @@ type Options struct {
 	Clock    Clock // says how certain Now is; nil: it is
 	Problems Problems
 	Log      zerolog.Logger
+	Node     subscription.Node
 }
 
 // Clock is what bus.Clock knows about the time.
@@ -60,6 +62,8 @@ type Service struct {
 	initial atomic.Pointer[[]events.StatusPage] // those that there were at the start
 	sites   atomic.Pointer[[]*servedSite]       // nil: the configuration isn't known yet
 	changed chan struct{}
+
+	subscriptions *subscription.Service
 
 	ask   chan struct{}        // for watchUpgrade
 	older atomic.Pointer[bool] // a node has format 3; nil: not asked yet
@@ -118,6 +122,9 @@ func New(o Options) *Service {
 		o: o, desk: incident.NewDesk(o.Bus, o.Now).WithLog(o.Log), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1),
 		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{}, ask: make(chan struct{}, 1),
 		history: incident.History{CatchUp: store.NewIncidents(o.Bus).CatchUpSummaries},
+		subscriptions: subscription.New(subscription.Options{
+			Node: o.Node, Bus: o.Bus, Now: o.Now, Unsettled: o.Clock.Unsettled, Problems: o.Problems, Log: o.Log,
+		}),
 	}
 }
 
@@ -147,10 +154,12 @@ func (s *Service) Run(ctx context.Context) error {
 	group.Go(func() error {
 		return s.o.Bus.FollowCatalog(run, func(c events.Catalog) {
 			s.initial.CompareAndSwap(nil, new(c.Pages))
+			s.subscriptions.Configure(&c)
 			s.catalog.Store(&c)
 			s.wake()
 		})
 	})
+	group.Go(func() error { return s.subscriptions.Run(run) })
 	group.Go(func() error { s.watchUpgrade(run); return nil })
 	group.Go(func() error { s.keepFresh(run); return nil })
 	err := group.Wait()

@@ -50,6 +50,23 @@ const (
 	MailUpdated  Key = "mail_updated"
 	MailLink     Key = "mail_link"
 
+	SignupHint        Key = "signup_hint"
+	SignupAsked       Key = "signup_asked"
+	SignupInvalid     Key = "signup_invalid"
+	SignupLater       Key = "signup_later"
+	SignupFull        Key = "signup_full"
+	SignupBadLink     Key = "signup_bad_link"
+	SignupExpired     Key = "signup_expired"
+	SignupConfirm     Key = "signup_confirm"
+	SignupConfirmText Key = "signup_confirm_text"
+	SignupConfirmed   Key = "signup_confirmed"
+	SignupLeave       Key = "signup_leave"
+	SignupLeaveText   Key = "signup_leave_text"
+	SignupLeft        Key = "signup_left"
+	SignupMailText    Key = "signup_mail_text"
+	SignupMailIgnore  Key = "signup_mail_ignore"
+	SignupMailWhy     Key = "signup_mail_why"
+
 	PageTitle     Key = "page_title"
 	CalendarTitle Key = "calendar_title"
 	UnknownText   Key = "unknown_text"
@@ -196,6 +213,52 @@ var texts = map[Key]text{
 		"Diese kleinen Bilder zeigen den Status aller Dienste oder eines einzelnen, etwa auf einer Website.",
 	},
 	"dots_text": {"Replace the dots with the address of the status page.", "Ersetzen Sie die Punkte durch die Adresse der Statusseite."},
+
+	"signup_email":  {"Your email address", "Ihre E-Mail-Adresse"},
+	"signup_button": {"Subscribe", "Abonnieren"},
+	SignupHint: {
+		"We send you a link to confirm. You can unsubscribe in each email.",
+		"Wir schicken Ihnen einen Link zum Bestätigen. In jeder E-Mail können Sie sich wieder abmelden.",
+	},
+	SignupAsked: {
+		"Check your inbox, and your spam folder. Open the link in our email to confirm. We send that email once a day at most.",
+		"Sehen Sie in Ihr Postfach, auch in den Spam-Ordner. Öffnen Sie zum Bestätigen den Link in unserer E-Mail. Wir schicken sie höchstens einmal am Tag.",
+	},
+	SignupInvalid: {
+		"We can't use this address. Enter one such as name@example.com.",
+		"Diese Adresse können wir nicht verwenden. Geben Sie eine Adresse wie name@example.com ein.",
+	},
+	SignupLater: {"That didn't work just now. Please try again later.", "Das hat gerade nicht geklappt. Bitte versuchen Sie es später noch einmal."},
+	SignupFull: {
+		"This page can't take more subscribers. You can follow its feed instead.",
+		"Diese Seite kann keine weiteren Abonnenten aufnehmen. Sie können stattdessen ihrem Feed folgen.",
+	},
+	SignupBadLink: {
+		"This link isn't valid. Copy all of it from our email.",
+		"Dieser Link ist ungültig. Kopieren Sie ihn vollständig aus unserer E-Mail.",
+	},
+	SignupExpired: {
+		"This link has expired. Enter your address to get a new one.",
+		"Dieser Link ist abgelaufen. Geben Sie Ihre Adresse ein, um einen neuen zu bekommen.",
+	},
+	SignupConfirm: {"Confirm subscription", "Abonnement bestätigen"},
+	SignupConfirmText: {
+		"One more step: confirm that you want the updates of {title} by email.",
+		"Noch ein Schritt: Bestätigen Sie, dass Sie die Meldungen von {title} per E-Mail bekommen möchten.",
+	},
+	SignupConfirmed: {"You are subscribed. We send you each update from now on.", "Sie sind angemeldet. Ab jetzt schicken wir Ihnen jede neue Meldung."},
+	SignupLeave:     {"Unsubscribe", "Abmelden"},
+	SignupLeaveText: {"Do you want to stop the emails from {title}?", "Möchten Sie keine E-Mails von {title} mehr bekommen?"},
+	SignupLeft:      {"You are unsubscribed, and we have deleted your address.", "Sie sind abgemeldet, und wir haben Ihre Adresse gelöscht."},
+	SignupMailText: {
+		"Somebody has asked us to send the status updates of {title} to this address. If that was you, please confirm within two days.",
+		"Jemand hat die Statusmeldungen von {title} für diese Adresse bestellt. Wenn Sie das waren, bestätigen Sie es bitte innerhalb von zwei Tagen.",
+	},
+	SignupMailIgnore: {"If it wasn't you, just ignore this email.", "Wenn Sie das nicht waren, ignorieren Sie diese E-Mail einfach."},
+	SignupMailWhy: {
+		"You get this email because you subscribed to the status updates of {title}.",
+		"Sie bekommen diese E-Mail, weil Sie die Statusmeldungen von {title} abonniert haben.",
+	},
 
 	months: {
 		"Jan, Feb, Mar, Apr, May, Jun, Jul, Aug, Sep, Oct, Nov, Dec", "Jan., Feb., März, Apr., Mai, Juni, Juli, Aug., Sept., Okt., Nov., Dez.",

@@ -12,21 +12,40 @@ import (
 type update struct {
 	Banner banner
 	Text   template.HTML
+
+	// Only for subscribers.
+	Button, Leave fact
+	Why           string
 }
 
 // forCustomers writes the letter about an incident of a status page. It has only the bulletin's own words: neither a link to the operators'
 // page, nor a command. So all of it is in the language of the status page.
 func forCustomers(l Letter, from events.Bulletin, o Options) Letter {
-	b := bulletin{Title: line(from.Title), Text: strings.Trim(clean(from.Text), "\n")}
-	l.Subject = subjectOf(b.Title)
 	if o.Detail == Bare { // The mail server has rejected the text.
+		l.Subject = subjectOf(line(from.Title))
 		l.Text = l.Subject + "\n"
 		return l
 	}
+	return update{}.write(l, from.Title, from.Text)
+}
+
+// write gives a letter its subject and both of its parts.
+func (u update) write(l Letter, title, body string) Letter {
+	body = strings.Trim(clean(body), "\n")
 	var text strings.Builder
-	for row := range strings.SplitSeq(b.Text, "\n") {
+	for row := range strings.SplitSeq(body, "\n") {
 		putLines(&text, "", broken(strings.TrimRight(row, " ")))
 	}
-	l.Text, l.HTML = text.String(), render("incident.html", &update{banner{Title: b.Title, AnyLanguage: true}, template.HTML(words.HTML(b.Text))}) //nolint:gosec // It is escaped.
+	if u.Button.Value != "" {
+		putLines(&text, "", []string{"", u.Button.Name + ": " + u.Button.Value})
+	}
+	if u.Leave.Value != "" {
+		putLines(&text, "", []string{"", u.Why, u.Leave.Name + ": " + u.Leave.Value})
+	}
+	u.Banner = banner{Title: line(title), AnyLanguage: true}
+	u.Text = template.HTML(words.HTML(body)) //nolint:gosec // It is escaped.
+	l.Subject = subjectOf(u.Banner.Title)
+	l.Text = text.String()
+	l.HTML = render("incident.html", &u)
 	return l
 }

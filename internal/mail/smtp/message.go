@@ -56,15 +56,15 @@ func Encode(l letter.Letter) (Message, error) {
 	return Message{From: path(from), To: path(to), Data: b.Bytes()}, nil
 }
 
-// extra sets further headers. The library can't set the same header several times. So extra returns such headers as lines for
-// the front of the mail.
+// extra sets further headers. The library can't set the same header several times, and it would move a long link to a line of its own, where some
+// mail programs miss it. So extra returns such headers as lines for the front of the mail.
 func extra(msg *gomail.Msg, headers []letter.Header) (front []byte) {
 	times := map[string]int{}
 	for _, h := range headers {
 		times[h.Name]++
 	}
 	for _, h := range headers {
-		if times[h.Name] == 1 {
+		if times[h.Name] == 1 && h.Name != letter.HeaderUnsubscribe {
 			msg.SetGenHeader(gomail.Header(h.Name), h.Value)
 			continue
 		}

@@ -63,6 +63,15 @@ func (f *Failure) WaitsFor() events.WaitsFor {
 // Unclear reports whether the server may have accepted the mail all the same: it has the whole text, and its reply was lost.
 func (f *Failure) Unclear() bool { return f.Step == EndOfData && f.Code == 0 && !f.aborted }
 
+// NoMailbox reports whether the server says with a status code that the recipient doesn't exist.
+func (f *Failure) NoMailbox() bool {
+	status, _ := split(f.Text)
+	return f.Fault() == Recipient && (status == "1.1" || status == "1.10")
+}
+
+// OfAnyMail reports whether the mail has failed before the server looked at its recipient, or because the server closes.
+func (f *Failure) OfAnyMail() bool { return !f.pastSender() || f.Code == 421 }
+
 // RejectsText reports whether the server may accept a shorter mail about the same.
 func (f *Failure) RejectsText() bool { return f.Fault() == Content }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -25,7 +26,7 @@ func (f *Facts) Notices() (all []events.Notice) {
 			for _, to := range m.page.Recipients {
 				if since, ok := m.Recipients[strings.ToLower(to)]; ok && !b.Time.Before(since) {
 					address := oncall.Plain(f.Catalog, to)
-					all = append(all, events.Notice{ID: events.BulletinNoticeID(b.Key, address), Recipient: address, Created: f.Now, Bulletin: &b})
+					all = append(all, events.Notice{ID: events.BulletinNoticeID(b.Key, address), Recipient: address, Created: f.Now, Bulletin: &b.Bulletin})
 				}
 			}
 		}
@@ -33,44 +34,74 @@ func (f *Facts) Notices() (all []events.Notice) {
 	return all
 }
 
-func (m *maker) bulletins(since time.Time) (all []events.Bulletin) {
-	add := func(key string, at time.Time, what words.Key, title string, lines ...string) {
-		if address := addressOf(m.page, m.Catalog.Cluster); address != "" {
-			lines = append(lines, "", m.words.Say(words.MailLink, "url", address+"/"))
-		}
-		if label := m.words.Say(what); label != title {
-			title = label + ": " + title
-		}
-		all = append(all, events.Bulletin{
-			Key: key, Kind: events.BulletinIncident, Time: at, Title: fmt.Sprintf("[%s] %s", m.page.Title, title), Text: strings.Join(lines, "\n"),
-		})
+// ForSubscribers returns the latest update of each incident and maintenance of a page, the oldest first. That is only what is stored.
+func (f *Facts) ForSubscribers(page string) []subscriber.Update {
+	settings, err := FindPage(f.Catalog, page)
+	if err != nil || f.Records[page] == nil || f.impossible() {
+		return nil
 	}
-	affected := func(labels []string) string {
-		return m.words.Say(words.MailAffected, "components", m.words.List(labels))
+	m := f.maker(&settings)
+	all := m.bulletins(m.now.Add(-subscriber.EndWithin))
+	latest := map[string]int{}
+	for _, u := range all {
+		latest[u.Topic] = max(latest[u.Topic], u.Number)
 	}
+	return slices.DeleteFunc(all, func(u subscriber.Update) bool { return u.Number < latest[u.Topic] })
+}
+
+// bulletins returns what the page has said since a time, the oldest first.
+func (m *maker) bulletins(since time.Time) (all []subscriber.Update) {
 	for _, s := range m.Incidents {
-		if s.latest().Before(since) {
-			continue
-		}
-		i := m.shown(s, nil)
-		for _, e := range slices.Backward(i.Entries) {
-			if slices.ContainsFunc(s.Entries, func(t told) bool { return t.ID == e.ID && t.Quiet }) {
-				continue
-			}
-			lines := []string{e.Text, ""}
-			if len(i.Affected) > 0 {
-				lines = append(lines, affected(i.Labels()))
-			}
-			lines = append(lines, m.words.Say(words.MailBegan, "time", m.words.Moment(i.Began)), m.words.Say(words.MailUpdated, "time", m.words.Moment(e.Time)))
-			add("incident-"+i.ID+"-"+e.ID, e.Time, e.Key(), e.Title, lines...)
+		if !s.latest().Before(since) {
+			all = append(all, m.bulletinsOf(s)...)
 		}
 	}
 	for _, one := range m.news(since) {
-		add("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", affected(one.labels))...)
+		b := m.bulletin("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", m.affected(one.labels)))
+		slices.Sort(one.works)
+		all = append(all, subscriber.Update{Bulletin: b, Topic: "maintenance-" + ID(one.works...), Number: one.number, Rank: subscriber.Maintenance})
 	}
-	all = slices.DeleteFunc(all, func(b events.Bulletin) bool { return b.Time.Before(since) || b.Time.Sub(m.now) > wrongClock })
-	slices.SortStableFunc(all, func(a, b events.Bulletin) int { return a.Time.Compare(b.Time) })
+	all = slices.DeleteFunc(all, func(u subscriber.Update) bool { return u.Time.Before(since) || u.Time.Sub(m.now) > wrongClock })
+	slices.SortStableFunc(all, func(a, b subscriber.Update) int { return a.Time.Compare(b.Time) })
 	return all
+}
+
+func (m *maker) bulletinsOf(s *story) (all []subscriber.Update) {
+	i := m.shown(s, nil)
+	rank := subscriber.EndedIncident
+	if s.open() {
+		rank = subscriber.OpenIncident
+	}
+	for _, e := range slices.Backward(i.Entries) {
+		number := slices.IndexFunc(s.Entries, func(t told) bool { return t.ID == e.ID })
+		if s.Entries[number].Quiet {
+			continue
+		}
+		lines := []string{e.Text, ""}
+		if len(i.Affected) > 0 {
+			lines = append(lines, m.affected(i.Labels()))
+		}
+		lines = append(lines, m.words.Say(words.MailBegan, "time", m.words.Moment(i.Began)), m.words.Say(words.MailUpdated, "time", m.words.Moment(e.Time)))
+		b := m.bulletin("incident-"+i.ID+"-"+e.ID, e.Time, e.Key(), e.Title, lines)
+		all = append(all, subscriber.Update{Bulletin: b, Topic: "incident-" + i.ID, Number: number, Rank: rank})
+	}
+	return all
+}
+
+func (m *maker) bulletin(key string, at time.Time, what words.Key, title string, lines []string) events.Bulletin {
+	if address := addressOf(m.page, m.Catalog.Cluster); address != "" {
+		lines = append(lines, "", m.words.Say(words.MailLink, "url", address+"/"))
+	}
+	if label := m.words.Say(what); label != title {
+		title = label + ": " + title
+	}
+	return events.Bulletin{
+		Key: key, Kind: events.BulletinIncident, Time: at, Title: fmt.Sprintf("[%s] %s", m.page.Title, title), Text: strings.Join(lines, "\n"),
+	}
+}
+
+func (m *maker) affected(labels []string) string {
+	return m.words.Say(words.MailAffected, "components", m.words.List(labels))
 }
 
 // news is notes about maintenance that make one message: a line that recurs every night is announced once, with all its nights.
@@ -78,12 +109,14 @@ type news struct {
 	Note
 	key           string
 	texts, labels []string
+	works         []string // their ids
+	number        int      // is higher for later news about the same works
 }
 
 // news returns the notes since a time. It leaves out what an older release has announced.
 func (m *maker) news(since time.Time) (all []*news) {
 	for _, w := range m.Record.Maintenance {
-		for _, n := range w.Notes {
+		for number, n := range w.Notes {
 			if n.Quiet || n.Time.Before(since) || n.Step == Announced && !m.New && !n.Time.After(m.Created) {
 				continue
 			}
@@ -92,6 +125,8 @@ func (m *maker) news(since time.Time) (all []*news) {
 				i, all = len(all), append(all, &news{Note: n, key: w.ID + "-" + n.ID})
 			}
 			all[i].texts, all[i].labels = added(all[i].texts, n.Text), added(all[i].labels, labels(w.Components)...)
+			all[i].works = added(all[i].works, w.ID)
+			all[i].number += number
 		}
 	}
 	return all

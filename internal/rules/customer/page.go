@@ -25,6 +25,7 @@ type Page struct {
 	Incidents   []Incident    `json:"incidents"`   // the newest first
 	Maintenance []Maintenance `json:"maintenance"` // the earliest first
 	Unread      bool          `json:"-"`           // this node couldn't read the incidents and the maintenance, so there may be some
+	FormURL     string        `json:"-"`           // of an exported page: see FormAddress. Empty: whoever serves the page takes its form
 	Words       words.Words   `json:"-"`
 }
 

@@ -44,16 +44,21 @@ type view struct {
 	anchors map[string]bool // in the history
 }
 
-func render(name string, p *customer.Page, settings *events.StatusPage, root string) ([]byte, error) {
+func newView(name string, p *customer.Page, settings *events.StatusPage, root string) view {
 	v := view{
-		Page: p, voice: voice{p.Words}, Settings: settings, Template: name, Root: root, Version: customer.ID(style, settings.Style, script), Policy: Policy,
-		Language: language(p), Headline: headline(p), anchors: map[string]bool{},
+		Page: p, voice: voice{p.Words}, Settings: settings, Template: name, Root: root, Version: customer.ID(style, settings.Style, script),
+		Policy: Policy(p, settings), Language: language(p), Headline: headline(p), anchors: map[string]bool{},
 	}
 	for kind, logo := range map[string][]byte{"svg+xml": settings.LogoSVG, "png": settings.LogoPNG} {
 		if len(logo) > 0 {
 			v.Logo = template.URL("data:image/" + kind + ";base64," + base64.StdEncoding.EncodeToString(logo)) //nolint:gosec // An image runs nothing.
 		}
 	}
+	return v
+}
+
+func render(name string, p *customer.Page, settings *events.StatusPage, root string) ([]byte, error) {
+	v := newView(name, p, settings, root)
 	for _, i := range p.Incidents {
 		v.anchors[i.ID] = true
 	}

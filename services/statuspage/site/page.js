@@ -43,7 +43,10 @@
       const text = await reply.text(), shown = document.querySelector("main");
       const main = new DOMParser().parseFromString(text, "text/html").querySelector("main[data-time]");
       if (reply.ok && main && text !== fetched && (fetched || main.dataset.time !== shown.dataset.time)) {
+        const form = shown.querySelector("form"), focused = document.activeElement; // The visitor may be typing her address.
+        if (form) main.querySelector("form")?.replaceWith(form);
         shown.replaceWith(main);
+        if (form?.contains(focused)) focused.focus({ preventScroll: true });
         localize();
       }
       fetched = text;

@@ -2,7 +2,7 @@
 //
 // Guarantees:
 //
-//   - All links are relative, so the files work below any address.
+//   - All links are relative, so the files work below any address. Only the form of an exported page names the nodes' address.
 //   - The pages load nothing from elsewhere, on any web server: their policy is part of them. The logo is no file of its own, so it can't be
 //     opened as a document that runs scripts.
 //   - What people wrote is text in every format, and so are a page's own words. On the pages, https addresses in updates are links.
@@ -16,6 +16,7 @@ import (
 	_ "embed"
 	"fmt"
 	"maps"
+	"net/url"
 	"path"
 	"strings"
 	"time"
@@ -26,9 +27,21 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Policy is the Content-Security-Policy of the pages.
-const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; font-src data:; connect-src 'self'; " +
-	"form-action 'none'; base-uri 'none'"
+// Policy returns the Content-Security-Policy of a page.
+func Policy(p *customer.Page, settings *events.StatusPage) string {
+	if settings.Mail == nil {
+		return policy("'none'")
+	}
+	if u, err := url.Parse(p.FormURL); err == nil && u.Host != "" {
+		return policy(u.Scheme + ":") // A policy can't name every host: neither an IPv6 address, nor a name with an umlaut.
+	}
+	return policy("'self'")
+}
+
+func policy(forms string) string {
+	return "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; font-src data:; connect-src 'self'; " +
+		"form-action " + forms + "; base-uri 'none'"
+}
 
 // Index is the file of a folder's own address.
 const Index = "index.html"

@@ -1,0 +1,17 @@
+// Package subscription takes the forms with which customers subscribe to a status page, and sends their mails. Package subscriber decides.
+//
+// Every node watches what is due (watch.go). While something is, the nodes compete for the page's lease. Its holder sends a few mails, stores
+// how far it has come, and waits as the page's pace demands (send.go).
+//
+// Guarantees:
+//
+//   - It uses neither the queue, the connections nor the account of the operators' notifications.
+//   - If the sender dies, another node goes on. subscriber.MostAtOnce mails may come twice then, with the same Message-ID.
+//   - A node that can't store its position sends no further mail. So sending waits for a majority.
+//   - A node whose mails all fail gives the lease up, so that another one can try.
+//   - However many visitors there are, they keep the bus busy with two requests at a time: one for the form, and one for links.
+//   - No address is in a log, a problem or an answer.
+//   - While a list is empty, no timer runs for it.
+//
+// What may go wrong: nothing tries the account before a mail is due. Whoever unsubscribes may still get the mail that is under way.
+package subscription

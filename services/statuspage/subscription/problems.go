@@ -1,0 +1,62 @@
+package subscription
+
+import (
+	"errors"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// busProblemAfter is how long the bus may fail before that is a problem of the page, too.
+const busProblemAfter = 2 * time.Minute
+
+// reporter reports the worst problem of a page's subscribers. None is urgent, because none costs an operator's notification.
+type reporter struct {
+	to      smtp.Reporter
+	page    string
+	failing time.Time // since when the bus fails; zero: it doesn't
+}
+
+func (r *reporter) key() string { return "subscribers of " + r.page }
+
+func (r *reporter) resolve() { r.to.Resolve(r.key()) }
+
+func (r *reporter) say(text, remedy string) {
+	r.to.Report(r.key(), events.Problem{Kind: "subscribers", Text: "the status page " + r.page + " " + text, Remedy: remedy})
+}
+
+const cantSend = "can't send mail to its subscribers: "
+
+func (r *reporter) report(s *state, err error) {
+	if err != nil {
+		r.reportError(err)
+		return
+	}
+	r.failing = time.Time{}
+	closed := s.list.TakesRequests(s.now)
+	switch failure := s.mailing.Failure; {
+	case failure.IsProblem(s.now):
+		r.say(cantSend+failure.Text, failure.Remedy)
+	case refusal.Is(closed, refusal.Busy):
+		r.say("takes no new subscribers: "+closed.Error(), "if somebody abuses the form, block them at your proxy. The form opens again as the requests expire")
+	case closed != nil:
+		r.say("takes no new subscribers: "+closed.Error(), "remove some with dmonitor subscribers, or move to a mailing list")
+	default:
+		r.resolve()
+	}
+}
+
+func (r *reporter) reportError(err error) {
+	switch {
+	case errors.Is(err, store.ErrListKey):
+		r.say(cantSend+err.Error(),
+			"add that key to cluster.key on every node, as the second line. If it is lost, run: dmonitor subscribers "+r.page+" --remove-all --yes")
+	case r.failing.IsZero():
+		r.failing = time.Now()
+	case time.Since(r.failing) > busProblemAfter:
+		r.say(cantSend+err.Error(), "are more than half of the nodes up? The mails wait, and the node tries again by itself")
+	}
+}
