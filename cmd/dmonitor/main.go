@@ -89,6 +89,7 @@ type commands struct {
 	Lift     liftCmd       `cmd:"" name:"unsilence" help:"Remove a silence."`
 	Incident incidentCmd   `cmd:"" help:"List the incidents on status pages; open, update and resolve them."`
 	Page     statusPageCmd `cmd:"" name:"status-page" help:"Write a status page as files for any web server."`
+	Lists    subscribeCmd  `cmd:"" name:"subscribers" help:"List, add and remove the subscribers of a status page."`
 	Try      tryCmd        `cmd:"" help:"Run a check on every node now."`
 	Notify   notifyCmd     `cmd:"" help:"Send a test notification from every node."`
 	Replay   replayCmd     `cmd:"" help:"Repeat past decisions, or try another value of agree."`
