@@ -1,7 +1,9 @@
 package bus
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -138,3 +140,24 @@ func (r *Restarted) Read(ctx context.Context, leader, atHand *Bus) {
 
 // NewFollower replaces the follower by one that has got nothing yet.
 func (r *Restarted) NewFollower() { r.f.last, r.InForce = nil, nil }
+
+// Backdated returns a backup that says it was made earlier.
+func Backdated(file []byte, by time.Duration) ([]byte, error) {
+	var out bytes.Buffer
+	w := newFrameWriter(&out)
+	err := readFrames(bytes.NewReader(file), func(kind byte, data []byte) error {
+		if kind != frameAbout {
+			return w.frame(kind, data)
+		}
+		var info BackupInfo
+		if err := json.Unmarshal(data, &info); err != nil {
+			return err
+		}
+		info.Time = info.Time.Add(-by)
+		return w.json(kind, info)
+	})
+	if err == nil {
+		err = w.end()
+	}
+	return out.Bytes(), err
+}

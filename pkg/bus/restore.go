@@ -62,7 +62,7 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 		if r.Dropped, err = dropOwed(ctx, b); err != nil {
 			return err
 		}
-		return errors.Join(excuseOpen(ctx, b), forgetRotas(ctx, b))
+		return errors.Join(excuseOpen(ctx, b), forgetRotas(ctx, b), dropStaleMailings(ctx, b, r.BackupInfo))
 	})
 	return r, err
 }

@@ -69,6 +69,24 @@ func TestLogsLoseTheirAgeWithTheLastOlderMember(t *testing.T) {
 	}
 }
 
+// An older member would shrink the stream again.
+func TestRecordsGrowAfterTheLastOlderMember(t *testing.T) {
+	have := jetstream.StreamConfig{Name: events.StreamRecords, MaxBytes: 1 << 30}
+	want := jetstream.StreamConfig{Name: events.StreamRecords, MaxBytes: recordsBytes}
+	for name, c := range map[string]struct {
+		members []memberReport
+		mib     int64
+	}{
+		"unknown members": {nil, 1024},
+		"one is older":    {[]memberReport{{Format: 6}, {Format: 5}}, 1024},
+		"none is older":   {[]memberReport{{Format: 6}, {Format: 6}}, 1056},
+	} {
+		if got, _ := updated(have, forMembers(have, want, c.members)); got.MaxBytes != c.mib<<20 {
+			t.Errorf("%s: %d bytes, want %d MiB", name, got.MaxBytes, c.mib)
+		}
+	}
+}
+
 // The pauses before a message comes again grow to a minute. A process that stops gives it back at once.
 func TestLaterBy(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
