@@ -90,6 +90,7 @@ var All = []Feature{
 	{Name: "the setting warnings with hours", Format: 6, Files: timingWarnings},
 	{Name: "the setting for", Format: 6, Files: waitingFirst},
 	{Name: "a rota with turns by hours", Format: 6, Files: turnsByHours},
+	{Name: "subscribe: mail", Format: 6, Files: subscribingByMail},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

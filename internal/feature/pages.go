@@ -22,6 +22,11 @@ func subscribeLinks(c *events.Contribution) []string {
 	return pageFiles(c, confdir.PageFile, func(p *events.StatusPage) bool { return p.Subscribe != "" })
 }
 
+// subscribingByMail returns the files of pages for which an older node would have no form, and would not let people unsubscribe.
+func subscribingByMail(c *events.Contribution) []string {
+	return pageFiles(c, confdir.PageFile, func(p *events.StatusPage) bool { return p.Mail != nil })
+}
+
 // newComponents returns the files of pages on which an older node would show a key instead of a name, or a component as unknown for ever.
 func newComponents(c *events.Contribution) []string {
 	return pageFiles(c, confdir.PageFile, func(p *events.StatusPage) bool {

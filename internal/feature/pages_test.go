@@ -47,3 +47,12 @@ func TestStatusPagesWait(t *testing.T) {
 		}
 	}
 }
+
+func TestSubscribingByMailWaits(t *testing.T) {
+	t.Parallel()
+	next := &events.Contribution{Pages: []events.StatusPage{{Name: "shop", Mail: &events.PageMail{}}, {Name: "staff"}}}
+	got := Refused(next, nil, []Node{{Name: "ams", Format: 6}, {Name: "fra", Format: 5}, {Name: "office", Format: 5, Prober: true}})
+	if len(got) != 1 || got[0].String() != "status.d/shop/page: subscribe: mail needs a newer dmonitor on fra; finish the upgrade" {
+		t.Errorf("got %v", got)
+	}
+}
