@@ -81,6 +81,20 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 	}
 }
 
+func TestEveryFieldOfAPagesMailCounts(t *testing.T) {
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[events.PageMail]()) {
+		first := folder()
+		first.Pages[0].Mail = &events.PageMail{}
+		other := copyOn("wien")
+		other.Pages[0].Mail = &events.PageMail{}
+		alter(t, reflect.ValueOf(other.Pages[0].Mail).Elem().FieldByIndex(f.Index))
+		wantConflicts(t, "status.d/shop tokyo>wien", first, other)
+		if got := Between(merged(first), merged(other), now).Files; len(got) != 1 {
+			t.Errorf("%s: changed: %v", f.Name, got)
+		}
+	}
+}
+
 // alter gives a field another value. A time gets earlier.
 func alter(t *testing.T, v reflect.Value) {
 	t.Helper()
@@ -101,6 +115,9 @@ func alter(t *testing.T, v reflect.Value) {
 	case v.Type() == reflect.TypeFor[map[string]string]():
 		v.Set(reflect.ValueOf(map[string]string{"x": "x"}))
 	case v.Kind() == reflect.Pointer:
+		if v.IsNil() {
+			v.Set(reflect.New(v.Type().Elem()))
+		}
 		alter(t, v.Elem())
 	case v.Kind() == reflect.Struct:
 		alter(t, v.Field(0))

@@ -195,7 +195,7 @@ func (p pair) secret(name string, action Action) []string {
 			n++
 		}
 	}
-	users := sendersWith(p.after, name)
+	users := slices.Concat(sendersWith(p.after, name), pagesWith(p.after, name))
 	if n > 0 {
 		users = append(users, events.Count(n, "check"))
 	}

@@ -181,7 +181,7 @@ func pages(c *events.Catalog) map[string]File {
 		for _, part := range p.Components {
 			fmt.Fprintf(&components, "%q %q %q\n", part.Name, part.Title, set(part.Checks))
 		}
-		all["status.d/"+p.Name] = File{"status.d/" + p.Name, []Setting{
+		all["status.d/"+p.Name] = File{"status.d/" + p.Name, append([]Setting{
 			{"title", p.Title, ByValue},
 			{"url", p.URL, ByValue},
 			{"home", p.Home, ByValue},
@@ -193,8 +193,7 @@ func pages(c *events.Catalog) map[string]File {
 			{"style", p.Style, ByName},
 			{"language", cmp.Or(p.Language, "en"), ByValue},
 			{"words", fmt.Sprintf("%q", p.Words), ByName},
-			{"subscribe", p.Subscribe, ByValue},
-		}, p.From, p.Edited, p.Name}
+		}, subscribing(&p)...), p.From, p.Edited, p.Name}
 	}
 	return all
 }

@@ -12,7 +12,7 @@ func (p pair) page(name string, action Action) (sentences []string) {
 	old, next := pageOf(p.before, name), pageOf(p.after, name)
 	switch action {
 	case Added:
-		return nil
+		return subscriberEffects(&old, &next)
 	case Removed:
 		sentences = []string{"the status page " + name + " is not served any more"}
 	default:
@@ -21,7 +21,7 @@ func (p pair) page(name string, action Action) (sentences []string) {
 	if gone := without(old.Recipients, next.Recipients); len(gone) > 0 {
 		sentences = append(sentences, "no more updates reach "+few(gone)+", not even the end of an open incident")
 	}
-	return sentences
+	return append(sentences, subscriberEffects(&old, &next)...)
 }
 
 // pageOf returns a page by its name; the zero value if there is none.

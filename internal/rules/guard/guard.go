@@ -47,6 +47,7 @@ const (
 	Rota          Kind = "rota"           // checks or senders lose their rota
 	Secret        Kind = "secret"         // no source has a secret that something uses, or the secret ping changes
 	MailServer    Kind = "mail_server"    // cluster.yaml names no mail server any more
+	Subscribers   Kind = "subscribers"    // a status page stops mailing its subscribers
 )
 
 // Damage is one reason for --yes.
@@ -65,7 +66,7 @@ func Judge(c Change) []Damage {
 	if notifies {
 		all = append(all, lostAudiences(c.Before, c.After)...)
 	}
-	return all
+	return append(all, lostSubscribers(c.Before, c.After)...)
 }
 
 // Summary returns the first damage of a list that isn't empty, and counts the others.
@@ -116,7 +117,7 @@ func notifiesOutsiders(c events.Catalog) bool {
 	if c.Cluster != nil && c.Cluster.Heartbeat != "" {
 		return true
 	}
-	return slices.ContainsFunc(c.Pages, func(p events.StatusPage) bool { return len(p.Recipients) > 0 })
+	return slices.ContainsFunc(c.Pages, func(p events.StatusPage) bool { return len(p.Recipients) > 0 || p.Mail != nil })
 }
 
 // mostNames is how many names of a list people see.

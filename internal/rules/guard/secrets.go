@@ -102,7 +102,7 @@ func MissingSecrets(c events.Catalog) (names []string) {
 	return slices.Compact(names)
 }
 
-// eachUse calls a function for everything that may need secrets. Status pages, rotas and people need them through files in alert.d.
+// eachUse calls a function for everything that may need secrets. Rotas and people need them through files in alert.d.
 func eachUse(c events.Catalog, uses func(user string, secrets ...string)) {
 	specs := beat.Specs{}
 	for _, d := range c.Checks {
@@ -122,6 +122,11 @@ func eachUse(c events.Catalog, uses func(user string, secrets ...string)) {
 			uses("inbound.d/"+name, events.BeatSecret)
 		case sender.KeyHash == "":
 			uses("inbound.d/"+name, sender.Secret)
+		}
+	}
+	for _, p := range c.Pages {
+		if p.Mail != nil {
+			uses("the mail to the subscribers of "+p.Name, p.Mail.Secrets...)
 		}
 	}
 	if p := c.Logins.Provider; p != nil {
