@@ -1101,7 +1101,19 @@ components:
         language: {type: string, description: 'Such as de or pt-BR. Without the field: English.'}
         words: {type: object, additionalProperties: {type: string}, description: 'The file words: the page''s own texts, by key. Newer versions may add keys.'}
         subscribe: {type: string, description: 'Where people subscribe to its updates: an https, http or mailto address.'}
+        mail: {$ref: '#/components/schemas/PageMail'}
         edited: {type: string, format: date-time}
+    PageMail:
+      type: object
+      description: The account through which a status page sends mail to its subscribers. Such a page has neither subscribe nor login.
+      required: [smtp_url, mail_from, mails_per_minute]
+      properties:
+        smtp_url: {type: string, description: Without a password. It may name secrets.}
+        password_secret: {type: string, description: The secret that has the password.}
+        smtp_oauth: {$ref: '#/components/schemas/MailOAuth'}
+        mail_from: {type: string}
+        mails_per_minute: {type: integer, minimum: 1, maximum: 6000}
+        secrets: {type: array, maxItems: 256, items: {type: string}, description: The secrets that the account names.}
     Component:
       type: object
       description: A part of a service, as customers know it.

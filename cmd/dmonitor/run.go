@@ -59,7 +59,7 @@ func (c runCmd) Run(a *app) error {
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	return proc.Serve(ctx, e, log, []proc.Builder{
-		scheduler.Part, arbiter.Part, mailer.Part, api.PartWith(validate.Applied), dashboard.PartWith(testsForPage()), statuspage.Part,
+		scheduler.Part, arbiter.Part, mailer.Part, apiPart, dashboard.PartWith(testsForPage()), statuspage.Part,
 		acme.Part, outgoing.Part, withPlugins(prober.PartBesideArbiter),
 	})
 }
@@ -80,4 +80,9 @@ func testsForPage() (tests []dashboard.Test) {
 		}
 	}
 	return tests
+}
+
+// apiPart is the API, which checks an applied folder as the command does.
+func apiPart(p *proc.Process) (proc.Part, error) {
+	return api.PartWith(validate.Applied(p.Env.SMTPURL))(p)
 }

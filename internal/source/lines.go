@@ -8,12 +8,12 @@ import (
 )
 
 // AddSettingLines sets the line in each problem about one of a channel's settings. The channel that finds such a mistake knows only the
-// values, and begins its message with "settings: ".
+// values, and begins its message with "settings: ". Likewise, a problem with the mail of a status page begins with its key.
 func AddSettingLines(folder fs.FS, problems confdir.Problems) {
 	for i := range problems {
 		p := &problems[i]
-		rest, aboutSetting := strings.CutPrefix(p.Message, "settings: ")
-		if !aboutSetting || p.Line > 0 {
+		key := keyIn(p.Message)
+		if key == "" || p.Line > 0 {
 			continue
 		}
 		info, err := fs.Stat(folder, p.File)
@@ -21,7 +21,19 @@ func AddSettingLines(folder fs.FS, problems confdir.Problems) {
 			continue
 		}
 		lineOf, _ := confdir.Lines(folder, p.File, info.ModTime())
-		p.Line = lineOf["settings: "+settingIn(rest)]
+		p.Line = lineOf[key]
+	}
+}
+
+// keyIn returns the key in confdir.Lines that a message is about; empty if there is none.
+func keyIn(message string) string {
+	switch key, rest, _ := strings.Cut(message, ": "); key {
+	case "settings":
+		return "settings: " + settingIn(rest)
+	case "subscribe", "smtp_url":
+		return key
+	default:
+		return ""
 	}
 }
 

@@ -3,6 +3,7 @@ package confdir
 import (
 	"fmt"
 	"net/url"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -93,10 +94,15 @@ func inTheClear(f field) int {
 	return 0
 }
 
-// secretsByName reports the secrets that channels, login.yaml and cluster.yaml name and that no source has.
+// secretsByName reports the secrets that channels, status pages, login.yaml and cluster.yaml name and that no source has.
 func (f *flaws) secretsByName() {
 	for _, r := range f.catalog.Recipients {
 		f.secrets(recipientFile(r.Address), r.Secrets, r.Address+" can't be notified")
+	}
+	for _, p := range f.catalog.Pages {
+		if p.Mail != nil {
+			f.secrets(path.Join(StatusDir, p.Name, PageFile), p.Mail.Secrets, "the subscribers of "+p.Name+" get no mail")
+		}
 	}
 	if p := f.catalog.Logins.Provider; p != nil {
 		f.secrets(LoginFile, p.Secrets, "nobody can log in by single sign-on")

@@ -24,7 +24,8 @@ func HostFilesOf(h events.HostFile) (about, planned string) {
 	return file(h.Group, HostFile, h.Edited), file(h.PlannedGroup, MaintenanceFile, h.Planned)
 }
 
-// Lines returns the line of each setting in a file of a check, a host or a recipient, by its key. The windows in _maintenance have the keys
+// Lines returns the line of each setting in cluster.yaml, or in a file of a check, a host, a recipient or a status page, by its key.
+// The windows in _maintenance have the keys
 // "1", "2" and so on, and a channel's settings "settings: KEY". Edited is when the file that is in force was last changed. If
 // there is no such file here, or another version of it, ok is false.
 func Lines(fsys fs.FS, file string, edited time.Time) (lineOf map[string]int, ok bool) {
@@ -43,8 +44,13 @@ func Lines(fsys fs.FS, file string, edited time.Time) (lineOf map[string]int, ok
 		return linesOfSettings(file, data), true
 	}
 	known := checkKeys
-	if strings.HasSuffix(file, "/"+HostFile) {
+	switch {
+	case strings.HasSuffix(file, "/"+HostFile):
 		known = hostKeys
+	case strings.HasPrefix(file, StatusDir+"/"):
+		known = pageKeys
+	case file == ClusterFile:
+		known = clusterKeys
 	}
 	l, lineOf := &lines{file: file}, map[string]int{}
 	for _, f := range l.fields(data, known) {

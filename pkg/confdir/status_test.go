@@ -185,6 +185,9 @@ func FuzzStatusPage(f *testing.F) {
 	f.Add(uint8(1), svgStart+"</svg>")
 	f.Add(uint8(2), "a { color: red }")
 	f.Add(uint8(0), strings.Replace(longPage, "PT-BR", "de", 1))
+	f.Add(uint8(0), passwordPage+"mails_per_minute: 60\n")
+	f.Add(uint8(0), oauthPage)
+	f.Add(uint8(0), mailPage+"smtp_url: smtp://a:{{secret.b}}@mx")
 	f.Add(uint8(3), ownWords)
 	f.Add(uint8(3), "and: {first}\ntitle_some:\n  {components}\nunknown: [a]\nclosed: *a\n")
 	f.Fuzz(func(t *testing.T, file uint8, text string) {

@@ -46,6 +46,7 @@ func samples() []sample {
 		{"contribution-pieces", sampleRoot(), decoder[events.Contribution]},
 		{"contribution-oauth", sampleOAuth(), decoder[events.Contribution]},
 		{"contribution-pages", samplePages(), decoder[events.Contribution]},
+		{"contribution-page-mail", samplePageMail(), decoder[events.Contribution]},
 		{"outage-opened", &opened, decoder[events.Outage]},
 		{"outage-closed", &closed, decoder[events.Outage]},
 		{"outage-removed", &removed, decoder[events.Outage]},

@@ -23,7 +23,7 @@ func samplePages() *events.Contribution {
 }
 
 func (g gen) statusPage() events.StatusPage {
-	return events.StatusPage{
+	p := events.StatusPage{
 		Name: g.from(lower, 1, 9), Title: g.from(lower, 1, 99), After: g.between(0, time.Hour), Edited: g.time(),
 		Components: some(g, 3, func() events.Component {
 			return events.Component{Name: g.from(lower, 1, 9), Title: pick(g, []string{"", "CI/CD"}), Checks: some(g, 2, g.host)}
@@ -32,6 +32,10 @@ func (g gen) statusPage() events.StatusPage {
 		Words:     pick(g, []map[string]string{nil, {}, {g.from(lower, 1, 30): "{" + g.from(lower, 1, 99) + "} «é»"}}),
 		Subscribe: pick(g, []string{"", "http://example.com/?list=a#join", "mailto:join@example.com?subject=subscribe"}),
 	}
+	if p.Subscribe == "" {
+		p.Mail = pick(g, []*events.PageMail{nil, g.pageMail()})
+	}
+	return p
 }
 
 func TestValidateStatusPage(t *testing.T) {

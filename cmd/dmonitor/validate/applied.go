@@ -6,6 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -13,11 +14,15 @@ import (
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
-// Applied makes those checks of a folder for dmonitor apply that need the programs of a node, or the values of secrets.
-func Applied(node apply.Node, s confdir.Snapshot, after events.Catalog, ring *key.Ring) (confdir.Problems, []string) {
-	e := envOf(node)
-	finder := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}
-	return vet(e, s, &mergedFolder{next: after, ring: ring}, finder.Plugins())
+// Applied returns those checks of a folder for dmonitor apply that need the programs of a node, or the values of secrets. smtpURL is
+// DMONITOR_SMTP_URL of this process.
+func Applied(smtpURL string) apply.Vet {
+	return func(node apply.Node, s confdir.Snapshot, after events.Catalog, ring *key.Ring) (confdir.Problems, []string) {
+		e := envOf(node)
+		e.SMTPURL = smtpURL
+		finder := plugin.Finder{Dirs: machine.PluginOptions(e).Dirs}
+		return vet(e, s, &mergedFolder{next: after, ring: ring}, source.AllSources, finder.Plugins())
+	}
 }
 
 func envOf(node apply.Node) *proc.Env {
@@ -25,10 +30,12 @@ func envOf(node apply.Node) *proc.Env {
 }
 
 // vet is Applied for a node with some plugins.
-func vet(e *proc.Env, s confdir.Snapshot, merged *mergedFolder, installed []string) (confdir.Problems, []string) {
+func vet(e *proc.Env, s confdir.Snapshot, merged *mergedFolder, scope source.Scope, installed []string) (confdir.Problems, []string) {
 	secrets := namedSecrets(s, merged, e, e.Config)
-	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets), checkHeartbeat(secrets)), slices.Concat(
-		notesOnBeats(s), notesOnPages(s), notesOnChannels(s, secrets), notesOnMailServer(secrets), notesOnHosts(s, merged, time.Now()),
+	pages := pageMail{folder: s, merged: merged, scope: scope, secrets: secrets, smtpURL: e.SMTPURL, keyless: merged.ring == nil}
+	pageProblems, pageNotes := pages.judge()
+	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets), checkHeartbeat(secrets), pageProblems), slices.Concat(
+		notesOnBeats(s), notesOnPages(s), pageNotes, notesOnChannels(s, secrets), notesOnMailServer(secrets), notesOnHosts(s, merged, time.Now()),
 		unusablePlugins(withRealPlugins(s), e, installed, nil), notesOnSecrets(s, e, nil),
 	)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -48,7 +49,7 @@ func vetCheckout(node apply.Node, s confdir.Snapshot, after events.Catalog, ring
 		return note != ""
 	})
 	presumed, pluginNotes := presumedPlugins(s)
-	problems, notes := vet(envOf(node), s, &mergedFolder{next: after, ring: ring}, presumed)
+	problems, notes := vet(envOf(node), s, &mergedFolder{next: after, ring: ring}, source.FolderAlone, presumed)
 	return problems, slices.Concat(notes, pluginNotes, slices.Compact(channelNotes), notesOnDoubles(nil, &after, time.Now()))
 }
 

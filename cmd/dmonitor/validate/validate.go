@@ -95,7 +95,8 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 		merged, uncompared = mergeFolder(o.Ask, e, snapshot, installed)
 	}
 	secrets := namedSecrets(snapshot, merged, &e, installed)
-	problems = slices.Concat(problems, checkChannels(snapshot, &e, secrets), checkMailServer(secrets), checkHeartbeat(secrets))
+	pageProblems, pageNotes := checkPageMail(snapshot, merged, e, installed, secrets)
+	problems = slices.Concat(problems, checkChannels(snapshot, &e, secrets), checkMailServer(secrets), checkHeartbeat(secrets), pageProblems)
 	source.AddSettingLines(who.FS(dir), problems)
 	if len(snapshot.Nodes) < 2 { // Otherwise another node may have the file; then it is a note.
 		problems = append(problems, merged.stillMissing(confdir.MissingRecipients(who.FS(dir), snapshot))...)
@@ -113,7 +114,7 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 		v.Notes = append(v.Notes, note)
 	}
 	v.Notes = append(v.Notes, notesOnPrograms(snapshot)...)
-	v.Notes = append(v.Notes, slices.Concat(notesOnBeats(snapshot), notesOnPing(snapshot, merged), notesOnPages(snapshot))...)
+	v.Notes = append(v.Notes, slices.Concat(notesOnBeats(snapshot), notesOnPing(snapshot, merged), notesOnPages(snapshot), pageNotes)...)
 	v.Notes = append(v.Notes, slices.Concat(notesOnChannels(snapshot, secrets), notesOnMailServer(secrets), notesOnCluster(snapshot.Cluster, &e))...)
 	v.Notes = append(v.Notes, notesOnHosts(snapshot, merged, time.Now())...)
 	v.Notes = append(v.Notes, notesOnPublic(who.FS(dir), snapshot, merged, e.Node)...)

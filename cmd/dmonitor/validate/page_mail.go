@@ -1,0 +1,167 @@
+package validate
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/services/mailer"
+)
+
+// pageMail judges the status pages that people subscribe to by mail. Each message begins with a key, by which it gets its line.
+type pageMail struct {
+	folder  confdir.Snapshot
+	merged  *mergedFolder // nil: there is only the folder
+	scope   source.Scope
+	secrets named.Secrets
+	smtpURL string // DMONITOR_SMTP_URL; empty if it isn't set, or not known here
+	keyless bool   // there surely is no cluster key
+
+	problems confdir.Problems
+	notes    []string
+}
+
+// checkPageMail judges the pages of a folder on this machine. Installed is the folder in use.
+func checkPageMail(s confdir.Snapshot, m *mergedFolder, e proc.Env, installed string, secrets named.Secrets) (confdir.Problems, []string) {
+	j := pageMail{folder: s, merged: m, scope: source.FolderAlone, secrets: secrets, smtpURL: e.SMTPURL}
+	if m != nil {
+		j.scope = source.AllSources
+	}
+	hasNode := m != nil || SameFolder(e.Config, installed)
+	if hasNode && e.BusURL == "" { // Elsewhere, as on a laptop, the key is meant to be missing.
+		j.keyless = lacksKey(e, e.Config) && lacksKey(e, installed)
+	}
+	return j.judge()
+}
+
+// lacksKey reports whether a node with some folder has no cluster key. checkKey reports one that can't be read.
+func lacksKey(e proc.Env, folder string) bool {
+	e.Config = folder
+	ring, err := e.LoadKey()
+	return ring == nil && err == nil
+}
+
+func (j *pageMail) judge() (confdir.Problems, []string) {
+	for _, p := range j.folder.Pages {
+		if p.Mail == nil {
+			continue
+		}
+		if j.keyless {
+			j.refuse(&p, "subscribe: mail needs a cluster key, to encrypt the addresses", "create one with dmonitor keygen")
+		}
+		j.server(&p)
+		j.sharing(&p)
+		j.address(&p)
+	}
+	j.pagesElsewhere()
+	return j.problems, j.notes
+}
+
+func fileOfPage(p *events.StatusPage) string {
+	return path.Join(confdir.StatusDir, p.Name, confdir.PageFile)
+}
+
+func (j *pageMail) refuse(p *events.StatusPage, message, remedy string) {
+	j.problems = append(j.problems, confdir.Problem{File: fileOfPage(p), Message: message, Remedy: remedy})
+}
+
+func (j *pageMail) note(p *events.StatusPage, text string) {
+	j.notes = append(j.notes, fileOfPage(p)+": "+text)
+}
+
+// cluster returns the cluster.yaml that would be in force; an empty one if there is none.
+func (j *pageMail) cluster() *events.Cluster {
+	c := j.folder.Cluster
+	if j.merged != nil {
+		c = j.merged.next.Cluster
+	}
+	return cmp.Or(c, &events.Cluster{})
+}
+
+// server checks a page's account like the one in cluster.yaml.
+func (j *pageMail) server(p *events.StatusPage) {
+	server, unreadable := j.secrets.PageMailServer(p.Mail)
+	if unreadable != nil { // A checkout lacks the secrets, and most notes don't need them.
+		server = named.PageMailServerAsWritten(p.Mail)
+		server.Secret = events.NewSecretValue("not known here")
+	} else if err := mailer.CheckServer(server); err != nil {
+		why := strings.ReplaceAll(err.Error(), " in "+confdir.ClusterFile, "")
+		j.refuse(p, "smtp_url: with its secrets: "+strings.TrimPrefix(why, "smtp_url: "), "")
+	}
+	for _, note := range mailer.NotesOnServer(server, p.Mail.From) {
+		j.note(p, note)
+	}
+}
+
+const usesUpQuota = ", so mail to subscribers could use up the quota of your notifications"
+
+// sharing compares a page's account with those of the notifications. Nodes without the variable use the file, so both count.
+func (j *pageMail) sharing(p *events.StatusPage) {
+	const remedy = "give the page a mail account of its own"
+	own := j.filled(p.Mail.SMTPURL)
+	inFile := j.filled(j.cluster().SMTPURL)
+	onThisNode := cmp.Or(j.smtpURL, inFile, mailer.DefaultSMTPURL)
+	switch {
+	case smtp.SameAccount(own, inFile):
+		j.refuse(p, "smtp_url: "+confdir.ClusterFile+" has the same user at the same server"+usesUpQuota, remedy)
+	case smtp.SameAccount(own, j.smtpURL):
+		j.refuse(p, "smtp_url: "+proc.Prefix+"SMTP_URL has the same user at the same server"+usesUpQuota, remedy)
+	case smtp.SameRelay(own, inFile), smtp.SameRelay(own, onThisNode):
+		j.note(p, "smtp_url: your notifications use the same relay, and may wait there behind the mail to subscribers; "+remedy)
+	}
+}
+
+// pagesElsewhere refuses a cluster.yaml that takes the account of a page in another source. That page would stop sending.
+func (j *pageMail) pagesElsewhere() {
+	if j.merged == nil || j.folder.Cluster == nil {
+		return
+	}
+	for _, p := range j.merged.next.Pages {
+		inFolder := slices.ContainsFunc(j.folder.Pages, func(own events.StatusPage) bool { return own.Name == p.Name })
+		if inFolder || p.Mail == nil {
+			continue
+		}
+		if smtp.SameAccount(j.filled(p.Mail.SMTPURL), j.filled(j.folder.Cluster.SMTPURL)) {
+			j.problems = append(j.problems, confdir.Problem{
+				File: confdir.ClusterFile, Message: "smtp_url: the status page " + p.Name + " has the same user at the same server" + usesUpQuota,
+				Remedy: "use another account here, or in " + fileOfPage(&p) + " of the source " + p.From,
+			})
+		}
+	}
+}
+
+// filled returns an smtp_url for comparing. A secret that can't be read here is taken to be equal only to itself.
+func (j *pageMail) filled(address string) string {
+	text, _ := confdir.FillSecrets(address, func(name string) (events.SecretValue, error) { // The reader has refused bad names.
+		value, err := j.secrets.Text("{{secret." + name + "}}")
+		if err != nil {
+			value = "secret." + name
+		}
+		return events.NewSecretValue(value), nil
+	})
+	return text
+}
+
+// address checks where the links in the mails lead.
+func (j *pageMail) address(p *events.StatusPage) {
+	const (
+		missing = "subscribe: mail needs an address for the links in its mails"
+		remedy  = "write public_url into " + confdir.ClusterFile + ", or url into this file"
+	)
+	switch address := customer.FormAddress(p, j.cluster()); {
+	case address == "" && j.scope == source.AllSources:
+		j.refuse(p, missing, remedy)
+	case address == "":
+		j.note(p, missing+"; unless another source has one, "+remedy)
+	case !strings.HasPrefix(strings.ToLower(address), "https://"):
+		j.note(p, "subscribe: the links in the mails lead to "+address+", but mail programs unsubscribe with one click only by https; use an https address")
+	}
+}
