@@ -14,6 +14,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
 )
 
 // serving returns a service with a public page and a private one.
@@ -186,4 +187,31 @@ func TestUncommittedEvents(t *testing.T) {
 	want(events.Opened, events.StateSuspected, nil, customer.Major, 1)
 	want(events.Opened, events.StateOK, nil, customer.Operational, 0)
 	want(events.Closed, events.StateDown, []customer.Outage{{ID: "o", Check: c, From: now.Add(-time.Minute)}}, customer.Operational, 1)
+}
+
+// Only a page with subscribe: mail has a form, but people can leave any list. A private page looks like none then.
+func TestAddressesOfForms(t *testing.T) {
+	t.Parallel()
+	s := serving(t)
+	want := func(url, page string, shown bool) {
+		t.Helper()
+		v, ok := s.visit(httptest.NewRequest(http.MethodPost, url, nil))
+		if !ok {
+			v = subscription.Visit{}
+		}
+		if v.Page != page || shown != (v.Settings != nil) {
+			t.Errorf("%s: %+v", url, v)
+		}
+	}
+	want("/status/shop/subscribe", "", false)
+	want("/status/shop/unsubscribe", "shop", true)
+	want("/status/staff/confirm", "", false)
+	want("/status/staff/unsubscribe", "staff", false)
+	want("/status/gone/unsubscribe", "gone", false)
+	want("/status/*/unsubscribe", "", false)
+	want("/unsubscribe", "", false)
+	s.site("shop").settings.Mail = &events.PageMail{}
+	want("/status/shop/subscribe", "shop", true)
+	want("http://status.example.com/confirm", "shop", true)
+	want("/status/shop/history/", "", false)
 }

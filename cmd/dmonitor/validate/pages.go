@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,9 +23,10 @@ func notesOnPages(s confdir.Snapshot) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s/%s: the slash in %q makes a group: customers see %q under the heading %q; "+
 				"if that is one name, write %q: {name: %[3]q, checks: [...]}", dir, confdir.PageFile, c.Name, name, group, group+"-"+name))
 		}
-		if keys := (words.Words{Language: p.Language, Own: p.Words}).Untranslated(); len(keys) > 0 {
+		unneeded := func(key string) bool { return p.Mail == nil && words.OfSignup(key) }
+		if keys := slices.DeleteFunc(words.Words{Language: p.Language, Own: p.Words}.Untranslated(), unneeded); len(keys) > 0 {
 			notes = append(notes, fmt.Sprintf("%s/%s: the page's language is %s, but customers get %d of %d texts in English; add %s",
-				dir, words.File, p.Language, len(keys), len(words.Keys()), firstKeys(keys)))
+				dir, words.File, p.Language, len(keys), len(slices.DeleteFunc(words.Keys(), unneeded)), firstKeys(keys)))
 		}
 	}
 	return notes

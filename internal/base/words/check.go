@@ -20,6 +20,9 @@ func Keys() []string {
 	return all
 }
 
+// OfSignup reports whether only a page with subscribe: mail needs a key.
+func OfSignup(key string) bool { return strings.HasPrefix(key, "signup_") }
+
 // Included reports whether dmonitor has texts in the language. A region doesn't count: de-CH is German.
 func (w Words) Included() bool {
 	base, _, _ := strings.Cut(w.Language, "-")

@@ -101,7 +101,7 @@ func TestAllWordsHaveKeys(t *testing.T) {
 		}
 	}
 	for k := range own {
-		if !used["⟦"+k+"⟧"] {
+		if !used["⟦"+k+"⟧"] && !words.OfSignup(k) { // Package subscription has this test for its forms and mails.
 			t.Errorf("nobody reads the text %s", k)
 		}
 	}

@@ -36,7 +36,7 @@ type account struct {
 }
 
 var (
-	errNoAddress = errors.New("the links in its mails need url in its file, or public_url in " + confdir.ClusterFile)
+	errNoAddress = errors.New("the links in its mails need url in its file, or the cluster's public_url")
 	errPager     = errors.New("it has the account of the operators' notifications, and would use up their quota")
 )
 
@@ -162,6 +162,7 @@ func (a *account) inFile(text string) string {
 		"the file that DMONITOR_SMTP_PASSWORD_FILE names", "smtp_password",
 		"DMONITOR_SMTP_PASSWORD_FILE", "smtp_password",
 		"DMONITOR_SMTP_URL", "smtp_url in "+a.file(),
+		confdir.ClusterFile, a.file(),
 		"DMONITOR_MAIL_FROM", "mail_from in "+a.file(),
 	).Replace(text)
 }

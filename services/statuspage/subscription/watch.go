@@ -70,6 +70,20 @@ type state struct {
 
 func (s *state) hasMail() bool { return s.request.ID != "" || len(s.batch.To) > 0 }
 
+func (s *state) isDue() bool { return s.advanced || s.expired || s.hasMail() }
+
+// timer returns when to look again; nil if only news can change anything.
+func (s *state) timer() <-chan time.Time {
+	switch {
+	case s.mailing.Busy(s.list, s.now):
+		return time.After(busyEvery)
+	case len(s.list) > 0:
+		return time.After(idleEvery)
+	default:
+		return nil
+	}
+}
+
 var (
 	errClock = errors.New("this node's clock may be wrong")
 	errOff   = errors.New("the page has no mail account any more")
@@ -116,21 +130,17 @@ func (p *page) watch(ctx context.Context) error {
 	defer r.resolve()
 	for hadNews := false; ctx.Err() == nil; {
 		s, err := p.read(ctx)
-		isDue := s.advanced || s.expired || s.hasMail()
-		if isDue {
+		if s.isDue() {
 			p.due.raise()
 		}
-		if stuck := p.stuck.Load(); stuck != nil && isDue {
+		if stuck := p.stuck.Load(); stuck != nil && s.isDue() {
 			err = *stuck
 		}
 		r.report(&s, err)
 
-		var again <-chan time.Time
-		switch {
-		case err != nil, hadNews, s.mailing.Busy(s.list, s.now): // The change that was announced may not be stored yet.
+		again := s.timer()
+		if err != nil || hadNews { // The change that was announced may not be stored yet.
 			again = time.After(busyEvery)
-		case len(s.list) > 0:
-			again = time.After(idleEvery)
 		}
 		select {
 		case <-p.news:

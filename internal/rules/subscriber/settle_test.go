@@ -1,0 +1,116 @@
+package subscriber
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestOneAddressHoldsUpNobody(t *testing.T) {
+	t.Parallel()
+	o := newOffice("abcdefg")
+	o.server = map[ID]Outcome{"a": Refused, "b": NoMailbox, "d": Unclear, "e": PutOff, "g": PutOff}
+	o.say("X", 1, OpenIncident)
+	equal(t, "first attempts", o.send(all), "X1a X1b X1c X1d X1e X1f X1g")
+	equal(t, "set aside at once", o.list.Counts().Aside, 1)
+	equal(t, "waiting", o.Waiting(o.list, o.now), 4)
+	o.leave("g")
+	o.after(firstPause)
+	equal(t, "second attempts", o.send(all), "X1a X1d X1e")
+	equal(t, "refused twice", o.list.Find("a").Aside, Aside{o.now, "no"})
+	o.after(firstPause)
+	equal(t, "in the longer pause", o.send(all), "")
+	for range mostTries - 2 {
+		o.after(longestPause)
+		equal(t, "further attempts", o.send(all), "X1e")
+		equal(t, "the account's failure", o.Failure, Failure{})
+		equal(t, "its pause", o.pause, 0)
+	}
+	equal(t, "given up", o.givenUp, 1)
+	equal(t, "busy", o.Busy(o.list, o.now), false)
+}
+
+func TestAServerThatRefusesEverybodySetsNobodyAside(t *testing.T) {
+	t.Parallel()
+	for people, refused := range map[string]string{"ab": "ab", "abcdefghijk": "bcdefghijk"} {
+		o := newOffice(people)
+		o.answers(Refused, refused)
+		o.say("X", 1, OpenIncident)
+		o.send(all)
+		equal(t, "a pause after a long row", o.pause > 0, len(refused) == longRow)
+		o.after(problemAfter)
+		o.send(all)
+		equal(t, "set aside", o.list.Counts().Aside, 0)
+		equal(t, "a problem", o.Failure.IsProblem(o.now), true)
+		clear(o.server)
+		o.after(time.Minute)
+		o.send(1)
+		equal(t, "a problem after a mail was accepted", o.Failure.IsProblem(o.now), false)
+		equal(t, "the others", len(strings.Fields(o.send(all))), len(refused)-1)
+	}
+}
+
+func TestScatteredFailuresAreNotTheAccounts(t *testing.T) {
+	t.Parallel()
+	o := newOffice("abcdefghijklmnopqrst")
+	o.answers(Refused, "bcdefghijlmnopqrst")
+	o.say("X", 1, OpenIncident)
+	o.send(all)
+	equal(t, "set aside at once", o.list.Counts().Aside, 0)
+	o.after(firstPause)
+	o.send(all)
+	equal(t, "afterwards", o.list.Counts(), Counts{Subscribed: 2, Aside: 18})
+}
+
+func TestAFailingAccountKeepsThePositionForAWeek(t *testing.T) {
+	t.Parallel()
+	o := newOffice("abc")
+	o.atOnce = 2
+	o.answers(Unreachable, "abc")
+	o.say("X", 1, OpenIncident)
+	equal(t, "attempts", o.send(3), "X1a X1b X1a X1a")
+	equal(t, "the first pause", o.pause, shortestBreak)
+	equal(t, "a problem at once", o.Failure.IsProblem(o.now), false)
+	o.after(EndWithin)
+	equal(t, "the last attempt", o.send(1), "X1a")
+	equal(t, "the last pause", o.pause, longestBreak)
+	o.after(time.Second)
+	equal(t, "after a week", o.send(2), "")
+	equal(t, "given up", o.givenUp, 3)
+	equal(t, "busy", o.Busy(o.list, o.now), false)
+}
+
+func TestOnlyTheAccountPausesAfterALink(t *testing.T) {
+	t.Parallel()
+	for outcome, want := range map[Outcome]string{
+		PutOff: "0s false false", Refused: "0s false false", Denied: "0s false true", Unreachable: "2s false true", Unusable: "2s true true",
+	} {
+		var m Mailing
+		pause := m.Note(Result{Outcome: outcome}, start)
+		m.Advance(nil, List{{ID: "a", Address: ann, Request: Request{Time: start}}}, start)
+		equal(t, "pause, problem now and later", fmt.Sprint(pause, m.Failure.IsProblem(start), m.Failure.IsProblem(start.Add(time.Minute))), want)
+		m.Note(Result{}, start)
+		equal(t, "after an accepted mail", m.Failure, Failure{})
+	}
+}
+
+func TestTheOldestRetriesMakeRoom(t *testing.T) {
+	b := newBook(t)
+	b.apply(b.Add(secret, many(mostRetries-10), start))
+	m := Mailing{Positions: []Position{{Time: start, Done: true}, {Time: start, Done: true}}}
+	for _, e := range b.List {
+		m.Positions[0].putOff(e.ID, Retry{})
+		m.Positions[1].putOff(e.ID, Retry{})
+	}
+	equal(t, "given up", m.Advance(nil, b.List, start), mostRetries-20)
+	equal(t, "left of the older update", len(m.Positions[0].Retries), 10)
+	equal(t, "given up after a week", m.Advance(nil, b.List, start.Add(8*day)), mostRetries)
+	equal(t, "waiting then", m.Waiting(b.List, start), 0)
+}
+
+func TestPace(t *testing.T) {
+	t.Parallel()
+	equal(t, "at once", [3]int{AtOnce(30), AtOnce(120), AtOnce(6000)}, [3]int{1, 2, MostAtOnce})
+	equal(t, "45 mails", Takes(45, 30), 90*time.Second)
+}
