@@ -18,7 +18,7 @@
 //
 // # Room
 //
-// The stream has 1 GiB, and refuses new records when it is full. The notifications that wait are records, too. So each kind has a share in bytes:
+// The stream has 1,056 MiB, and refuses new records when it is full. The notifications that wait are records, too. So each kind has a share in bytes:
 //
 //   - An enforced share is kept by the kind's writers. Subjects and headers come on top, and so does what was written since the last pruning.
 //   - A reckoned share is the number of records in a large cluster, times the size of a usual one. Nothing enforces it.

@@ -36,6 +36,7 @@ type account struct {
 }
 
 var (
+	errNoKey     = errors.New("their addresses are stored encrypted, and there is no cluster key")
 	errNoAddress = errors.New("the links in its mails need url in its file, or the cluster's public_url")
 	errPager     = errors.New("it has the account of the operators' notifications, and would use up their quota")
 )
@@ -45,13 +46,27 @@ func (a *account) use(node Node, st *state, secret subscriber.Secret) {
 	a.page = st.settings
 	a.links = inASCII(customer.FormAddress(a.page, st.catalog.Cluster))
 	a.secret = secret
-	a.unusable = a.connect(node, named.Secrets{Catalog: st.catalog, Ring: node.Ring(), Config: node.Config})
+	a.unusable = a.prepare(node, named.Secrets{Catalog: st.catalog, Ring: node.Ring(), Config: node.Config})
 }
 
-func (a *account) connect(node Node, secrets named.Secrets) error {
+// mistakeIn returns what is wrong with the settings of a page, if that shows without a mail. The scheduler reports missing secrets.
+func mistakeIn(node Node, st *state) (_ subscriber.Result, found bool) {
+	var a account
+	defer a.close()
+	a.use(node, st, subscriber.Secret{})
+	if _, ofSecret := errors.AsType[*named.Error](a.unusable); ofSecret || a.unusable == nil {
+		return subscriber.Result{}, false
+	}
+	return a.wrongSettings(a.unusable), true
+}
+
+// prepare makes the client, which connects only for its first mail.
+func (a *account) prepare(node Node, secrets named.Secrets) error {
 	server, err := secrets.PageMailServer(a.page.Mail)
 	pager, _ := secrets.Text(cmp.Or(secrets.Catalog.Cluster, &events.Cluster{}).SMTPURL) // The mailer reports its error.
 	switch {
+	case secrets.Ring == nil:
+		return errNoKey
 	case err != nil:
 		return err
 	case a.links == "":
@@ -147,6 +162,9 @@ func outcomeOf(f *smtp.Failure) subscriber.Outcome {
 
 func (a *account) wrongSettings(err error) subscriber.Result {
 	remedy := "Correct " + a.file()
+	if errors.Is(err, errNoKey) {
+		remedy = "Make one with dmonitor keygen, and copy it to all nodes"
+	}
 	if secret, ok := errors.AsType[*named.Error](err); ok {
 		remedy = secret.Remedy()
 	}

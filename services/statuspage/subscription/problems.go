@@ -16,6 +16,7 @@ const busProblemAfter = 2 * time.Minute
 // reporter reports the worst problem of a page's subscribers. None is urgent, because none costs an operator's notification.
 type reporter struct {
 	to      smtp.Reporter
+	node    Node
 	page    string
 	failing time.Time // since when the bus fails; zero: it doesn't
 }
@@ -37,7 +38,10 @@ func (r *reporter) report(s *state, err error) {
 	}
 	r.failing = time.Time{}
 	closed := s.list.TakesRequests(s.now)
+	mistake, hasMistake := mistakeIn(r.node, s)
 	switch failure := s.mailing.Failure; {
+	case hasMistake:
+		r.say(cantSend+mistake.Text, mistake.Remedy)
 	case failure.IsProblem(s.now):
 		r.say(cantSend+failure.Text, failure.Remedy)
 	case refusal.Is(closed, refusal.Busy):

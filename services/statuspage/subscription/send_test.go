@@ -113,6 +113,17 @@ func TestAFailingAccountIsAProblemAndLosesNothing(t *testing.T) {
 	}
 }
 
+func TestAMistakeShowsBeforeAnybodySubscribes(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, &smtptest.Inbox{})
+	s.page.URL = ""
+	s.run(s.Service)
+	testkit.Eventually(t, "there is a problem", func() bool { return strings.Contains(s.problem().Text, "need url") })
+	s.page.URL = shopURL
+	s.Configure(s.files())
+	testkit.Eventually(t, "an edit ends it", func() bool { return s.problem().Text == "" })
+}
+
 func TestNothingIsSentWhileNoPositionCanBeStored(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, &smtptest.Inbox{})

@@ -83,8 +83,10 @@ func settings(cat *events.Catalog, name string) *events.StatusPage {
 func (s *Service) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	pages := map[string]*page{}
+	var cat *events.Catalog
 	for s.changed.wait(ctx, nil) {
-		cat := s.catalog.Load()
+		before := cat
+		cat = s.catalog.Load()
 		for _, p := range cat.Pages {
 			if p.Mail != nil && pages[p.Name] == nil {
 				pages[p.Name] = s.start(ctx, group, p.Name)
@@ -94,8 +96,11 @@ func (s *Service) Run(ctx context.Context) error {
 			if settings(cat, name) == nil {
 				p.stop()
 				delete(pages, name)
-			} else {
-				p.hear(s.facts.Load())
+				continue
+			}
+			p.hear(s.facts.Load())
+			if cat != before {
+				p.news.raise()
 			}
 		}
 	}

@@ -126,7 +126,7 @@ func (p *page) watch(ctx context.Context) error {
 		return fmt.Errorf("follow the subscribers of %s: %w", p.name, err)
 	}
 	defer changes.Stop()
-	r := reporter{to: p.o.Problems, page: p.name}
+	r := reporter{to: p.o.Problems, node: p.o.Node, page: p.name}
 	defer r.resolve()
 	for hadNews := false; ctx.Err() == nil; {
 		s, err := p.read(ctx)
