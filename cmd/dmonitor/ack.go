@@ -64,7 +64,9 @@ type ackCmd struct {
 // Help is shown under the command's flags.
 func (ackCmd) Help() string {
 	return "Everybody sees who acknowledged the outage. There are no more reminders; the notification that it has recovered is sent as usual.\n" +
-		"With a host or a pattern, outages that somebody has acknowledged before stay as they are, unless that was with --for.\nTo undo it: dmonitor unack"
+		"With a host or a pattern, outages that somebody has acknowledged before stay as they are, unless that was with --for.\nTo undo it: dmonitor unack\n\n" +
+		"    dmonitor ack www.example.com/ssh --because \"disk is full\"\n" +
+		"    dmonitor ack www.example.com --for 1h"
 }
 
 // Run acknowledges outages.

@@ -42,7 +42,10 @@ type addCmd struct {
 func (addCmd) Help() string {
 	var b strings.Builder
 	b.WriteString("Creates a file for each check in hosts.d/HOST of the configuration folder. It changes no file that exists.\n")
-	b.WriteString("If another source has one of the checks, such as an applied folder, it creates nothing.\n\nIncluded tests:\n\n")
+	b.WriteString("If another source has one of the checks, such as an applied folder, it creates nothing.\n\n")
+	b.WriteString("    dmonitor add www.example.com https ping\n")
+	b.WriteString("    dmonitor add db.example.com backup --expect \"daily 03:00 Europe/Berlin\"\n")
+	b.WriteString("\nIncluded tests:\n\n")
 	for _, p := range plugins.All() {
 		fmt.Fprintf(&b, "    %-9s %s\n", p.Name, p.Does)
 	}

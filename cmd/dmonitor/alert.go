@@ -24,7 +24,8 @@ type alertCmd struct {
 
 // Help is shown under the command's flags.
 func (alertCmd) Help() string {
-	return "The alert is an ordinary outage: it escalates until somebody acknowledges it, and stays open until somebody runs dmonitor resolve."
+	return "The alert is an ordinary outage: it escalates until somebody acknowledges it, and stays open until somebody runs dmonitor resolve.\n\n" +
+		"    dmonitor alert shop.example.com \"The shop takes no orders\" --to rota/ops"
 }
 
 // Run raises an alert.

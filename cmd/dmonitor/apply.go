@@ -30,7 +30,9 @@ type applyCmd struct {
 // Help is shown under the command's flags.
 func (applyCmd) Help() string {
 	return "The folder replaces the source as a whole, or not at all. Files that dmonitor doesn't read, such as .git, are left out. " +
-		"Without --url, run the command as root on a node. See docs/guides/git.md."
+		"Without --url, run the command as root on a node. See docs/guides/git.md.\n\n" +
+		"    dmonitor apply . --dry-run\n" +
+		"    dmonitor apply ."
 }
 
 // Run exits with 1 if the folder is refused, also in a dry run. What a trial finds doesn't change that.

@@ -24,7 +24,8 @@ type checksCmd struct {
 func (checksCmd) Help() string {
 	return "Lists every check with its state, the folder of the file that defines it, and who is notified. What is wrong comes first.\n" +
 		"With HOST/TEST: the value of each setting and where it comes from, the command that the nodes run, and who would be notified now.\n" +
-		"Where dmonitor doesn't run, the files in the configuration folder count, and no states are known."
+		"Where dmonitor doesn't run, the files in the configuration folder count, and no states are known.\n\n" +
+		"    dmonitor checks www.example.com/https"
 }
 
 // inventory prints an inventory.

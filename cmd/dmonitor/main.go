@@ -53,56 +53,59 @@ type app struct {
 	clockAhead     time.Duration // of this machine, compared to the cluster; known after connect
 }
 
-// commands is the command line, as kong reads it.
+// commands is the command line, as kong reads it. The help lists the commands in this order, under the titles of helpGroups.
 type commands struct {
-	Run      runCmd        `cmd:"" help:"Run a node: all parts in one process."`
-	Bus      busCmd        `cmd:"" help:"Run a third node beside two: it stores the history, but runs no checks."`
-	Prober   proberCmd     `cmd:"" help:"Run a remote prober: checks from a place without a node."`
-	Runner   runnerCmd     `cmd:"" hidden:"" help:"Run plugins for a node, as another user."`
-	Demo     demoCmd       `cmd:"" help:"Show three nodes, a host that goes down, and the mails."`
-	Setup    setupCmd      `cmd:"" help:"Set up, add, replace, remove and upgrade nodes, through ssh."`
-	Add      addCmd        `cmd:"" help:"Add checks of a host."`
-	Remove   removeCmd     `cmd:"" help:"Remove a check, or all checks of a host."`
-	Export   exportCmd     `cmd:"" help:"Write the checks that were made on the page or by the API as files."`
-	Import   importCmd     `cmd:"" help:"Import the configuration of another monitoring tool."`
-	Validate validateCmd   `cmd:"" help:"Check the configuration folder for mistakes."`
-	Apply    applyCmd      `cmd:"" help:"Put a folder, such as a git checkout, in force on all nodes."`
-	Config   configCmd     `cmd:"" help:"List the sources of the configuration; show, restore and drop their files."`
-	Checks   checksCmd     `cmd:"" help:"List the checks with their files and recipients, or all settings of one."`
-	Status   statusCmd     `cmd:"" help:"Show what is down, and whether dmonitor itself is OK."`
-	Nodes    nodesCmd      `cmd:"" help:"List the nodes; forget one that is gone for good."`
-	Groups   groupsCmd     `cmd:"" help:"List the groups of hosts; accept a list that lacks many hosts."`
-	Inbound  inboundCmd    `cmd:"" help:"List the tools that send alerts, with their keys and addresses."`
-	Outages  outagesCmd    `cmd:"" help:"List outages, or follow them live."`
-	History  historyCmd    `cmd:"" help:"Show availability and response times, by hour or day."`
-	Report   reportCmd     `cmd:"" help:"Report how available checks were in a month, next to their targets."`
-	Compare  compareCmd    `cmd:"" help:"Compare the reports of another monitoring tool with dmonitor's."`
-	Why      whyCmd        `cmd:"" help:"Explain why people were notified, or why not."`
-	Whom     whomCmd       `cmd:"" help:"Show who would be notified of an outage, and when."`
-	OnCall   onCallCmd     `cmd:"" name:"oncall" help:"Show who is on call; swap turns, and set absences."`
-	Ack      ackCmd        `cmd:"" help:"Acknowledge outages: no more reminders."`
-	Unack    unackCmd      `cmd:"" help:"Undo an acknowledgement: reminders again."`
-	Alert    alertCmd      `cmd:"" help:"Raise an alert: notify whoever is on call."`
-	Resolve  resolveCmd    `cmd:"" help:"Close alerts."`
-	Silence  silenceCmd    `cmd:"" help:"Silence checks: no notifications for a while."`
-	Silences silencesCmd   `cmd:"" help:"List silences."`
-	Lift     liftCmd       `cmd:"" name:"unsilence" help:"Remove a silence."`
-	Incident incidentCmd   `cmd:"" help:"List the incidents on status pages; open, update and resolve them."`
-	Page     statusPageCmd `cmd:"" name:"status-page" help:"Write a status page as files for any web server."`
-	Lists    subscribeCmd  `cmd:"" name:"subscribers" help:"List, add and remove the subscribers of a status page."`
-	Try      tryCmd        `cmd:"" help:"Run a check on every node now."`
-	Notify   notifyCmd     `cmd:"" help:"Send a test notification from every node."`
-	Replay   replayCmd     `cmd:"" help:"Repeat past decisions, or try another value of agree."`
-	Plugin   pluginCmd     `cmd:"" help:"Run a plugin on this host and show how its result counts."`
-	Beat     beatCmd       `cmd:"" help:"Run a job, and report its start and end to a heartbeat check."`
-	Backup   backupCmd     `cmd:"" help:"Write everything that the cluster has stored to a file."`
-	Restore  restoreCmd    `cmd:"" help:"Fill an empty data folder from a backup."`
-	Keygen   keygenCmd     `cmd:"" help:"Create a cluster key, by which the nodes trust each other."`
-	Creds    credsCmd      `cmd:"" help:"Create, show and revoke credentials."`
-	Login    loginCmd      `cmd:"" help:"Print a link that logs a person in on the web page, once."`
-	Audit    auditCmd      `cmd:"" help:"List who logged in, and who changed what."`
-	Version  versionCmd    `cmd:"" help:"Print the version."`
-	Complete completeCmd   `cmd:"" hidden:"" help:"List completions of the last word."`
+	Status   statusCmd   `cmd:"" group:"daily" help:"Show what is down, and whether dmonitor itself is OK."`
+	Why      whyCmd      `cmd:"" group:"daily" help:"Explain why people were notified, or why not."`
+	Outages  outagesCmd  `cmd:"" group:"daily" help:"List outages, or follow them live."`
+	Try      tryCmd      `cmd:"" group:"daily" help:"Run a check on every node now."`
+	Silence  silenceCmd  `cmd:"" group:"daily" help:"Silence checks: no notifications for a while."`
+	Silences silencesCmd `cmd:"" group:"daily" help:"List silences."`
+	Lift     liftCmd     `cmd:"" group:"daily" name:"unsilence" help:"Remove a silence."`
+	History  historyCmd  `cmd:"" group:"daily" help:"Show availability and response times, by hour or day."`
+	Report   reportCmd   `cmd:"" group:"daily" help:"Report a month's availability, next to the targets."`
+	Incident incidentCmd `cmd:"" group:"daily" help:"List, open, update and resolve incidents on status pages."`
+	Login    loginCmd    `cmd:"" group:"daily" help:"Print a link that logs a person in on the web page, once."`
+
+	Add      addCmd        `cmd:"" group:"config" help:"Add checks of a host."`
+	Remove   removeCmd     `cmd:"" group:"config" help:"Remove a check, or all checks of a host."`
+	Checks   checksCmd     `cmd:"" group:"config" help:"List the checks and their recipients, or all settings of one."`
+	Validate validateCmd   `cmd:"" group:"config" help:"Check the configuration folder for mistakes."`
+	Apply    applyCmd      `cmd:"" group:"config" help:"Put a folder, such as a git checkout, in force on all nodes."`
+	Config   configCmd     `cmd:"" group:"config" help:"List the sources; show, restore and drop their files."`
+	Plugin   pluginCmd     `cmd:"" group:"config" help:"Run a plugin on this host and show how its result counts."`
+	Beat     beatCmd       `cmd:"" group:"config" help:"Run a job, and report its start and end to a heartbeat check."`
+	Groups   groupsCmd     `cmd:"" group:"config" help:"List the groups of hosts; accept a list that lacks many hosts."`
+	Inbound  inboundCmd    `cmd:"" group:"config" help:"List the tools that send alerts, with their keys and addresses."`
+	Page     statusPageCmd `cmd:"" group:"config" name:"status-page" help:"Write a status page as files for any web server."`
+	Lists    subscribeCmd  `cmd:"" group:"config" name:"subscribers" help:"List, add and remove the subscribers of a status page."`
+	Import   importCmd     `cmd:"" group:"config" help:"Import the configuration of another monitoring tool."`
+	Compare  compareCmd    `cmd:"" group:"config" help:"Compare another monitoring tool's reports with dmonitor's."`
+	Export   exportCmd     `cmd:"" group:"config" help:"Write the checks from the web page or the API as files."`
+	Replay   replayCmd     `cmd:"" group:"config" help:"Repeat past decisions, or try another value of agree."`
+
+	Ack     ackCmd     `cmd:"" group:"oncall" help:"Acknowledge outages: no more reminders."`
+	Unack   unackCmd   `cmd:"" group:"oncall" help:"Undo an acknowledgement: reminders again."`
+	OnCall  onCallCmd  `cmd:"" group:"oncall" name:"oncall" help:"Show who is on call; swap turns, and set absences."`
+	Whom    whomCmd    `cmd:"" group:"oncall" help:"Show who would be notified of an outage, and when."`
+	Notify  notifyCmd  `cmd:"" group:"oncall" help:"Send a test notification from every node."`
+	Alert   alertCmd   `cmd:"" group:"oncall" help:"Raise an alert: notify whoever is on call."`
+	Resolve resolveCmd `cmd:"" group:"oncall" help:"Close alerts."`
+
+	Demo     demoCmd     `cmd:"" group:"cluster" help:"Show three nodes, a host that goes down, and the mails."`
+	Setup    setupCmd    `cmd:"" group:"cluster" help:"Set up, add, replace, remove and upgrade nodes, through ssh."`
+	Nodes    nodesCmd    `cmd:"" group:"cluster" help:"List the nodes; forget one that is gone for good."`
+	Backup   backupCmd   `cmd:"" group:"cluster" help:"Write everything that the cluster has stored to a file."`
+	Restore  restoreCmd  `cmd:"" group:"cluster" help:"Fill an empty data folder from a backup."`
+	Creds    credsCmd    `cmd:"" group:"cluster" help:"Create, show and revoke credentials."`
+	Keygen   keygenCmd   `cmd:"" group:"cluster" help:"Create a cluster key, by which the nodes trust each other."`
+	Audit    auditCmd    `cmd:"" group:"cluster" help:"List who logged in, and who changed what."`
+	Run      runCmd      `cmd:"" group:"cluster" help:"Run a node: all parts in one process."`
+	Bus      busCmd      `cmd:"" group:"cluster" help:"Run a third node beside two: it stores, but runs no checks."`
+	Prober   proberCmd   `cmd:"" group:"cluster" help:"Run a remote prober: checks from a place without a node."`
+	Version  versionCmd  `cmd:"" group:"cluster" help:"Print the version."`
+	Runner   runnerCmd   `cmd:"" group:"cluster" hidden:"" help:"Run plugins for a node, as another user."`
+	Complete completeCmd `cmd:"" group:"cluster" hidden:"" help:"List completions of the last word."`
 }
 
 const description = `dmonitor monitors hosts. It reports an outage only when two or more monitoring hosts see it.
@@ -127,14 +130,11 @@ func (e hintError) Unwrap() error { return e.error }
 func (a *app) main(args []string) int {
 	var c commands
 	left := -1 // because kong tries to exit by itself after --help
-	parser, err := kong.New(&c, kong.Name("dmonitor"), kong.Description(description), kong.Writers(a.stdout, a.stderr),
-		kong.Exit(func(code int) { left = code }), kong.UsageOnError(), kong.Bind(a),
-		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(durationFlag)),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true}))
+	parser, err := a.parser(&c, func(code int) { left = code })
 	if err != nil {
 		return proc.Fail(a.stderr, "dmonitor", err)
 	}
-	k, err := parser.Parse(pastedTimes(c.Silence.takeCommand(c.Beat.takeCommand(customary(args)))))
+	k, err := parser.Parse(c.prepare(args))
 	if left >= 0 {
 		return left
 	}
@@ -149,6 +149,20 @@ func (a *app) main(args []string) int {
 		return a.exitCode(run(a))
 	}
 	return a.exitCode(k.Run(a))
+}
+
+// parser returns the parser that fills c. It calls exit after it has printed the help.
+func (a *app) parser(c *commands, exit func(code int)) (*kong.Kong, error) {
+	return kong.New(c, kong.Name("dmonitor"), kong.Description(description), kong.Writers(a.stdout, a.stderr),
+		kong.Exit(exit), kong.UsageOnError(), kong.Bind(a),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(durationFlag)),
+		kong.ExplicitGroups(helpGroups), kong.Help(printHelp),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true}))
+}
+
+// prepare returns the arguments for the parser. If they end with a job for beat or silence, that command keeps the job.
+func (c *commands) prepare(args []string) []string {
+	return pastedTimes(c.Silence.takeCommand(c.Beat.takeCommand(customary(args))))
 }
 
 // lasting returns the command of that name if it runs for months, or nil. Run by kong, it would keep 1.4 MB in use: the model of all

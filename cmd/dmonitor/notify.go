@@ -30,7 +30,9 @@ type notifyCmd struct {
 func (notifyCmd) Help() string {
 	return "Any node may have to notify people of an outage. So every node sends a test to every recipient: with three nodes, each gets three. Use --from to send only one.\n" +
 		"The exit code is 1 if a node can't reach a recipient. A node sends each recipient one test a minute at most.\n" +
-		"Only the person may start a drill, or an admin with the cluster key. Its exit code is 0 if she acknowledges, and no step has failed."
+		"Only the person may start a drill, or an admin with the cluster key. Its exit code is 0 if she acknowledges, and no step has failed.\n\n" +
+		"    dmonitor notify --test\n" +
+		"    dmonitor notify --drill person/ann"
 }
 
 // Run has every node send a test notification to each recipient.

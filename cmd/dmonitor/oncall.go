@@ -24,6 +24,13 @@ type onCallCmd struct {
 	Undo onCallUndoCmd `cmd:"" help:"Cancel a swap or an absence, or end it now."`
 }
 
+func (onCallCmd) Help() string {
+	return "To see who is on call, to give Bob a night, or to say that Ann is away:\n\n" +
+		"    dmonitor oncall\n" +
+		"    dmonitor oncall take ops --person bob --from \"fri 18:00\" --for 15h\n" +
+		"    dmonitor oncall away ann --until tomorrow"
+}
+
 type onCallListCmd struct {
 	Rota string `arg:"" optional:"" help:"Only this file in oncall.d."`
 	JSON bool   `name:"json" help:"Print as JSON."`

@@ -24,6 +24,12 @@ type outagesCmd struct {
 	JSON    bool          `name:"json" help:"Print events as JSON, one per line."`
 }
 
+func (outagesCmd) Help() string {
+	return "To see the last week, or each outage as it happens:\n\n" +
+		"    dmonitor outages --since 7d\n" +
+		"    dmonitor outages --follow"
+}
+
 func (c outagesCmd) Run(a *app) error {
 	if c.Pattern != "" {
 		if err := events.ValidatePattern(c.Pattern); err != nil {

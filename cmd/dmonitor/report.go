@@ -29,7 +29,8 @@ const reportTimeout = time.Minute
 func (reportCmd) Help() string {
 	return "Silenced and blind time, and time in which no node ran the check, count neither as up nor as down; they are listed separately.\n" +
 		"The target is the key \"target\" in a check's file.\n\n" +
-		"  dmonitor report --month 2026-11 --format html --for-customers @shop api.example.com > november.html"
+		"    dmonitor report --month 2026-11 --format html --for-customers \\\n" +
+		"      @shop api.example.com > november.html"
 }
 
 // Run prints how available the checks were in a month.

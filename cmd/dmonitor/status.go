@@ -17,6 +17,12 @@ type statusCmd struct {
 	JSON bool `name:"json" help:"Print as JSON."`
 }
 
+func (statusCmd) Help() string {
+	return "To see it, or to read it in a script:\n\n" +
+		"    dmonitor status\n" +
+		"    dmonitor status --json"
+}
+
 func (c statusCmd) Run(a *app) error {
 	b, e, err := a.connect()
 	if err != nil {

@@ -21,7 +21,8 @@ type tryCmd struct {
 // Help is shown under the command's flags.
 func (tryCmd) Help() string {
 	return "Every node that has the check runs it now. The results count like all others. The exit code is 1 if a node reports DOWN, or if no node can run it.\n" +
-		"To run a plugin on this host only, also without a configured check, use: dmonitor plugin"
+		"To run a plugin on this host only, also without a configured check, use: dmonitor plugin\n\n" +
+		"    dmonitor try www.example.com/ssh"
 }
 
 // tried is what `dmonitor try --json` prints.

@@ -27,6 +27,13 @@ type validateCmd struct {
 	sinceFlag
 }
 
+func (validateCmd) Help() string {
+	return "To check this node's folder, a git checkout, or what a change would have done last month:\n\n" +
+		"    dmonitor validate\n" +
+		"    dmonitor validate . --checkout\n" +
+		"    dmonitor validate . --since 30d"
+}
+
 func (c validateCmd) Run(a *app) error {
 	e, err := a.env()
 	if err != nil {

@@ -28,6 +28,7 @@ func (whomCmd) Help() string {
 	return "Shows who would be notified if the check went down, in which order and why, according to the configuration of all nodes. " +
 		"Where dmonitor doesn't run, the files in the configuration folder count.\n" +
 		"The exit code is 1 if a check has no recipients, unless its file says \"recipients: none\".\n\n" +
+		"    dmonitor whom www.example.com/https\n" +
 		"    dmonitor whom --alert prometheus team=db severity=critical"
 }
 

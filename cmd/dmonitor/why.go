@@ -23,6 +23,12 @@ type whyCmd struct {
 	JSON   bool   `name:"json" help:"Print as JSON."`
 }
 
+func (whyCmd) Help() string {
+	return "To ask about now, or about last night:\n\n" +
+		"    dmonitor why www.example.com/https\n" +
+		"    dmonitor why www.example.com/https --at 03:00"
+}
+
 // Run exits with 0 for any answer, unless there is no such check.
 func (c whyCmd) Run(a *app) error {
 	var at time.Time

@@ -14,6 +14,7 @@ import (
 
 // What the help of a command lists.
 var (
+	commandList   = regexp.MustCompile(`(?s)\n(?:Commands|Every day):\n.*`) // From format 6 on, the first list has groups.
 	listedCommand = regexp.MustCompile(`(?m)^  ([a-z][a-z -]*?)(?: [<\[(].*|  .*)?$`)
 	listedFlag    = regexp.MustCompile(`(?m)^ +(?:(-\w), )?(--[a-z][a-z0-9-]*)`)
 )
@@ -48,7 +49,7 @@ func TestInterfacesOnTheCommandLine(t *testing.T) {
 					}
 				}
 			}
-			_, below, _ := strings.Cut(string(was), "\nCommands:\n")
+			below := commandList.FindString(string(was))
 			for _, m := range listedCommand.FindAllStringSubmatch(below, -1) {
 				if !slices.Contains(commands, m[1]) {
 					commands = append(commands, m[1])
