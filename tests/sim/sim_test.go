@@ -335,6 +335,8 @@ var failedOnce = []uint64{
 	78117755,
 	// A mailer whose clock was years ahead took a new outage for one whose deliveries had expired, and sent UP to all later steps.
 	78118012, 78118077, 78118137,
+	// A message by turn was dated by a clock that was ahead. The mailers ignored its record, so no end followed.
+	74673342,
 }
 
 // The stories that once broke a rule break none.

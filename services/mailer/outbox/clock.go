@@ -18,6 +18,9 @@ import (
 func (s *State) clockWasSet() {
 	s.started = moment.Rebased(s.started, s.now)
 	s.book.ClockWasSet(s.now)
+	if s.told.ClockWasSet(s.now) {
+		s.lacks = true // The journal has the wrong times.
+	}
 	topics := slices.Collect(maps.Values(s.topics))
 	for _, t := range topics {
 		for _, x := range t.stories {

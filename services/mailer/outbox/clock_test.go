@@ -316,3 +316,60 @@ func TestWaitingBulletinAndAStepOfTheClock(t *testing.T) {
 		})
 	}
 }
+
+// toldAnn is the record of a DOWN by turn.
+func toldAnn(e Event, at time.Time) Told {
+	return Told{events.Told{By: "c", About: e.told().About, Event: e.told().ID, Decided: e.decided(), Time: at, Recipients: []string{ann}}}
+}
+
+// Another mailer has sent a DOWN by turn while a clock was wrong. Ann isn't due by the files, so only its record says that she needs the UP.
+func TestEndAfterATurnWithAWrongClock(t *testing.T) {
+	for name, c := range map[string]struct{ arbiter, mailer time.Duration }{
+		"the mailer's is ahead":   {mailer: 6 * hour},
+		"the arbiter's is ahead":  {arbiter: 6 * hour},
+		"the mailer's shows 1970": {mailer: time.Unix(3600, 0).Sub(noon)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, to(bob), after(day, ann))
+			e := w.decideAt(c.arbiter, www, events.Opened)
+			w.tell(toldAnn(e, w.now.Add(c.mailer)))
+			w.wait(minute)
+			w.a.restart()
+			w.majorityIsBack(e)
+			w.up(www)
+			w.wait(7 * hour)
+			w.want(ann, "UP www/ssh")
+		})
+	}
+}
+
+// When a clock is set right, the journal loses the times that are still to come.
+func TestJournalAfterAStepOfTheClock(t *testing.T) {
+	e := newWorld(t, 1).decide(www, events.Opened)
+	start := momenttest.Reading(noon.Add(6*hour), 0)
+	s := New(Options{Node: "a", Timing: DefaultTiming}, start)
+	s.told.Told(toldAnn(e, noon.Add(6*hour)).Told, start)
+	s.Step(Tick{}, momenttest.Reading(noon, tidyEvery))
+	var written []events.Told
+	for _, effect := range s.Ready() {
+		if j, ok := effect.Do.(Journal); ok {
+			written = j.Told
+		}
+	}
+	if len(written) != 1 || !written[0].Time.Equal(noon) {
+		t.Errorf("the journal gets %v, want one record of %v", written, noon)
+	}
+}
+
+// All clocks are ahead, and a mailer hears late of a DOWN by turn. When its clock is set right, that DOWN may still need a correction.
+func TestTurnStaysDoubtfulAfterAStepOfTheClock(t *testing.T) {
+	e := newWorld(t, 1).decideAt(6*hour, www, events.Opened)
+	start := momenttest.Reading(noon.Add(6*hour+minute), 0)
+	s := New(Options{Node: "a", Timing: DefaultTiming}, start)
+	s.Step(toldAnn(e, noon.Add(6*hour)), start)
+	s.Step(Tick{}, momenttest.Reading(noon.Add(minute), second))
+	o := owing{State: s, t: s.topics[e.key()]}
+	if line := o.t.line(ann); !o.mayBeLast(line, line[0]) {
+		t.Error("the DOWN would get no correction")
+	}
+}

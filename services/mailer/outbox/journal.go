@@ -65,7 +65,7 @@ func (in Told) apply(s *State) {
 	if s.now.Before(s.answered) {
 		s.answered = moment.Later(s.answered, s.now.Add(s.Timing.Ask/4)) // More may follow.
 	}
-	s.unwritten = append(s.unwritten, in.Told)
+	s.unwritten = append(s.unwritten, told.Dated(in.Told, s.now))
 	s.write()
 }
 
@@ -74,6 +74,7 @@ func (s *State) learnTold(t events.Told) bool {
 	if !s.told.Told(t, s.now) {
 		return false
 	}
+	t = told.Dated(t, s.now)
 	k, id, step, closing := parseTold(t)
 	if known := s.topics[k]; s.now.Sub(t.Time) > keep && (known == nil || known.story(id) == nil) {
 		return true
@@ -137,7 +138,7 @@ func (s *State) finishByTurn(r *row, t events.Told) {
 	last := lastOf(r.story.topic.line(r.key), func(l *row) bool { return l.arrived() && l.role() != acknowledges })
 	awaited := last != nil && last.remark == "" && last.corrects == "" // The sender may have missed a reminder or a correction.
 	s.doubtUnaware(r, &d, !fromQueue || !awaited)
-	s.finish(r, &d)
+	s.finishAt(r, &d, moment.Heard(t.Time, s.now)) // If the clock is set back, the message can still be corrected.
 }
 
 // announce records this mailer's notifications first on disk, and then with the other mailers.

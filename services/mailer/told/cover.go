@@ -80,7 +80,7 @@ func (b *Book) find(e Event, recipient string, log Log, counts func(events.Told)
 // same reports whether r, a notification of an event with another id, was about the same as e: two arbiters decided it, and nobody
 // decided the opposite in between.
 func (b *Book) same(e Event, r events.Told, recipient string, log Log) bool {
-	if !log.Known {
+	if !log.Known || decidedAfterSending(r) {
 		return false
 	}
 	if grew(e.About) {

@@ -39,7 +39,6 @@ const (
 	keepDone = time.Hour        // how long a commit is remembered
 
 	KeepFor         = 30 * 24 * time.Hour // how long it is remembered who was notified
-	maxAhead        = 10 * time.Minute    // records from further in the future are ignored
 	maxRecords      = 500_000
 	maxUncommitted  = 250_000
 	manyUncommitted = 1000
@@ -181,16 +180,15 @@ func (b *Book) Told(t events.Told, now time.Time) (news bool) {
 		}
 		return false
 	}
-	if t.Decided.IsZero() {
-		t.Decided = t.Time
-	}
-	if t.Time.After(now.Add(maxAhead)) || t.Decided.After(now.Add(maxAhead)) || now.Sub(t.Time) > KeepFor {
+	guessed := isMisdated(t, now)
+	t = Dated(t, now)
+	if isAhead(t.Time, now) || now.Sub(t.Time) > KeepFor { // It is still ahead if this mailer's own clock shows 1970.
 		return false
 	}
 	if t.By == b.node && t.Time.After(b.told) {
 		b.told = t.Time
 	}
-	return b.merge(t) && !t.Queued
+	return b.merge(t, guessed) && !t.Queued
 }
 
 // toChannels reports whether a record is about recipients that are no mail addresses. They are kept apart, because such a record
@@ -199,15 +197,16 @@ func toChannels(t events.Told) bool {
 	return slices.ContainsFunc(t.Recipients, func(r string) bool { channel, _ := events.ChannelOf(r); return channel != "" })
 }
 
-// merge adds a record, or adds its recipients to the existing one.
-func (b *Book) merge(t events.Told) (news bool) {
+// merge adds a record, or adds its recipients to the existing one. If its time is guessed, a repetition only seems to be later.
+func (b *Book) merge(t events.Told, guessed bool) (news bool) {
 	all := b.records[t.About]
 	for i, r := range all {
 		if r.Event != t.Event || toChannels(r) != toChannels(t) || r.Queued != t.Queued {
 			continue
 		}
 		union := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Recipients, t.Recipients))))
-		again := len(union) == len(t.Recipients) && t.Time.After(r.Time) // All were notified once more: the last time counts.
+		later := !guessed && t.Time.After(r.Time)
+		again := len(union) == len(t.Recipients) && later // All were notified once more: the last time counts.
 		if len(union) == len(r.Recipients) && !again || len(union) > events.MaxTold {
 			return false
 		}

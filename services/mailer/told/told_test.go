@@ -432,10 +432,8 @@ func TestBounds(t *testing.T) {
 		about := events.OutageSubject(events.Opened, events.Check{Host: fmt.Sprintf("h%d.example.com", i), Test: "ssh"})
 		return events.Told{By: "nyc", About: about, Event: fmt.Sprint(i), Decided: when, Time: when, Recipients: []string{"a@example.com"}}
 	}
-	ahead := record(0, noon)
-	ahead.Time = at(3600)
-	if b.Told(ahead, noon) || b.Told(record(0, at(3600)), noon) || b.Told(record(0, noon.Add(-31*24*time.Hour)), noon) {
-		t.Error("took a record of the future, or one that is too old")
+	if b.Told(record(0, noon.Add(-31*24*time.Hour)), noon) {
+		t.Error("took a record that is too old")
 	}
 	flood := testkit.Volume(maxRecords+10, 6000)
 	for i := range flood {
