@@ -7,6 +7,7 @@ import (
 	"mime/multipart"
 	"mime/quotedprintable"
 	"net/mail"
+	"net/textproto"
 	"strings"
 	"time"
 )
@@ -20,6 +21,7 @@ type Letter struct {
 	Header                        mail.Header
 	Subject, MessageID, InReplyTo string
 	Text                          string // the plain part
+	HTML                          string
 }
 
 // readLetter parses a mail as far as possible. What it can't read stays empty, so a test will miss it.
@@ -33,13 +35,15 @@ func readLetter(raw []byte) Letter {
 	if err != nil {
 		l.Subject = m.Header.Get("Subject")
 	}
-	l.Text = plainText(m.Header.Get("Content-Type"), m.Header.Get("Content-Transfer-Encoding"), m.Body)
+	body, _ := io.ReadAll(m.Body) // It is in memory.
+	l.Text = firstPart("text/plain", textproto.MIMEHeader(m.Header), bytes.NewReader(body))
+	l.HTML = firstPart("text/html", textproto.MIMEHeader(m.Header), bytes.NewReader(body))
 	return l
 }
 
-// plainText returns the first text/plain part.
-func plainText(contentType, encoding string, body io.Reader) string {
-	kind, params, err := mime.ParseMediaType(contentType)
+// firstPart returns the first part of a media type.
+func firstPart(want string, head textproto.MIMEHeader, body io.Reader) string {
+	kind, params, err := mime.ParseMediaType(head.Get("Content-Type"))
 	if err != nil {
 		kind = "text/plain"
 	}
@@ -50,15 +54,15 @@ func plainText(contentType, encoding string, body io.Reader) string {
 			if err != nil {
 				return ""
 			}
-			if text := plainText(p.Header.Get("Content-Type"), p.Header.Get("Content-Transfer-Encoding"), p); text != "" {
+			if text := firstPart(want, p.Header, p); text != "" {
 				return text
 			}
 		}
 	}
-	if kind != "text/plain" {
+	if kind != want {
 		return ""
 	}
-	if strings.EqualFold(encoding, "quoted-printable") {
+	if strings.EqualFold(head.Get("Content-Transfer-Encoding"), "quoted-printable") {
 		body = quotedprintable.NewReader(body)
 	}
 	text, _ := io.ReadAll(body)

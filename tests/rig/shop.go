@@ -108,6 +108,10 @@ func Get(url, host string) (code int, body string) {
 		return 0, err.Error()
 	}
 	r.Host = host
+	return answerTo(r)
+}
+
+func answerTo(r *http.Request) (code int, body string) {
 	resp, err := (&http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: Patience}).RoundTrip(r)
 	if err != nil {
 		return 0, err.Error()
