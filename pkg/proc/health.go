@@ -111,9 +111,9 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 func failsReady(p events.Problem) bool { return p.Urgent && p.Kind != events.ProblemUnheard }
 
 // isListed reports whether /readyz names a problem that doesn't make it fail. These concern whoever opens this address or stops the next
-// node, or they leave checks unwatched, outages unheard or their times in doubt.
+// node, or they leave checks unwatched, outages unheard, their times in doubt, or subscribers without mail.
 func isListed(p events.Problem) bool {
-	listed := []string{pageProblem, string(events.TroubleCertificate), "copies", "clock", events.ProblemOverload, events.ProblemUnheard}
+	listed := []string{pageProblem, string(events.TroubleCertificate), "copies", "clock", events.ProblemOverload, events.ProblemUnheard, "subscribers"}
 	return slices.Contains(listed, p.Kind) && !failsReady(p)
 }
 

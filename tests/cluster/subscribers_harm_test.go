@@ -62,9 +62,9 @@ func wantFailingAccount(t *testing.T, s *rig.Shop) {
 			_, body := rig.Get("http://"+n.Addr+":8080/metrics", "")
 			return strings.Contains(body, `dmonitor_problems{kind="subscribers",urgent="false"} 1`)
 		})
-		rig.Until(t, "/readyz doesn't fail", func() bool {
-			code, _ := rig.Get("http://"+n.Addr+":8080/readyz", "")
-			return code == http.StatusOK
+		rig.Until(t, "/readyz lists it without failing", func() bool {
+			code, body := rig.Get("http://"+n.Addr+":8080/readyz", "")
+			return code == http.StatusOK && strings.Contains(body, "subscribers")
 		})
 	}
 	var out string
