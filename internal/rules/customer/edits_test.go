@@ -287,3 +287,31 @@ func TestRecordOfANewerRelease(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 }
+
+// A young outage has kept an incident open. Maintenance that excuses it doesn't put the end into the past.
+func TestMaintenanceDoesNotBackdateAnEnd(t *testing.T) {
+	w := newWorld(t)
+	w.Catalog.Pages[0].After = events.Millis(5 * time.Minute)
+	w.page(-1)
+	w.down(0, card)
+	w.up(10, card)
+	w.down(14, card)
+	w.want(17, "operational major; open detected@5")
+	w.silence("pay", 18, 100, "public:")
+	w.page(18)
+	w.want(30, "operational maintenance; over detected@5 resolved@24")
+}
+
+// An edit that shortens the wait ends an incident at that moment, whatever goes on in another incident.
+func TestEditDoesNotBackdateAnEnd(t *testing.T) {
+	w := newWorld(t)
+	w.Catalog.Pages[0].After = events.Millis(5 * time.Minute)
+	w.page(-1)
+	w.down(0, card)
+	w.up(20, card)
+	w.down(21, www1)
+	w.down(24, card)
+	w.page(27)
+	w.component(1).Checks = nil
+	w.want(28, "partial operational; over detected@5 resolved@28; open detected@26")
+}

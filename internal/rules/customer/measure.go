@@ -17,7 +17,13 @@ type span struct {
 }
 
 // spans returns the outages of a component that the Record doesn't have in full yet.
-func (m *maker) spans(c *tracked) (all []span) {
+func (m *maker) spans(c *tracked) []span {
+	all, _ := m.spansAndExcused(c)
+	return all
+}
+
+// spansAndExcused also returns the beginnings that maintenance has cut from outages, each up to when it would have been shown.
+func (m *maker) spansAndExcused(c *tracked) (all []span, excused []interval) {
 	after, announced := m.page.After.Duration(), m.planned(c)
 	_, p := m.openWith(c)
 	for _, o := range m.outages[c.ID] {
@@ -25,12 +31,13 @@ func (m *maker) spans(c *tracked) (all []span) {
 		if !i.until.After(c.Since) {
 			continue
 		}
-		if p.has(o.ID) || m.handed[handover{c, o.ID}] != nil { // Neither maintenance nor a longer after takes it out of its incident.
+		if p.has(o.ID) || m.handed[c].has(o.ID) { // Neither maintenance nor a longer after takes it out of its incident.
 			all = append(all, span{i, c.Since, o})
 			continue
 		}
 		for _, planned := range announced(o.Check) {
 			if planned.until.After(i.from) && !planned.from.After(i.from.Add(after)) {
+				excused = append(excused, i.within(interval{i.from, i.from.Add(after)}))
 				i.from = planned.until
 			}
 		}
@@ -45,7 +52,7 @@ func (m *maker) spans(c *tracked) (all []span) {
 			all = append(all, span{i, moment.Later(shown, c.Since), o})
 		}
 	}
-	return all
+	return all, slices.DeleteFunc(excused, interval.empty)
 }
 
 // mark is a moment at which an outage of a component appears or ends.
@@ -131,24 +138,6 @@ func (m *maker) outage(c *tracked, id string) (Outage, bool) {
 	return Outage{}, false
 }
 
-// handover is an outage that an edit has moved to a component.
-type handover struct {
-	to     *tracked
-	outage string
-}
-
-// handOver keeps an outage in its incident if another component has it now, and reports whether one has. People split and merge components.
-func (m *maker) handOver(s *story, outage string) (kept bool) {
-	for _, c := range m.Components {
-		if o, ok := m.outage(c, outage); ok && o.Until.IsZero() {
-			if its, _ := m.openWith(c); its == nil || its == s {
-				m.handed[handover{c, outage}], kept = s, true
-			}
-		}
-	}
-	return kept
-}
-
 func stateOf(outages int, all bool) State {
 	switch {
 	case outages == 0:
@@ -169,7 +158,7 @@ const (
 
 // steady returns when an incident is over if its checks stay up; the zero time if it doesn't end by itself now.
 func (m *maker) steady(s *story) time.Time {
-	if !s.open() || s.Held || s.down() {
+	if !s.open() || s.Held || s.down() || m.handingOver(s) {
 		return time.Time{}
 	}
 	if m.plain {
@@ -180,7 +169,9 @@ func (m *maker) steady(s *story) time.Time {
 	for _, p := range s.Parts {
 		if c := m.component(p.ID); c != nil && p.Measured != "" {
 			relapses = max(relapses, c.Relapses)
-			for _, sp := range m.spans(c) {
+			spans, excused := m.spansAndExcused(c)
+			blips = append(blips, excused...) // They may have kept it open before the maintenance was known.
+			for _, sp := range spans {
 				blips = append(blips, sp.interval)
 			}
 		}

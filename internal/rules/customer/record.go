@@ -75,12 +75,12 @@ type maker struct {
 	plain  bool      // incidents must be those that format 3 computes: one for each outage, however soon it follows another
 
 	checks  map[string][]events.Check // by the id of a component
-	handed  map[handover]*story
+	handed  map[*tracked]handover
 	outages map[string][]Outage // the same
 }
 
 func (f *Facts) maker(page *events.StatusPage) *maker {
-	m := &maker{Facts: f, page: page, words: WordsOf(page), now: stamp(f.Now), first: f.Records[page.Name] == nil, handed: map[handover]*story{}}
+	m := &maker{Facts: f, page: page, words: WordsOf(page), now: stamp(f.Now), first: f.Records[page.Name] == nil, handed: map[*tracked]handover{}}
 	m.Record, m.plain = &Record{V: recordVersion, Created: m.now, New: m.first && slices.Contains(f.NewPages, page.Name)}, m.first || f.Older
 	m.unread = f.Unread || !m.first && f.Records[page.Name].validate() != nil
 	if !m.first && !m.unread {

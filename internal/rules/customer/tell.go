@@ -27,7 +27,7 @@ func (m *maker) tell() {
 	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Or(a.compare(b), cmp.Compare(a.outage, b.outage)) })
 	for updates := m.untold(); len(marks)+len(updates) > 0; {
 		if len(updates) == 0 || len(marks) > 0 && !marks[0].at.After(updates[0].Time) {
-			if marks[0].step() > 0 {
+			if m.takesDown(marks[0]) {
 				m.calm(marks[0].at)
 			}
 			m.measured(marks[0])
@@ -49,6 +49,13 @@ func (m *maker) tell() {
 		}
 	}
 	m.rename() // A person may have opened one again.
+}
+
+// takesDown reports whether an outage appears in a component that has none. Other marks may come again, so their times must end no incident.
+func (m *maker) takesDown(k mark) bool {
+	_, p := m.openWith(k.component)
+	wasDown := p != nil && p.Measured.Down()
+	return k.step() > 0 && !wasDown
 }
 
 // untold returns the updates that aren't in the Record yet, the oldest first.
@@ -74,7 +81,7 @@ func (m *maker) begin(id string, at time.Time) *story {
 // measured applies a mark. One that changes nothing may come again.
 func (m *maker) measured(k mark) {
 	c := k.component
-	s, p := m.openWith(c)
+	s, p := m.destination(c)
 	wasDown := p != nil && p.Measured.Down()
 	if !wasDown && !k.state.Down() { // Several outages have ended at once.
 		if p != nil {
@@ -82,7 +89,7 @@ func (m *maker) measured(k mark) {
 		}
 		return
 	}
-	if s = cmp.Or(s, m.handed[handover{c, k.outage}]); s == nil {
+	if s == nil {
 		s = m.incidentFor(k)
 	}
 	if k.step() > 0 {
