@@ -28,11 +28,13 @@ type tracked struct {
 
 	Told map[string]time.Time `json:"told,omitempty"` // outages that are in the incidents although they end after Since: their ends, by id
 
+	Groups string `json:"groups,omitempty"` // see groupsOf; an older release may drop it
+
 	Members []member         `json:"members,omitempty"` // none: always the checks that it has now
 	Counted time.Time        `json:"counted"`           // the days before are in Days
 	Days    map[string]tally `json:"days,omitempty"`    // by date
 
-	edited bool // its Meaning has changed just now
+	edited bool // its Meaning or its Groups have changed just now
 }
 
 // member is the time in which a component had a check. The zero time is an open end.
@@ -89,6 +91,7 @@ func (m *maker) track() {
 			}
 		}
 		m.mean(c, r.meaning)
+		m.regroup(c, r.groups)
 	}
 	for _, c := range m.Components {
 		if !slices.Contains(found, c) {
@@ -229,6 +232,7 @@ func digest(texts []string) string {
 type resolved struct {
 	checks  []events.Check
 	meaning string
+	groups  string
 }
 
 type resolvedKey struct{ page, component string }
@@ -249,7 +253,7 @@ func (f *Facts) resolve(page *events.StatusPage, c events.Component) resolved {
 	for _, one := range checks {
 		texts = append(texts, one.String())
 	}
-	return resolved{checks, digest(texts)}
+	return resolved{checks, digest(texts), groupsOf(f.Catalog, c)}
 }
 
 // ChecksOf returns the checks of a component, sorted.

@@ -315,3 +315,38 @@ func TestEditDoesNotBackdateAnEnd(t *testing.T) {
 	w.component(1).Checks = nil
 	w.want(28, "partial operational; over detected@5 resolved@28; open detected@26")
 }
+
+// A host that joins a group brings no past onto the page, even if it has no check any more.
+func TestJoiningAGroupWithoutChecks(t *testing.T) {
+	w := newWorld(t)
+	w.component(1).Checks = []string{"@pay/health"}
+	w.page(-1)
+	w.down(0, card)
+	w.remove(5, card)
+	w.Catalog.Groups = events.Groups{"pay": {"pay": true}}
+	if p := w.page(20); len(p.Incidents) > 0 {
+		t.Errorf("%+v", p.Incidents)
+	}
+}
+
+// An older release stores no groups. That is no edit, which would drop the outages before it.
+func TestRecordWithoutGroups(t *testing.T) {
+	w := newWorld(t)
+	w.Catalog.Groups = events.Groups{"pay": {"pay": true}}
+	w.component(1).Checks = []string{"@pay"}
+	w.page(-1)
+	w.Records["shop"].Components[1].Groups = ""
+	w.down(0, card)
+	w.want(20, "operational major; open detected@2")
+}
+
+// A shorter after ends an incident at the edit, even if the page has lost its components.
+func TestShorterAfterWithoutTheComponent(t *testing.T) {
+	w := newWorld(t)
+	w.down(0, card)
+	w.page(3)
+	*w.component(1) = events.Component{Name: "Phone"}
+	w.page(5)
+	w.Catalog.Pages[0].After = 0
+	w.want(6, "operational operational; over detected@2 closed@6")
+}

@@ -156,6 +156,11 @@ const (
 	longestCalm  = 30 * time.Minute
 )
 
+// wait returns how long the checks of an incident must stay up if none has relapsed.
+func (m *maker) wait() time.Duration {
+	return min(max(m.page.After.Duration(), shortestCalm), longestCalm)
+}
+
 // steady returns when an incident is over if its checks stay up; the zero time if it doesn't end by itself now.
 func (m *maker) steady(s *story) time.Time {
 	if !s.open() || s.Held || s.down() || m.handingOver(s) {
@@ -164,7 +169,7 @@ func (m *maker) steady(s *story) time.Time {
 	if m.plain {
 		return s.Recovered
 	}
-	calm, relapses := min(max(m.page.After.Duration(), shortestCalm), longestCalm), 0
+	calm, relapses := m.wait(), 0
 	var blips []interval // too short or too young to be shown
 	for _, p := range s.Parts {
 		if c := m.component(p.ID); c != nil && p.Measured != "" {

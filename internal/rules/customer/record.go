@@ -34,6 +34,7 @@ type Record struct {
 	Sets        [][]events.Check     `json:"sets,omitempty"`
 	Recipients  map[string]time.Time `json:"recipients,omitempty"` // in lower case: since when each follows the page
 	Forgotten   time.Time            `json:"forgotten,omitzero"`   // the last entry of the incidents that were dropped
+	Wait        events.Millis        `json:"wait,omitempty"`       // maker.wait when it was written; an older release may drop it
 }
 
 // validate returns an error if this release can't use the record.

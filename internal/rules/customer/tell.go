@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -41,6 +42,7 @@ func (m *maker) tell() {
 		}
 	}
 	m.calm(m.now)
+	m.Wait = events.Millis(m.wait())
 	for _, s := range m.Incidents {
 		for i, e := range s.Entries {
 			if e.Heading == "" {
@@ -158,6 +160,9 @@ func (m *maker) calm(by time.Time) {
 			continue
 		}
 		if !m.plain { // An edit may have shortened the wait.
+			if m.wait() < m.Wait.Duration() { // The incident may have no component left that has noted the edit.
+				at = by
+			}
 			for _, p := range s.Parts {
 				if c := m.component(p.ID); c != nil {
 					at = moment.Later(at, moment.Earlier(c.Since, by))
