@@ -69,7 +69,9 @@ func shopWith(t *testing.T, mta *exim) *rig.Shop {
 	s := rig.SetShop(t, "../..", 3, nil, "SSL_CERT_FILE="+mta.ca(), "DMONITOR_LOG_LEVEL=debug")
 	s.OfferMail("smtp://status"+server, `smtp_password: "{{secret.status-mail}}"`)
 	s.Nodes[0].WritePrivate("secrets.d/status-mail", password)
-	s.Nodes[0].WritePrivate("inbound.d/script", "recipients: deputy@example.com\nkey: "+alertKey)
+	for _, sender := range []string{"first", "usual", "meanwhile"} { // Three alerts of one sender would be a storm, which gets pauses.
+		s.Nodes[0].WritePrivate("inbound.d/"+sender, "recipients: deputy@example.com\nkey: "+alertKey+sender)
+	}
 	for _, n := range s.Nodes {
 		n.Set("DMONITOR_SMTP_URL", "smtp://monitor"+server)
 		n.Set("DMONITOR_SMTP_PASSWORD_FILE", filepath.Join(mta.dir, "password"))
@@ -84,7 +86,7 @@ func notify(t *testing.T, s *rig.Shop, mta *exim, name string) time.Duration {
 	began := time.Now()
 	alert := fmt.Sprintf(`{"id":%[1]q,"host":%[1]q,"title":%[1]q,"status":"firing"}`, name)
 	rig.Until(t, "the alert is accepted", func() bool {
-		res, err := http.Post("http://"+s.Nodes[0].Addr+":8081/alerts/"+alertKey, "application/json", strings.NewReader(alert))
+		res, err := http.Post("http://"+s.Nodes[0].Addr+":8081/alerts/"+alertKey+name, "application/json", strings.NewReader(alert))
 		return err == nil && res.Body.Close() == nil && res.StatusCode == http.StatusOK
 	})
 	rig.Until(t, "the alert's mail", func() bool { return strings.Contains(mta.log(), `T="DOWN `+name) })
