@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -29,17 +31,23 @@ type affects struct {
 	Impact    customer.State `placeholder:"STATE" help:"Their state: partial (the default), major or operational. The page never shows a better state than the measured one."`
 }
 
+// tryFlag is for the commands whose updates go to subscribers.
+type tryFlag struct {
+	DryRun bool `help:"Publish nothing. Only say how many subscribers would get the update, and how long that takes."`
+}
+
 type incidentOpenCmd struct {
 	Page   string         `arg:"" help:"The page's folder in status.d."`
 	Title  string         `arg:"" help:"What customers notice, such as \"Card payments fail\"."`
 	Text   string         `arg:"" optional:"" help:"The first update (default: We are looking into it.)"`
 	Status customer.Stage `placeholder:"STATUS" help:"investigating (the default), identified or monitoring."`
 	affects
+	tryFlag
 }
 
 // Run opens an incident.
 func (c incidentOpenCmd) Run(a *app) error {
-	return a.writeIncident(customer.Request{Page: c.Page, Title: c.Title, Text: c.Text, Stage: c.Status, Components: c.Component, Impact: c.Impact})
+	return a.writeIncident(c.tryFlag, customer.Request{Page: c.Page, Title: c.Title, Text: c.Text, Stage: c.Status, Components: c.Component, Impact: c.Impact})
 }
 
 type incidentUpdateCmd struct {
@@ -48,31 +56,34 @@ type incidentUpdateCmd struct {
 	Text   string         `arg:"" help:"What customers should know."`
 	Title  string         `placeholder:"TEXT" help:"A new title for the incident."`
 	affects
+	tryFlag
 }
 
 // Run adds an update.
 func (c incidentUpdateCmd) Run(a *app) error {
-	return a.writeIncident(customer.Request{Incident: c.ID, Stage: c.Status, Text: c.Text, Title: c.Title, Components: c.Component, Impact: c.Impact})
+	return a.writeIncident(c.tryFlag, customer.Request{Incident: c.ID, Stage: c.Status, Text: c.Text, Title: c.Title, Components: c.Component, Impact: c.Impact})
 }
 
 type incidentResolveCmd struct {
 	ID   string `arg:"" help:"The incident, as dmonitor incident list shows it."`
 	Text string `arg:"" optional:"" help:"What customers should know (default: This incident is resolved.)"`
+	tryFlag
 }
 
 // Run resolves an incident.
 func (c incidentResolveCmd) Run(a *app) error {
-	return a.writeIncident(customer.Request{Incident: c.ID, Stage: customer.Resolved, Text: c.Text})
+	return a.writeIncident(c.tryFlag, customer.Request{Incident: c.ID, Stage: customer.Resolved, Text: c.Text})
 }
 
 type incidentWithdrawCmd struct {
 	ID   string `arg:"" help:"The incident, as dmonitor incident list --all shows it."`
 	Text string `arg:"" optional:"" help:"What customers should know (default: We reported this incident by mistake.)"`
+	tryFlag
 }
 
 // Run withdraws an incident.
 func (c incidentWithdrawCmd) Run(a *app) error {
-	return a.writeIncident(customer.Request{Incident: c.ID, Stage: customer.Withdraw, Text: c.Text})
+	return a.writeIncident(c.tryFlag, customer.Request{Incident: c.ID, Stage: customer.Withdraw, Text: c.Text})
 }
 
 type incidentCorrectCmd struct {
@@ -83,10 +94,10 @@ type incidentCorrectCmd struct {
 
 // Run corrects an update.
 func (c incidentCorrectCmd) Run(a *app) error {
-	return a.writeIncident(customer.Request{Incident: c.ID, Corrects: c.Update, Text: c.Text})
+	return a.writeIncident(tryFlag{}, customer.Request{Incident: c.ID, Corrects: c.Update, Text: c.Text})
 }
 
-func (a *app) writeIncident(r customer.Request) error {
+func (a *app) writeIncident(try tryFlag, r customer.Request) error {
 	b, env, err := a.connect()
 	if err != nil {
 		return err
@@ -96,14 +107,46 @@ func (a *app) writeIncident(r customer.Request) error {
 	if err != nil {
 		return err
 	}
-	i, err := incident.Ask(a.ctx, b, cmp.Or(operator, a.person()), r)
+	by := cmp.Or(operator, a.person())
+	if try.DryRun {
+		return a.tryIncident(b, r, by)
+	}
+	if text := incident.NewDesk(b, a.now).Audience(a.ctx, a.counter(b), r); text != "" {
+		fmt.Fprintln(a.stderr, text) // Scripts read the incident's id from the first line of stdout.
+	}
+	i, err := incident.Ask(a.ctx, b, by, r)
+	if err != nil {
+		return incidentError(r, err)
+	}
+	a.printIncident(&i)
+	if r.Incident == "" {
+		fmt.Fprintf(a.stdout, "To add an update: dmonitor incident update %s identified \"TEXT\"\n", i.ID)
+	}
+	return nil
+}
+
+func (a *app) tryIncident(b *bus.Bus, r customer.Request, by string) error {
+	desk := incident.NewDesk(b, a.now)
+	if err := desk.Try(a.ctx, r, by); err != nil {
+		return incidentError(r, err)
+	}
+	if text := desk.Audience(a.ctx, a.counter(b), r); text != "" {
+		fmt.Fprintln(a.stdout, text)
+	}
+	fmt.Fprintln(a.stdout, "Nothing was published.")
+	return nil
+}
+
+// counter asks a node for the number of subscribers, under the name with which the command is connected.
+func (a *app) counter(b *bus.Bus) listdesk.Counter {
+	env, _ := a.env() // The command has connected with these settings and credentials.
+	operator, _ := operatorOf(env)
+	return listdesk.Asking(b, cmp.Or(operator, a.person()))
+}
+
+// incidentError adds the exit code or a hint to the error of a request.
+func incidentError(r customer.Request, err error) error {
 	switch _, refused := refusal.As(err); {
-	case err == nil:
-		a.printIncident(&i)
-		if r.Incident == "" {
-			fmt.Fprintf(a.stdout, "To add an update: dmonitor incident update %s identified \"TEXT\"\n", i.ID)
-		}
-		return nil
 	case refusal.Is(err, refusal.Invalid):
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	case refused && r.Incident != "":

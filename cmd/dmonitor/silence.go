@@ -109,7 +109,7 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 	if !c.DryRun && len(c.command) == 0 {
 		fmt.Fprintf(w, "To remove it: dmonitor unsilence %s\n", s.ID)
 	}
-	outlook, err := incident.Foresee(a.ctx, b, *s, a.now(), true)
+	outlook, err := incident.Foresee(a.ctx, b, a.counter(b), *s, a.now(), true)
 	switch {
 	case err != nil && c.DryRun:
 		return nil, logGone(err)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber/listfile"
@@ -20,8 +19,8 @@ func printSubscribers(w io.Writer, o *subscriber.Overview) {
 	case n.Waiting == 0:
 		fmt.Fprintln(w, "No mails are waiting.")
 	default:
-		fmt.Fprintf(w, "Still waiting: %s, at least %s at %d a minute.\n",
-			events.Count(n.Waiting, "mail"), events.Span(max(subscriber.Takes(n.Waiting, o.PerMinute), time.Second)), o.PerMinute)
+		fmt.Fprintf(w, "Still waiting: %s. That takes %s at %d a minute.\n",
+			events.Count(n.Waiting, "mail"), subscriber.TakesAbout(n.Waiting, o.PerMinute), o.PerMinute)
 	}
 	if f := o.Failure; !f.Since.IsZero() {
 		fmt.Fprintf(w, "The page's mail account has been failing since %s: %s\n", moment(f.Since), events.CleanText(f.Text, events.MaxReason))

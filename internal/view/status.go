@@ -54,6 +54,7 @@ type Status struct {
 	madeUp     map[string]bool // the notices in Failed that are missed calls, and no problem
 	recipients []channelRecipient
 	histories  []store.History // only while the cluster key is being changed
+	lists      listKeys        // likewise
 	ring       *key.Ring       // this host's cluster key; nil: unknown
 }
 

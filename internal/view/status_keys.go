@@ -108,8 +108,10 @@ func (s *Status) findOldSecrets(time.Time) (found []Finding) {
 			found = append(found, oldKeyOfSource(h.Source, "its stored files are encrypted with", false))
 		}
 	}
-	return found
+	return append(found, s.lists.findOld(s.ring)...)
 }
+
+const newKeyFirst = "make the new key the first line on every node. Then this line disappears, and the old key may be removed"
 
 // oldKeyOfSource returns the finding for something that only the scheduler encrypts again.
 func oldKeyOfSource(source, what string, lost bool) Finding {
@@ -121,6 +123,6 @@ func oldKeyOfSource(source, what string, lost bool) Finding {
 	}
 	return Finding{
 		What: "KEY", Later: true, Text: fmt.Sprintf("keep the old line in cluster.key, for the source %s: %s that key", source, what),
-		Remedy: "make the new key the first line on every node. Then this line disappears, and the old key may be removed",
+		Remedy: newKeyFirst,
 	}
 }

@@ -59,6 +59,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	s.recipients, s.ring = channelRecipients(f.Contributions, f.Catalog), ring
 	if len(ring.IDs()) > 1 {
 		s.histories, _ = store.NewVersions(bus.RawOf(b)).AtHand(ctx) // The rest of the status is still useful.
+		s.lists.byPage, s.lists.err = store.ListKeys(ctx, bus.RawOf(b))
 	}
 	s.CheckItself(now())
 	return s, nil

@@ -47,6 +47,8 @@ const (
 	SubjectOnCall  = "_dmonitor.oncall." // + <operator>: a request for a swap or an absence; one node answers
 	SubjectDrill   = "_dmonitor.drill."  // + <operator>: a request to start or acknowledge a drill; one node answers
 
+	SubjectAudience = "_dmonitor.audience." // + <operator>: a status page; one node answers with the number of its subscribers
+
 	SubjectAlertDesk = "_dmonitor.alert." // + <operator>: a request to raise or close an alert; one node answers
 	SubjectAlerts    = "_dmonitor.alerts" // reports about alerts; each arbiter answers when it has stored them
 
@@ -88,7 +90,7 @@ func Rights(kind CredentialKind, name string) (publish, subscribe []string) {
 		return nil, []string{AllOutages}
 	case CredentialOperator:
 		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name, SubjectOnCall+name, SubjectAlertDesk+name,
-				SubjectDrill+name),
+				SubjectDrill+name, SubjectAudience+name),
 			[]string{AllOutages, AllPresence, InboxPrefix(kind, name) + ".>"}
 	default:
 		return nil, nil

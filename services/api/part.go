@@ -14,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -65,7 +66,7 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 	})
 	p.HTTP.Handle(v1.Prefix+"/", v1.New(v1.Options{
 		Bus: p.Bus, Node: p.Env.Node, Guard: access.Of(p), Key: p.Ring, Editor: editor.Of(p), Now: p.Clock.Now, Log: p.Log, Metrics: p.Metrics,
-		Apply: apply.Applier{Node: node, Vet: vet},
+		Apply: apply.Applier{Node: node, Vet: vet}, Lists: listdesk.Of(p),
 	}))
 	return proc.Part{Name: "beats", Run: func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/internal/source"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -151,10 +152,11 @@ type apiAdd struct {
 func (a addData) released() apiAdd { return apiAdd{a.Tests, a.Writable} }
 
 type apiIncidents struct {
-	Pages []customer.Page `json:"pages"`
+	Pages     []customer.Page       `json:"pages"`
+	Audiences []subscriber.Audience `json:"subscribers,omitempty"`
 }
 
-func (d incidentsData) released() apiIncidents { return apiIncidents{d.Pages} }
+func (d incidentsData) released() apiIncidents { return apiIncidents{d.Pages, d.Audiences} }
 
 // apiPublic is what everybody may see: no nodes, no plugin output, no addresses.
 type apiPublic struct {

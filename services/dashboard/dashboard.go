@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -41,6 +42,8 @@ type Options struct {
 	Tests  []Test
 	// Key is the cluster key, which verifies an operator's token; nil: nobody can log in.
 	Key key.Source
+	// Lists counts the subscribers of status pages; nil: a desk of its own.
+	Lists *listdesk.Desk
 	// Access says who sent a request; nil: the dashboard runs a guard of its own.
 	Access *access.Guard
 	// Editor changes the stored checks; nil: the dashboard has one of its own.
@@ -96,6 +99,9 @@ func New(o Options) (*Dashboard, error) {
 		o: o, bus: o.Bus, watch: newWatcher(o.Bus, o.Now, o.Log), log: o.Log, alerts: alertdesk.New(o.Bus, o.Node, o.Now, o.Log),
 		html:    sync.OnceValue(func() *template.Template { return templates(o.Now) }),
 		streams: make(chan struct{}, mostStreams), over: make(chan struct{}),
+	}
+	if o.Lists == nil {
+		d.o.Lists = listdesk.New(o.Bus, o.Key, d.now)
 	}
 	d.access = o.Access
 	if d.access == nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment/wallclock"
 	secrets "github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -19,7 +20,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 	env := p.FollowEnv()
 	d, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Version: proc.Version(), Log: p.Log,
-		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p),
+		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p), Lists: listdesk.Of(p),
 		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p), Settings: channelSettings(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure, Page: func() string { return env().HTTPURL },
 		Now:          func() time.Time { return wallclock.Moved(time.Now(), -p.Clock.Ahead()) },

@@ -7,6 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 )
 
 const (
@@ -26,6 +27,8 @@ type incidentsData struct {
 	Public  bool             `json:"-"` // DMONITOR_HTTP_PUBLIC names checks
 	Refused string           `json:"-"` // why Sent wasn't carried out
 	Sent    customer.Request `json:"-"` // Its form shows it again, so that nobody loses a text.
+
+	Audiences []subscriber.Audience `json:"subscribers,omitempty"` // of the pages that send mail
 }
 
 // Title returns the title of the browser's tab.
@@ -54,6 +57,16 @@ func (d incidentsData) Shown() []customer.Incident {
 	return shown
 }
 
+// Audience returns who gets the updates of a page; nil if it sends no mail.
+func (d incidentsData) Audience(page string) *subscriber.Audience {
+	for _, a := range d.Audiences {
+		if a.Page == page {
+			return &a
+		}
+	}
+	return nil
+}
+
 // Form returns what was sent with one of the forms; nothing for all others.
 func (d incidentsData) Form(page, id, corrects string) customer.Request {
 	if d.Sent.Page == page && d.Sent.Incident == id && d.Sent.Corrects == corrects {
@@ -63,8 +76,8 @@ func (d incidentsData) Form(page, id, corrects string) customer.Request {
 }
 
 func (d incidentDesk) list(r *http.Request) (incidentsData, error) {
-	pages, err := d.desk.Pages(r.Context())
-	return incidentsData{Pages: pages, Public: len(d.shown) > 0}, err
+	pages, files, err := d.desk.PagesWithFiles(r.Context())
+	return incidentsData{Pages: pages, Public: len(d.shown) > 0, Audiences: d.o.Lists.Audiences(r.Context(), files...)}, err
 }
 
 func (d incidentDesk) write(w http.ResponseWriter, r *http.Request, who access.Person) {

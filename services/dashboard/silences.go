@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	views "github.com/dmonitor/dmonitor/internal/view"
@@ -73,6 +74,7 @@ func (d *Dashboard) silences(r *http.Request) (any, error) {
 		facts.Catalog, data.Maintenance = b.Known(), maintenanceOf(b.Known(), at)
 	})
 	data.Private, data.Public = preview(&facts, d.person(r), data.Pattern)
+	incident.AddAudiences(r.Context(), d.o.Lists.Count, facts.Catalog.Pages, data.Public)
 	for i := range data.Current {
 		data.Current[i].Unmatched = data.Current[i].Unmatched && ready // until then, some checks may be unknown
 		data.Current[i].NoAlert = data.Current[i].NoAlert && ready

@@ -23,7 +23,13 @@ func (o outlook) Paragraphs() (all []string) {
 }
 
 // Digest stands for the texts in the field "seen" of a form that shows them.
-func (o outlook) Digest() string { return customer.ID(o.Paragraphs()...) }
+func (o outlook) Digest() string {
+	var texts []string
+	for _, one := range o {
+		texts = append(texts, one.Gist())
+	}
+	return customer.ID(texts...)
+}
 
 // confirmData is the data of the page that asks before a silence is stored.
 type confirmData struct {
@@ -43,7 +49,7 @@ func (d *Dashboard) foresee(w http.ResponseWriter, r *http.Request, o events.Ord
 		return nil, false
 	}
 	s := incident.SilenceOf(o, d.now())
-	all, err := incident.Foresee(r.Context(), d.bus, s, d.now(), d.person(r).Can(access.Operator, access.Everything))
+	all, err := incident.Foresee(r.Context(), d.bus, d.o.Lists.Count, s, d.now(), d.person(r).Can(access.Operator, access.Everything))
 	if err != nil {
 		return []string{incident.Unforeseen}, false
 	}

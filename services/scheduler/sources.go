@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -169,8 +171,8 @@ func (t *tender) report(now map[string]events.Problem) {
 	}
 }
 
-// reseal encrypts the stored files, and the secrets that no node has, with the key in use. While there are several keys, another node
-// may write with any of them.
+// reseal encrypts the stored files, the secrets that no node has, and the lists of subscribers with the key in use. While there are several
+// keys, another node may write with any of them.
 func (t *tender) reseal(ctx context.Context) error {
 	if t.ring == nil || !t.resealed.IsZero() && (len(t.ring.IDs()) < 2 || time.Since(t.resealed) < strayEvery) {
 		return nil
@@ -184,6 +186,8 @@ func (t *tender) reseal(ctx context.Context) error {
 	if err == nil {
 		err = t.versions.Reseal(ctx, t.ring, t.earlier)
 	}
+	raw := bus.RawOf(t.o.Bus)
+	err = errors.Join(err, store.ResealListKeys(ctx, raw, t.ring), store.RescueListKeys(ctx, raw, t.ring, t.earlier))
 	if err == nil {
 		t.resealed = time.Now()
 	}

@@ -182,6 +182,24 @@ func (e OutlookSees) Valid() bool {
 	}
 }
 
+// Defines values for SubscriberStatus.
+const (
+	SetAside   SubscriberStatus = "set_aside"
+	Subscribed SubscriberStatus = "subscribed"
+)
+
+// Valid indicates whether the value is a known member of the SubscriberStatus enum.
+func (e SubscriberStatus) Valid() bool {
+	switch e {
+	case SetAside:
+		return true
+	case Subscribed:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for OpenIncidentJSONBodyStatus.
 const (
 	OpenIncidentJSONBodyStatusIdentified    OpenIncidentJSONBodyStatus = "identified"
@@ -500,6 +518,19 @@ type AppliedChanges struct {
 type AppliedCheck struct {
 	Host string `json:"host"`
 	Test string `json:"test"`
+}
+
+// Audience defines model for Audience.
+type Audience struct {
+	// Counts It is missing while the numbers are unknown.
+	Counts *struct {
+		SetAside     int `json:"set_aside"`
+		Subscribed   int `json:"subscribed"`
+		Unconfirmed  int `json:"unconfirmed"`
+		WaitingMails int `json:"waiting_mails"`
+	} `json:"counts,omitempty"`
+	MailsPerMinute int    `json:"mails_per_minute"`
+	Page           string `json:"page"`
 }
 
 // AuditEntry defines model for AuditEntry.
@@ -1248,6 +1279,21 @@ type StoredCheck struct {
 	Test     string  `json:"test"`
 }
 
+// Subscriber defines model for Subscriber.
+type Subscriber struct {
+	Email string `json:"email"`
+
+	// Reason The reply with which the mail server has refused the address.
+	Reason *string `json:"reason,omitempty"`
+
+	// Since When the address got that status.
+	Since  time.Time        `json:"since"`
+	Status SubscriberStatus `json:"status"`
+}
+
+// SubscriberStatus defines model for Subscriber.Status.
+type SubscriberStatus string
+
 // Swap defines model for Swap.
 type Swap struct {
 	// By Who made it.
@@ -1796,6 +1842,34 @@ type ListSilencesParams struct {
 // ListSilencesParamsState defines parameters for ListSilences.
 type ListSilencesParamsState string
 
+// CountSubscribersParams defines parameters for CountSubscribers.
+type CountSubscribersParams struct {
+	// Limit The most items in one page.
+	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The field `next` of the page before.
+	After *After `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// ListSubscribersParams defines parameters for ListSubscribers.
+type ListSubscribersParams struct {
+	// Limit The most items in one page.
+	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The field `next` of the page before.
+	After *After `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// AddSubscribersJSONBody defines body for AddSubscribers for application/json ContentType.
+type AddSubscribersJSONBody struct {
+	Emails []string `json:"emails"`
+}
+
+// RemoveSubscriberJSONBody defines body for RemoveSubscriber for application/json ContentType.
+type RemoveSubscriberJSONBody struct {
+	Email string `json:"email"`
+}
+
 // AcknowledgeJSONRequestBody defines body for Acknowledge for application/json ContentType.
 type AcknowledgeJSONRequestBody = AckRequest
 
@@ -1825,6 +1899,12 @@ type ResolveAlertsJSONRequestBody = ResolveRequest
 
 // AddSilenceJSONRequestBody defines body for AddSilence for application/json ContentType.
 type AddSilenceJSONRequestBody = SilenceRequest
+
+// AddSubscribersJSONRequestBody defines body for AddSubscribers for application/json ContentType.
+type AddSubscribersJSONRequestBody AddSubscribersJSONBody
+
+// RemoveSubscriberJSONRequestBody defines body for RemoveSubscriber for application/json ContentType.
+type RemoveSubscriberJSONRequestBody RemoveSubscriberJSONBody
 
 // TryCheckJSONRequestBody defines body for TryCheck for application/json ContentType.
 type TryCheckJSONRequestBody = CheckFile
@@ -2173,6 +2253,44 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /status (the `GetStatus` operationId).
 	GetStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CountSubscribers The number of subscribers of each status page that sends mail.
+	//
+	// Corresponds with GET /subscribers (the `CountSubscribers` operationId).
+	CountSubscribers(ctx context.Context, params *CountSubscribersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListSubscribers The addresses of a status page, without the unconfirmed ones. It needs a majority.
+	//
+	// Corresponds with GET /subscribers/{page} (the `ListSubscribers` operationId).
+	ListSubscribers(ctx context.Context, page string, params *ListSubscribersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddSubscribersWithBody Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+	AddSubscribersWithBody(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddSubscribers Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+	AddSubscribers(ctx context.Context, page string, body AddSubscribersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RemoveSubscriberWithBody Delete an address. The reply is 404 if the list lacks it.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+	RemoveSubscriberWithBody(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RemoveSubscriber Delete an address. The reply is 404 if the list lacks it.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+	RemoveSubscriber(ctx context.Context, page string, body RemoveSubscriberJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// TryCheckWithBody Run a check on all of its nodes now
 	//
@@ -2869,6 +2987,104 @@ func (c *Client) RemoveSilence(ctx context.Context, id string, reqEditors ...Req
 // Corresponds with GET /status (the `GetStatus` operationId).
 func (c *Client) GetStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetStatusRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CountSubscribers The number of subscribers of each status page that sends mail.
+//
+// Corresponds with GET /subscribers (the `CountSubscribers` operationId).
+func (c *Client) CountSubscribers(ctx context.Context, params *CountSubscribersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCountSubscribersRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListSubscribers The addresses of a status page, without the unconfirmed ones. It needs a majority.
+//
+// Corresponds with GET /subscribers/{page} (the `ListSubscribers` operationId).
+func (c *Client) ListSubscribers(ctx context.Context, page string, params *ListSubscribersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListSubscribersRequest(c.Server, page, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddSubscribersWithBody Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+func (c *Client) AddSubscribersWithBody(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddSubscribersRequestWithBody(c.Server, page, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddSubscribers Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+func (c *Client) AddSubscribers(ctx context.Context, page string, body AddSubscribersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddSubscribersRequest(c.Server, page, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RemoveSubscriberWithBody Delete an address. The reply is 404 if the list lacks it.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+func (c *Client) RemoveSubscriberWithBody(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRemoveSubscriberRequestWithBody(c.Server, page, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RemoveSubscriber Delete an address. The reply is 404 if the list lacks it.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+func (c *Client) RemoveSubscriber(ctx context.Context, page string, body RemoveSubscriberJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRemoveSubscriberRequest(c.Server, page, body)
 	if err != nil {
 		return nil, err
 	}
@@ -4896,6 +5112,239 @@ func NewGetStatusRequest(server string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewCountSubscribersRequest constructs an http.Request for the CountSubscribers method
+func NewCountSubscribersRequest(server string, params *CountSubscribersParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/subscribers"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListSubscribersRequest constructs an http.Request for the ListSubscribers method
+func NewListSubscribersRequest(server string, page string, params *ListSubscribersParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "page", page, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/subscribers/" + pathParam0
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewAddSubscribersRequest calls the generic AddSubscribers builder with application/json body
+func NewAddSubscribersRequest(server string, page string, body AddSubscribersJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAddSubscribersRequestWithBody(server, page, "application/json", bodyReader)
+}
+
+// NewAddSubscribersRequestWithBody constructs an http.Request for the AddSubscribers method, with any body, and a specified content type
+func NewAddSubscribersRequestWithBody(server string, page string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "page", page, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/subscribers/" + pathParam0
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewRemoveSubscriberRequest calls the generic RemoveSubscriber builder with application/json body
+func NewRemoveSubscriberRequest(server string, page string, body RemoveSubscriberJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRemoveSubscriberRequestWithBody(server, page, "application/json", bodyReader)
+}
+
+// NewRemoveSubscriberRequestWithBody constructs an http.Request for the RemoveSubscriber method, with any body, and a specified content type
+func NewRemoveSubscriberRequestWithBody(server string, page string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "page", page, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/subscribers/" + pathParam0 + "/remove"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewTryCheckRequest calls the generic TryCheck builder with application/json body
 func NewTryCheckRequest(server string, host Host, test Test, body TryCheckJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -5339,6 +5788,48 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /status (the `GetStatus` operationId).
 	GetStatusWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetStatusResponse, error)
+
+	// CountSubscribersWithResponse The number of subscribers of each status page that sends mail.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /subscribers (the `CountSubscribers` operationId).
+	CountSubscribersWithResponse(ctx context.Context, params *CountSubscribersParams, reqEditors ...RequestEditorFn) (*CountSubscribersResponse, error)
+
+	// ListSubscribersWithResponse The addresses of a status page, without the unconfirmed ones. It needs a majority.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /subscribers/{page} (the `ListSubscribers` operationId).
+	ListSubscribersWithResponse(ctx context.Context, page string, params *ListSubscribersParams, reqEditors ...RequestEditorFn) (*ListSubscribersResponse, error)
+
+	// AddSubscribersWithBodyWithResponse Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+	AddSubscribersWithBodyWithResponse(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddSubscribersResponse, error)
+
+	// AddSubscribersWithResponse Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+	AddSubscribersWithResponse(ctx context.Context, page string, body AddSubscribersJSONRequestBody, reqEditors ...RequestEditorFn) (*AddSubscribersResponse, error)
+
+	// RemoveSubscriberWithBodyWithResponse Delete an address. The reply is 404 if the list lacks it.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+	RemoveSubscriberWithBodyWithResponse(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RemoveSubscriberResponse, error)
+
+	// RemoveSubscriberWithResponse Delete an address. The reply is 404 if the list lacks it.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+	RemoveSubscriberWithResponse(ctx context.Context, page string, body RemoveSubscriberJSONRequestBody, reqEditors ...RequestEditorFn) (*RemoveSubscriberResponse, error)
 
 	// TryCheckWithBodyWithResponse Run a check on all of its nodes now
 	//
@@ -7031,6 +7522,213 @@ func (r GetStatusResponse) ContentType() string {
 	return ""
 }
 
+type CountSubscribersResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *struct {
+		Items []Audience `json:"items"`
+		Next  *string    `json:"next,omitempty"`
+		Total int        `json:"total"`
+	}
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CountSubscribersResponse) GetJSON200() *struct {
+	Items []Audience `json:"items"`
+	Next  *string    `json:"next,omitempty"`
+	Total int        `json:"total"`
+} {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r CountSubscribersResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r CountSubscribersResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CountSubscribersResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CountSubscribersResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CountSubscribersResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type ListSubscribersResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *struct {
+		Items []Subscriber `json:"items"`
+		Next  *string      `json:"next,omitempty"`
+		Total int          `json:"total"`
+	}
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListSubscribersResponse) GetJSON200() *struct {
+	Items []Subscriber `json:"items"`
+	Next  *string      `json:"next,omitempty"`
+	Total int          `json:"total"`
+} {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r ListSubscribersResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r ListSubscribersResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListSubscribersResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListSubscribersResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListSubscribersResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type AddSubscribersResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *struct {
+		// Added How many of them are new.
+		Added int `json:"added"`
+	}
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r AddSubscribersResponse) GetJSON200() *struct {
+	// Added How many of them are new.
+	Added int `json:"added"`
+} {
+	return r.JSON200
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r AddSubscribersResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r AddSubscribersResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AddSubscribersResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AddSubscribersResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AddSubscribersResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+type RemoveSubscriberResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r RemoveSubscriberResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r RemoveSubscriberResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RemoveSubscriberResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RemoveSubscriberResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RemoveSubscriberResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 type TryCheckResponse struct {
 	Body         []byte
 	HTTPResponse *http.Response
@@ -7671,6 +8369,84 @@ func (c *ClientWithResponses) GetStatusWithResponse(ctx context.Context, reqEdit
 		return nil, err
 	}
 	return ParseGetStatusResponse(rsp)
+}
+
+// CountSubscribersWithResponse The number of subscribers of each status page that sends mail.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /subscribers (the `CountSubscribers` operationId).
+func (c *ClientWithResponses) CountSubscribersWithResponse(ctx context.Context, params *CountSubscribersParams, reqEditors ...RequestEditorFn) (*CountSubscribersResponse, error) {
+	rsp, err := c.CountSubscribers(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCountSubscribersResponse(rsp)
+}
+
+// ListSubscribersWithResponse The addresses of a status page, without the unconfirmed ones. It needs a majority.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /subscribers/{page} (the `ListSubscribers` operationId).
+func (c *ClientWithResponses) ListSubscribersWithResponse(ctx context.Context, page string, params *ListSubscribersParams, reqEditors ...RequestEditorFn) (*ListSubscribersResponse, error) {
+	rsp, err := c.ListSubscribers(ctx, page, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListSubscribersResponse(rsp)
+}
+
+// AddSubscribersWithBodyWithResponse Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+func (c *ClientWithResponses) AddSubscribersWithBodyWithResponse(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddSubscribersResponse, error) {
+	rsp, err := c.AddSubscribersWithBody(ctx, page, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddSubscribersResponse(rsp)
+}
+
+// AddSubscribersWithResponse Add people who have agreed elsewhere. They aren't asked to confirm. A page that sends no mail refuses with 409.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /subscribers/{page} (the `AddSubscribers` operationId).
+func (c *ClientWithResponses) AddSubscribersWithResponse(ctx context.Context, page string, body AddSubscribersJSONRequestBody, reqEditors ...RequestEditorFn) (*AddSubscribersResponse, error) {
+	rsp, err := c.AddSubscribers(ctx, page, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddSubscribersResponse(rsp)
+}
+
+// RemoveSubscriberWithBodyWithResponse Delete an address. The reply is 404 if the list lacks it.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+func (c *ClientWithResponses) RemoveSubscriberWithBodyWithResponse(ctx context.Context, page string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RemoveSubscriberResponse, error) {
+	rsp, err := c.RemoveSubscriberWithBody(ctx, page, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRemoveSubscriberResponse(rsp)
+}
+
+// RemoveSubscriberWithResponse Delete an address. The reply is 404 if the list lacks it.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /subscribers/{page}/remove (the `RemoveSubscriber` operationId).
+func (c *ClientWithResponses) RemoveSubscriberWithResponse(ctx context.Context, page string, body RemoveSubscriberJSONRequestBody, reqEditors ...RequestEditorFn) (*RemoveSubscriberResponse, error) {
+	rsp, err := c.RemoveSubscriber(ctx, page, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRemoveSubscriberResponse(rsp)
 }
 
 // TryCheckWithBodyWithResponse Run a check on all of its nodes now
@@ -8902,6 +9678,145 @@ func ParseGetStatusResponse(rsp *http.Response) (*GetStatusResponse, error) {
 			return nil, err
 		}
 		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseCountSubscribersResponse parses an HTTP response from a CountSubscribersWithResponse call
+func ParseCountSubscribersResponse(rsp *http.Response) (*CountSubscribersResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CountSubscribersResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest struct {
+			Items []Audience `json:"items"`
+			Next  *string    `json:"next,omitempty"`
+			Total int        `json:"total"`
+		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseListSubscribersResponse parses an HTTP response from a ListSubscribersWithResponse call
+func ParseListSubscribersResponse(rsp *http.Response) (*ListSubscribersResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListSubscribersResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest struct {
+			Items []Subscriber `json:"items"`
+			Next  *string      `json:"next,omitempty"`
+			Total int          `json:"total"`
+		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseAddSubscribersResponse parses an HTTP response from a AddSubscribersWithResponse call
+func ParseAddSubscribersResponse(rsp *http.Response) (*AddSubscribersResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AddSubscribersResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest struct {
+			// Added How many of them are new.
+			Added int `json:"added"`
+		}
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseRemoveSubscriberResponse parses an HTTP response from a RemoveSubscriberWithResponse call
+func ParseRemoveSubscriberResponse(rsp *http.Response) (*RemoveSubscriberResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RemoveSubscriberResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
 		var dest Error

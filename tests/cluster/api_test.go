@@ -41,7 +41,7 @@ func TestAPI(t *testing.T) {
 		n.WriteKey(apiKey())
 		for name, text := range map[string]string{
 			"people.d/ann": "role: admin\nnotify: [ann@example.com]\n", "people.d/bob": "role: editor\nhosts: [db1]\n", "editors.yaml": "networks: [127.0.0.0/8]\n",
-			"oncall.d/ops": "weekly from 2020-01-06 09:00 UTC ops@example.com\n", "status.d/shop/page": "title: Shop\ncomponents:\n  Web: 127.0.0.1/tcp\n",
+			"oncall.d/ops": "weekly from 2020-01-06 09:00 UTC ops@example.com\n", "status.d/shop/page": "title: Shop\ncomponents:\n  Web: 127.0.0.1/tcp\n" + pageAccount,
 		} {
 			rig.Write(t, filepath.Join(n.Etc(), name), text)
 		}
@@ -55,6 +55,7 @@ func TestAPI(t *testing.T) {
 	s.editTogether(t)
 	s.outage(t)
 	s.incident(t)
+	s.subscribers(t)
 	s.swap(t)
 	s.alert(t)
 	s.removeCheck(t)
@@ -225,6 +226,23 @@ func (s *apiStory) incident(t *testing.T) {
 		return bytes.Contains(replied(s.bob.ListIncidentsWithResponse(ctx, nil))(t, 200).Body, []byte(id)) &&
 			bytes.Contains(replied(s.bob.GetIncidentWithResponse(ctx, id))(t, 200, 404).Body, []byte("A disk."))
 	})
+}
+
+// pageAccount lets a page have subscribers. The story sends them nothing.
+const pageAccount = "url: https://status.example.com\nsubscribe: mail\nsmtp_url: smtp://127.0.0.1:1\nmail_from: status@example.com\n"
+
+func (s *apiStory) subscribers(t *testing.T) {
+	t.Helper()
+	const amy = "amy@customer.example"
+	ctx := t.Context()
+	replied(s.ann.AddSubscribersWithResponse(ctx, "shop", api.AddSubscribersJSONRequestBody{Emails: []string{amy}}))(t, 200)
+	if body := replied(s.ann.ListSubscribersWithResponse(ctx, "shop", nil))(t, 200).Body; !bytes.Contains(body, []byte(amy)) {
+		t.Errorf("the subscribers: %s", body)
+	}
+	rig.Until(t, "the subscriber is counted", func() bool {
+		return bytes.Contains(replied(s.bob.CountSubscribersWithResponse(ctx, nil))(t, 200).Body, []byte(`"subscribed":1`))
+	})
+	replied(s.ann.RemoveSubscriberWithResponse(ctx, "shop", api.RemoveSubscriberJSONRequestBody{Email: amy}))(t, 204)
 }
 
 func (s *apiStory) swap(t *testing.T) {

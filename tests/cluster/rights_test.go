@@ -47,6 +47,7 @@ var subjects = map[string]string{
 	"SubjectSpent": events.SubjectSpent, "SubjectSpentTell": events.SubjectSpentTell,
 	"SubjectIncident": events.SubjectIncident, "SubjectUpdated": events.SubjectUpdated, "SubjectOnCall": events.SubjectOnCall,
 	"SubjectAlertDesk": events.SubjectAlertDesk, "SubjectAlerts": events.SubjectAlerts, "SubjectDrill": events.SubjectDrill,
+	"SubjectAudience": events.SubjectAudience,
 }
 
 // may has the rights of each kind of credential, written independently of the code: first what it may publish, then what it
@@ -61,7 +62,7 @@ var may = map[events.CredentialKind][2][]string{
 	events.CredentialOperator: {
 		{
 			"_dmonitor.members", "_dmonitor.forget.*", "_dmonitor.do.tokyo-1", "_dmonitor.trial.tokyo-1", "_dmonitor.accept.tokyo-1", "_dmonitor.hours", "_dmonitor.health", "_dmonitor.states", "_dmonitor.api.STREAM.INFO.NOTICES",
-			"_dmonitor.api.DIRECT.GET.REMARKS", "_dmonitor.api.DIRECT.GET.HISTORY", "_dmonitor.incident.tokyo-1", "_dmonitor.oncall.tokyo-1", "_dmonitor.alert.tokyo-1", "_dmonitor.drill.tokyo-1", "_dmonitor.beats.ask", "_dmonitor.inbound.ask",
+			"_dmonitor.api.DIRECT.GET.REMARKS", "_dmonitor.api.DIRECT.GET.HISTORY", "_dmonitor.incident.tokyo-1", "_dmonitor.oncall.tokyo-1", "_dmonitor.alert.tokyo-1", "_dmonitor.drill.tokyo-1", "_dmonitor.audience.tokyo-1", "_dmonitor.beats.ask", "_dmonitor.inbound.ask",
 			"_dmonitor.api.DIRECT.GET.OUTAGES", "_dmonitor.api.DIRECT.GET.TROUBLES", "_dmonitor.api.DIRECT.GET.DELIVERIES",
 			"_dmonitor.api.DIRECT.GET.RESULTS", "_dmonitor.api.DIRECT.GET.KV_CONFIG",
 			"_dmonitor.api.STREAM.MSG.GET.KV_CONFIG", "_dmonitor.api.STREAM.MSG.GET.KV_LEASES",

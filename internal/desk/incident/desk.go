@@ -55,22 +55,28 @@ func (d *Desk) WithLog(log zerolog.Logger) *Desk {
 
 // Pages returns all pages for operators: without their availability, and with what a node is about to store.
 func (d *Desk) Pages(ctx context.Context) ([]customer.Page, error) {
+	pages, _, err := d.PagesWithFiles(ctx)
+	return pages, err
+}
+
+// PagesWithFiles is Pages, and also returns what the files say about each page.
+func (d *Desk) PagesWithFiles(ctx context.Context) ([]customer.Page, []events.StatusPage, error) {
 	ctx, stop := context.WithTimeout(ctx, readWait)
 	defer stop()
 	all, err := d.bus.Contributions(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	cat := events.Merge(all)
 	if len(cat.Pages) == 0 {
-		return []customer.Page{}, nil
+		return []customer.Page{}, nil, nil
 	}
 	f, err := d.Logs(ctx, cat)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	_, _ = d.AddStates(ctx, &f) // Without them, the components are unknown.
-	return f.Advanced().Pages(), nil
+	return f.Advanced().Pages(), cat.Pages, nil
 }
 
 // Write carries out a person's request, and returns the incident after the change. A mistake in the request is a refusal.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -25,7 +26,7 @@ func SilenceOf(o events.Order, now time.Time) events.Silence {
 }
 
 // Foresee returns what a silence means for customers: see customer.Facts.Foresee.
-func Foresee(ctx context.Context, b *bus.Bus, s events.Silence, now time.Time, mayAnnounce bool) ([]customer.Outlook, error) {
+func Foresee(ctx context.Context, b *bus.Bus, count listdesk.Counter, s events.Silence, now time.Time, mayAnnounce bool) ([]customer.Outlook, error) {
 	ctx, stop := context.WithTimeout(ctx, foreseeWait)
 	defer stop()
 	f := customer.Facts{Now: now}
@@ -37,5 +38,7 @@ func Foresee(ctx context.Context, b *bus.Bus, s events.Silence, now time.Time, m
 	if err != nil {
 		return nil, fmt.Errorf("read what customers see: %w", err)
 	}
-	return f.Foresee(s, mayAnnounce), nil
+	outlook := f.Foresee(s, mayAnnounce)
+	AddAudiences(ctx, count, f.Catalog.Pages, outlook)
+	return outlook, nil
 }

@@ -18,10 +18,23 @@ type Outlook struct {
 	Page       string   `json:"page,omitempty"`
 	Components []string `json:"components,omitempty"` // their keys
 	Sentences  []string `json:"sentences"`            // all of it, for operators
+
+	audience string // the last of the sentences, if that counts the subscribers
 }
 
 // Text returns the sentences as a paragraph.
 func (o Outlook) Text() string { return strings.Join(o.Sentences, " ") }
+
+// AddAudience adds how many subscribers get mail, unless that text is empty.
+func (o *Outlook) AddAudience(text string) {
+	if text != "" {
+		o.Sentences = append(o.Sentences, text)
+		o.audience = text
+	}
+}
+
+// Gist is Text without the numbers of subscribers and mails, which may change while somebody reads.
+func (o Outlook) Gist() string { return strings.TrimSuffix(o.Text(), " "+o.audience) }
 
 // Sight is what customers see.
 type Sight string

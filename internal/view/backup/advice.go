@@ -15,11 +15,19 @@ import (
 type Need struct {
 	Key     string
 	Sources []string
+	Pages   []string // the status pages whose subscribers need it
 }
 
 // String says what the backup needs.
 func (n Need) String() string {
-	return fmt.Sprintf("the backup needs the cluster key %s for the secrets and files of %s", n.Key, strings.Join(n.Sources, ", "))
+	var what []string
+	if len(n.Sources) > 0 {
+		what = append(what, "the secrets and files of "+strings.Join(n.Sources, ", "))
+	}
+	if len(n.Pages) > 0 {
+		what = append(what, "the subscribers of "+strings.Join(n.Pages, ", "))
+	}
+	return fmt.Sprintf("the backup needs the cluster key %s for %s", n.Key, strings.Join(what, " and for "))
 }
 
 // Needs compares the backup with the keys of a file, of which the first is in use. It returns the needed keys that the file lacks, and
@@ -31,12 +39,19 @@ func (c Contents) Needs(have []string) (missing, older []Need) {
 			sources[id] = append(sources[id], s.Name)
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(sources)) {
+	pages := map[string][]string{}
+	for _, page := range slices.Sorted(maps.Keys(c.Lists)) {
+		id := c.Lists[page]
+		pages[id] = append(pages[id], page)
+	}
+	ids := slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Keys(pages))
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
 		switch line := slices.Index(have, id); {
 		case line < 0:
-			missing = append(missing, Need{id, sources[id]})
+			missing = append(missing, Need{id, sources[id], pages[id]})
 		case line > 0:
-			older = append(older, Need{id, sources[id]})
+			older = append(older, Need{id, sources[id], pages[id]})
 		}
 	}
 	return missing, older
@@ -72,6 +87,14 @@ func (c Contents) ApplyAdvice(have []string) (todo []string) {
 			text += ". Without the older key, its channels and secrets don't work until then"
 		}
 		todo = append(todo, text)
+	}
+	return todo
+}
+
+// ListAdvice names the status pages with a list. A restore brings back the people who have left it.
+func (c Contents) ListAdvice() (todo []string) {
+	for _, page := range slices.Sorted(maps.Keys(c.Lists)) {
+		todo = append(todo, fmt.Sprintf("remove the subscribers who have left since the backup: dmonitor subscribers %s --remove ADDRESS", page))
 	}
 	return todo
 }

@@ -24,6 +24,7 @@ import (
 type Contents struct {
 	Sources []Source
 	Catalog events.Catalog
+	Lists   map[string]string // the cluster key that the subscribers of each status page need
 }
 
 // Source is one of them.
@@ -52,7 +53,8 @@ func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.L
 			s.Row = row
 			c.Sources = append(c.Sources, s)
 		}
-		return nil
+		c.Lists, err = store.ListKeys(ctx, raw)
+		return err
 	})
 	return c, err
 }

@@ -123,4 +123,5 @@ func (s *Server) System() (user string, sign func(nonce []byte) ([]byte, error))
 // personalSubjects end with the name of the operator who asks.
 var personalSubjects = []string{
 	events.SubjectDo, events.SubjectTrial, events.SubjectAccept, events.SubjectIncident, events.SubjectOnCall, events.SubjectAlertDesk, events.SubjectDrill,
+	events.SubjectAudience,
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -33,13 +34,14 @@ const (
 	mostLarge   = 2  // of them about all checks, which takes much memory and some of an arbiter's time
 )
 
-// Options of a Server. All but Key, Editor, Apply, Log and Metrics are needed.
+// Options of a Server. All but Key, Editor, Lists, Apply, Log and Metrics are needed.
 type Options struct {
 	Bus     *bus.Bus
 	Node    string
 	Guard   *access.Guard
 	Key     key.Source     // nil: there is none
 	Editor  *editor.Editor // nil: one that allows editors nothing more, and has the usual defaults
+	Lists   *listdesk.Desk // nil: one of its own
 	Apply   apply.Applier  // its Bus, Key and Now are those above
 	Now     func() time.Time
 	Log     zerolog.Logger
@@ -74,7 +76,7 @@ type route struct {
 func (s *Server) routes() []route {
 	return slices.Concat(
 		s.descriptionRoutes(), s.listRoutes(), s.silenceRoutes(), s.ackRoutes(), s.checkRoutes(), s.incidentRoutes(), s.auditRoutes(),
-		s.configRoutes(), s.alertRoutes(), s.dutyRoutes(),
+		s.configRoutes(), s.alertRoutes(), s.dutyRoutes(), s.subscriberRoutes(),
 	)
 }
 
@@ -85,6 +87,9 @@ func New(o Options) *Server {
 	}
 	if o.Editor == nil {
 		o.Editor = editor.New(editor.Options{Bus: o.Bus, Node: o.Node, Now: o.Now})
+	}
+	if o.Lists == nil {
+		o.Lists = listdesk.New(o.Bus, o.Key, o.Now)
 	}
 	s := &Server{o: o, mux: http.NewServeMux(), busy: make(chan struct{}, mostAtOnce), large: make(chan struct{}, mostLarge), metrics: newMetrics(o.Metrics)}
 	s.uploads = make(chan struct{}, mostUploads)

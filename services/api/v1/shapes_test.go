@@ -10,10 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/shape"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 var update = flag.Bool("update", false, "add new routes and fields to testdata/shapes")
@@ -86,10 +88,12 @@ func (s *stage) fill() {
 	ctx, now := s.t.Context(), time.Now()
 	s.open("db1/ssh", now)
 	s.diagnose()
+	s.options.Lists = listdesk.New(s.bus, func() *key.Ring { return s.ring }, time.Now)
 	s.open("db1/disk-alert-0123456789ab", now)
 	s.must(s.bus.PutSilence(ctx, events.Silence{ID: "k7q2m4xa", Pattern: "db1", From: now, Until: now.Add(time.Hour), By: "ann"}))
 	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: "pages", Time: now, Pages: []events.StatusPage{{
 		Name: "shop", Title: "Shop", Components: []events.Component{{Name: "Web", Checks: []string{"web*"}}},
+		Mail: &events.PageMail{SMTPURL: "smtp://mail.example.com", From: "status@example.com", PerMinute: 30},
 	}}}))
 	go func() {
 		for tick := time.Tick(200 * time.Millisecond); ctx.Err() == nil; <-tick {

@@ -105,7 +105,7 @@ func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
 		added.Checks = new(len(checks) + len(alerts))
 	}
 	// The silence is stored, so an error must not make a script repeat it.
-	added.Customers, _ = incident.Foresee(ctx, s.o.Bus, *done.Silence, s.o.Now(), c.who.Can(access.Operator, access.Everything))
+	added.Customers, _ = incident.Foresee(ctx, s.o.Bus, s.o.Lists.Count, *done.Silence, s.o.Now(), c.who.Can(access.Operator, access.Everything))
 	return replyJSON(http.StatusCreated, added)
 }
 

@@ -66,7 +66,7 @@ func judge(column, cell, address string) (Skip, error) {
 		}
 	}
 	if !known {
-		return taken, fmt.Errorf("%q in the column %q doesn't say whether this person wants mail; remove the row if not, or else the column",
+		return taken, fmt.Errorf("%q in the column %q doesn't say whether this person wants mail; correct it, or remove the row",
 			events.Excerpt(cell), events.Excerpt(column))
 	}
 	return skip, nil

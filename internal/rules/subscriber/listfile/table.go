@@ -97,18 +97,14 @@ func (t table) row(cells []string) (row, error) {
 	}
 	cells = append(cells, make([]string, len(t.header)-len(cells))...)
 	one := row{address: cells[t.addresses[0]]}
-	var unknown error
 	for i, name := range t.header {
 		skip, err := judge(name, cells[i], one.address)
 		if err != nil {
-			unknown = err
+			return row{}, err
 		}
 		if one.skip == taken || skip == NotByMail {
 			one.skip = skip
 		}
 	}
-	if one.skip != taken { // Whatever the unknown value means, this row gets no mail.
-		return one, nil
-	}
-	return one, unknown
+	return one, nil
 }

@@ -1,0 +1,25 @@
+package store
+
+import (
+	"context"
+	"errors"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+// RescueListKeys is for people who remove the old line from cluster.key too soon. It encrypts the lists that only the earlier ring can open
+// with the key in use.
+func RescueListKeys(ctx context.Context, raw bus.Raw, ring, earlier *key.Ring) error {
+	if earlier == nil {
+		return nil
+	}
+	secrets, err := listSecrets(ctx, raw)
+	for _, r := range secrets {
+		secret, lost := openSecret(earlier, r)
+		if lost == nil && !ring.Accepts(key.SealedBy(string(r.Value))) {
+			err = errors.Join(err, doing("encrypt "+r.Name+" again", putSecret(ctx, raw, ring, r.Name, secret, r.Seq)))
+		}
+	}
+	return err
+}
