@@ -117,8 +117,8 @@ func TestStoredListsStayReadable(t *testing.T) {
 		t.Errorf("%+v, %v", l, err)
 	}
 	const mailing = `{"positions":[{"topic":"t","key":"k","number":1,"time":"2026-03-04T05:06:07Z","start":"0a","last":"0b","done":true,` +
-		`"retries":{"0c":{"tries":1,"last":"2026-03-04T05:06:07Z"}},"sent":2,"failed":3}],` +
-		`"failure":{"since":"2026-03-04T05:06:07Z","text":"t","remedy":"r","certain":true}}`
+		`"retries":{"0c":{"tries":1,"last":"2026-03-04T05:06:07Z","refused":true}},"retried":true,"sent":2,"failed":3}],` +
+		`"failure":{"since":"2026-03-04T05:06:07Z","text":"t","remedy":"r","certain":true},"loss":{"mails":4,"time":"2026-03-04T05:06:07Z"}}`
 	packed, _ := packedJSON(verbatim[string]().encode).encode(mailing)
 	m, err := mailingKind.encoding.decode(packed)
 	if again, _ := marshal(m); string(again) != mailing || err != nil {

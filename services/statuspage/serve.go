@@ -115,8 +115,8 @@ func (s *Service) locate(r *http.Request) (one *servedSite, rest string) {
 	return s.site(name), rest
 }
 
-// visit reports whether a request is for one of the subscribers' forms. People can also leave a page that was removed or made private. The
-// answer then shows nothing of it.
+// visit reports whether a request is for one of the subscribers' forms. Below Path, people can also leave a page that was removed or made
+// private. The answer then shows nothing of it.
 func (s *Service) visit(r *http.Request) (subscription.Visit, bool) {
 	one, rest := s.locate(r)
 	v := subscription.Visit{Action: subscriber.Action(strings.TrimPrefix(rest, "/"))}

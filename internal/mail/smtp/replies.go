@@ -69,8 +69,8 @@ func (f *Failure) NoMailbox() bool {
 	return f.Fault() == Recipient && (status == "1.1" || status == "1.10")
 }
 
-// OfAnyMail reports whether the mail has failed before the server looked at its recipient, or because the server closes.
-func (f *Failure) OfAnyMail() bool { return !f.pastSender() || f.Code == 421 }
+// OfAnyMail reports whether the mail has failed before the server looked at its recipient.
+func (f *Failure) OfAnyMail() bool { return !f.pastSender() }
 
 // RejectsText reports whether the server may accept a shorter mail about the same.
 func (f *Failure) RejectsText() bool { return f.Fault() == Content }

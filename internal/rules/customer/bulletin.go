@@ -69,7 +69,7 @@ func (m *maker) bulletins(since time.Time) (all []subscriber.Update) {
 func (m *maker) bulletinsOf(s *story) (all []subscriber.Update) {
 	i := m.shown(s, nil)
 	rank := subscriber.EndedIncident
-	if s.open() {
+	if s.open() || m.hasRelapsed(s) {
 		rank = subscriber.OpenIncident
 	}
 	for _, e := range slices.Backward(i.Entries) {
@@ -86,6 +86,15 @@ func (m *maker) bulletinsOf(s *story) (all []subscriber.Update) {
 		all = append(all, subscriber.Update{Bulletin: b, Topic: "incident-" + i.ID, Number: number, Rank: rank})
 	}
 	return all
+}
+
+// hasRelapsed reports whether a component of an incident is in an open one. The end of the old incident must not come after the new one's
+// beginning then, or it would be the last word during an outage.
+func (m *maker) hasRelapsed(s *story) bool {
+	shared := func(p *part) bool {
+		return slices.ContainsFunc(s.Parts, func(own *part) bool { return own.ID == p.ID })
+	}
+	return slices.ContainsFunc(m.Incidents, func(other *story) bool { return other.open() && slices.ContainsFunc(other.Parts, shared) })
 }
 
 func (m *maker) bulletin(key string, at time.Time, what words.Key, title string, lines []string) events.Bulletin {

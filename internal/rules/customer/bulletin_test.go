@@ -30,7 +30,7 @@ func TestSubscribersGetTheLatestUpdate(t *testing.T) {
 	}
 	w.down(100, card)
 	w.page(105)
-	if all := w.ForSubscribers("shop"); len(all) != 2 || all[0].Topic == all[1].Topic {
-		t.Errorf("two incidents: %+v", all)
+	if all := w.ForSubscribers("shop"); len(all) != 2 || all[0].Topic == all[1].Topic || all[0].Rank > all[1].Rank {
+		t.Errorf("a relapse must neither replace nor overtake the end of the first incident: %+v", all)
 	}
 }

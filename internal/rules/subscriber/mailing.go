@@ -40,6 +40,7 @@ const (
 type Mailing struct {
 	Positions []Position `json:"positions,omitempty"` // in the order in which their updates came
 	Failure   Failure    `json:"failure,omitzero"`
+	Loss      Loss       `json:"loss,omitzero"`
 }
 
 func (m *Mailing) index(topic string) int {
@@ -65,8 +66,10 @@ func (m *Mailing) Advance(updates []Update, l List, now time.Time) (givenUp int)
 		retries += len(p.Retries)
 	}
 	m.forget(now)
-	if !m.Busy(l, now) {
+	m.Loss = m.Loss.with(givenUp, now)
+	if len(l) == 0 {
 		m.Failure = Failure{}
+		m.Loss = Loss{}
 	}
 	return givenUp
 }
@@ -130,20 +133,21 @@ type Batch struct {
 	To     []Entry
 }
 
-// Next returns the mails to send now, at most so many. Retries come after all first attempts. The caller has called Advance.
+// Next returns the mails to send now, at most so many. An update that has only retries left comes last. The caller has called Advance.
 func (m *Mailing) Next(updates []Update, l List, most int, now time.Time) (Batch, bool) {
 	if !m.Failure.Since.IsZero() {
 		most = 1
 	}
 	underWay := m.underWay(updates)
-	for _, u := range underWay {
-		if to := first(most, m.Positions[m.index(u.Topic)].ahead(l, now)); len(to) > 0 {
-			return Batch{u, to}, true
-		}
-	}
-	for _, u := range underWay {
-		if to := first(most, m.Positions[m.index(u.Topic)].dueAgain(l, now)); len(to) > 0 {
-			return Batch{u, to}, true
+	for _, goesOn := range []bool{true, false} {
+		for _, u := range underWay {
+			p := &m.Positions[m.index(u.Topic)]
+			if p.goesOn() != goesOn {
+				continue
+			}
+			if to := p.next(l, most, now); len(to) > 0 {
+				return Batch{u, to}, true
+			}
 		}
 	}
 	return Batch{}, false

@@ -17,6 +17,7 @@ type Position struct {
 	Done  bool `json:"done,omitempty"`  // the round is over
 
 	Retries map[ID]Retry `json:"retries,omitempty"` // those whose attempt has failed
+	Retried bool         `json:"retried,omitempty"` // the last attempt was one of theirs
 	Sent    int          `json:"sent,omitempty"`
 	Failed  int          `json:"failed,omitempty"` // first attempts, since the last mail was accepted
 }
@@ -70,16 +71,31 @@ func (l List) upTo(id ID) int {
 	return i
 }
 
-// dueAgain returns those whose next attempt is due.
+// dueAgain returns those whose next attempt is due. Whoever was refused for good waits while the round goes on.
 func (p *Position) dueAgain(l List, now time.Time) iter.Seq[Entry] {
 	return func(yield func(Entry) bool) {
 		for _, e := range l {
 			retry, failed := p.Retries[e.ID]
-			if failed && retry.isDue(now) && !yield(e) {
+			mustWait := retry.Refused && p.goesOn()
+			isDue := failed && !mustWait && retry.isDue(now)
+			if isDue && !yield(e) {
 				return
 			}
 		}
 	}
+}
+
+// goesOn reports whether the round has further first attempts, and room for their retries.
+func (p *Position) goesOn() bool { return !p.Done && len(p.Retries)+MostAtOnce <= mostRetries }
+
+// next returns who gets an attempt now. First attempts and retries take turns, because a server may put every new recipient off.
+func (p *Position) next(l List, most int, now time.Time) []Entry {
+	again := first(most, p.dueAgain(l, now))
+	retriesAreNext := len(again) > 0 && !p.Retried
+	if retriesAreNext || !p.goesOn() {
+		return again
+	}
+	return first(most, p.ahead(l, now))
 }
 
 // waiting returns how many people have yet to get the update.

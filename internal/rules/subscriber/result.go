@@ -35,8 +35,9 @@ const (
 
 // Retry is the failed attempts to send one mail.
 type Retry struct {
-	Tries int       `json:"tries"`
-	Last  time.Time `json:"last"`
+	Tries   int       `json:"tries"`
+	Last    time.Time `json:"last"`
+	Refused bool      `json:"refused,omitempty"` // the last one, for good
 }
 
 func (r Retry) failed(now time.Time) Retry { return Retry{Tries: r.Tries + 1, Last: stamp(now)} }
@@ -50,7 +51,7 @@ func (r Retry) isDue(now time.Time) bool {
 	return now.Sub(r.Last).Abs() >= pause
 }
 
-// Failure says that the account of a page doesn't get its mails out. The zero value means that it does.
+// Failure says that the account of a page doesn't get its mails out. It lasts until the server accepts one. The zero value is no failure.
 type Failure struct {
 	Since   time.Time `json:"since"`
 	Text    string    `json:"text"`
@@ -63,6 +64,10 @@ const (
 	problemAfter  = 30 * time.Second
 	shortestBreak = 2 * time.Second
 	longestBreak  = time.Minute
+
+	// A server bans a machine that keeps trying a wrong password, and the operators' mail may use the same server.
+	shortestCertainBreak = 2 * time.Minute
+	longestCertainBreak  = 10 * time.Minute
 )
 
 func (f Failure) with(r Result, now time.Time) Failure {
@@ -82,7 +87,31 @@ func (f Failure) IsProblem(now time.Time) bool {
 
 // pause returns how long to leave the server alone.
 func (f Failure) pause(now time.Time) time.Duration {
-	return min(max(now.Sub(f.Since).Abs()/2, shortestBreak), longestBreak)
+	lasts := now.Sub(f.Since).Abs()
+	if f.Certain {
+		return min(max(lasts, shortestCertainBreak), longestCertainBreak)
+	}
+	return min(max(lasts/2, shortestBreak), longestBreak)
+}
+
+// Loss says how many mails were given up because their update took too long, and when the last one was.
+type Loss struct {
+	Mails int       `json:"mails"`
+	Time  time.Time `json:"time"`
+}
+
+// lossShownFor outlasts a weekend.
+const lossShownFor = 3 * 24 * time.Hour
+
+func (l Loss) with(mails int, now time.Time) Loss {
+	switch {
+	case mails > 0:
+		return Loss{Mails: l.Mails + mails, Time: stamp(now)}
+	case now.Sub(l.Time).Abs() >= lossShownFor:
+		return Loss{}
+	default:
+		return l
+	}
 }
 
 // MostAtOnce is how many mails are sent between two stored positions. So many may be doubled when a node dies.

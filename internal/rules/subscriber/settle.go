@@ -37,13 +37,14 @@ func (m *Mailing) Settle(b Batch, results []Result, now time.Time) Settled {
 func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled) {
 	retry, isRetry := p.Retries[id]
 	delete(p.Retries, id)
+	p.Retried = isRetry
 	if !isRetry {
 		p.Last = id
 	}
 	// A server that loses each of its replies must not get the same mail all day.
 	arrived := r.Outcome == Accepted || r.Outcome == Unclear && isRetry
 	// A server without DNS may refuse everybody for good. So a refusal counts only if it comes again, and the server takes the others.
-	refusedAgain := r.Outcome == Refused && isRetry && p.othersArrive()
+	refusedAgain := r.Outcome == Refused && retry.Refused && p.othersArrive()
 	switch {
 	case arrived:
 		p.Sent++
@@ -54,7 +55,9 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 	case retry.Tries+1 >= mostTries:
 		s.GivenUp++
 	default:
-		p.putOff(id, retry.failed(now))
+		retry = retry.failed(now)
+		retry.Refused = r.Outcome == Refused
+		p.putOff(id, retry)
 		if !p.othersArrive() {
 			m.Failure = m.Failure.with(r, now)
 		}
@@ -71,7 +74,10 @@ func (p *Position) putOff(id ID, retry Retry) {
 	}
 }
 
-func (p *Position) othersArrive() bool { return p.Sent > 0 && p.Failed < longRow }
+func (p *Position) othersArrive() bool {
+	mostFail := !p.goesOn() && len(p.Retries) > p.Sent // The server may know only its own domain.
+	return p.Sent > 0 && p.Failed < longRow && !mostFail
+}
 
 // Note notes what a result says about the account, and returns how long to send nothing. What the server says about one address causes no
 // pause, because a stranger may have entered it.

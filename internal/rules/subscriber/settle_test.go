@@ -53,14 +53,49 @@ func TestAServerThatRefusesEverybodySetsNobodyAside(t *testing.T) {
 
 func TestScatteredFailuresAreNotTheAccounts(t *testing.T) {
 	t.Parallel()
-	o := newOffice("abcdefghijklmnopqrst")
-	o.answers(Refused, "bcdefghijlmnopqrst")
+	for refused, want := range map[string]int{"bcdefghijlm": 11, "bcdefghijlmnopqrst": 0} {
+		o := newOffice("abcdefghijklmnopqrstu")
+		o.answers(Refused, refused)
+		o.say("X", 1, OpenIncident)
+		for range o.list {
+			o.send(1)
+			o.after(firstPause)
+		}
+		equal(t, "set aside during the round", o.list.Counts().Aside, 0)
+		o.send(all)
+		equal(t, "afterwards", o.list.Counts().Aside, want)
+		equal(t, "the account fails", o.Failure.Text != "", want == 0)
+	}
+}
+
+func TestRetriesTakeTurnsWithTheRound(t *testing.T) {
+	t.Parallel()
+	o := newOffice("abcde")
+	o.answers(PutOff, "ab")
 	o.say("X", 1, OpenIncident)
-	o.send(all)
-	equal(t, "set aside at once", o.list.Counts().Aside, 0)
+	o.send(2)
 	o.after(firstPause)
-	o.send(all)
-	equal(t, "afterwards", o.list.Counts(), Counts{Subscribed: 2, Aside: 18})
+	equal(t, "attempts", o.send(all), "X1a X1c X1b X1d X1e")
+	o.after(time.Minute)
+	o.say("M", 1, Maintenance)
+	equal(t, "after the round", o.send(1), "M1a")
+}
+
+func TestARoundWaitsForRoomAmongItsRetries(t *testing.T) {
+	b := newBook(t)
+	b.apply(b.Add(secret, many(mostRetries+10), start))
+	o := newOffice("")
+	o.list = b.List
+	o.say("X", 1, OpenIncident)
+	o.Advance(o.updates, o.list, o.now)
+	for i, e := range o.list {
+		o.server[e.ID] = PutOff
+		if i < mostRetries-MostAtOnce {
+			o.Settle(Batch{o.updates[0], []Entry{e}}, []Result{{Outcome: PutOff}}, o.now)
+		}
+	}
+	equal(t, "further attempts", len(strings.Fields(o.send(all))), 1)
+	equal(t, "waiting", o.Waiting(o.list, o.now), len(o.list))
 }
 
 func TestAFailingAccountKeepsThePositionForAWeek(t *testing.T) {
@@ -77,14 +112,20 @@ func TestAFailingAccountKeepsThePositionForAWeek(t *testing.T) {
 	equal(t, "the last pause", o.pause, longestBreak)
 	o.after(time.Second)
 	equal(t, "after a week", o.send(2), "")
-	equal(t, "given up", o.givenUp, 3)
+	equal(t, "given up", o.Loss, Loss{3, o.now})
+	o.after(lossShownFor)
+	o.send(1)
+	equal(t, "the loss after some days", o.Loss, Loss{})
+	equal(t, "the account is still a problem", o.Failure.IsProblem(o.now), true)
+	o.Advance(nil, nil, o.now)
+	equal(t, "without subscribers", o.Failure, Failure{})
 	equal(t, "busy", o.Busy(o.list, o.now), false)
 }
 
 func TestOnlyTheAccountPausesAfterALink(t *testing.T) {
 	t.Parallel()
 	for outcome, want := range map[Outcome]string{
-		PutOff: "0s false false", Refused: "0s false false", Denied: "0s false true", Unreachable: "2s false true", Unusable: "2s true true",
+		PutOff: "0s false false", Refused: "0s false false", Denied: "0s false true", Unreachable: "2s false true", Unusable: "2m0s true true",
 	} {
 		var m Mailing
 		pause := m.Note(Result{Outcome: outcome}, start)

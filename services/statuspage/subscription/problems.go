@@ -43,7 +43,10 @@ func (r *reporter) report(s *state, err error) {
 	case hasMistake:
 		r.say(cantSend+mistake.Text, mistake.Remedy)
 	case failure.IsProblem(s.now):
-		r.say(cantSend+failure.Text, failure.Remedy)
+		r.say(cantSend+failure.Text, failure.Remedy+". This ends with the next mail that is accepted; subscribe to try it")
+	case s.mailing.Loss.Mails > 0:
+		r.say("has given up "+events.Count(s.mailing.Loss.Mails, "mail")+" to its subscribers, which waited too long",
+			"raise mails_per_minute, or the quota of its mail account. This ends after three days")
 	case refusal.Is(closed, refusal.Busy):
 		r.say("takes no new subscribers: "+closed.Error(), "if somebody abuses the form, block them at your proxy. The form opens again as the requests expire")
 	case closed != nil:

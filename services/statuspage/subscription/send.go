@@ -45,9 +45,9 @@ func (p *page) compete(ctx context.Context) error {
 // which spares a doubled mail if no other node has gone on meanwhile.
 type sender struct {
 	*page
-	account     account
-	hasWritten  bool
-	lastWasLink bool
+	account    account
+	hasWritten bool
+	owed       time.Duration // to the updates, before the next link
 }
 
 // Why a sender stops, apart from errors of the bus.
@@ -81,26 +81,41 @@ func (s *sender) step(ctx, lease context.Context) error {
 	case !st.hasMail():
 		return errNothingDue
 	}
-	secret, _ := s.lists.Secret(s.name) // read has just opened the list.
-	s.account.use(s.o.Node, &st, secret)
+	return s.send(ctx, lease, &st, began)
+}
 
-	// Links and updates take turns, so that neither a long list nor a flood of requests holds up the other.
-	updateIsNext := s.lastWasLink && len(st.batch.To) > 0
-	s.lastWasLink = st.request.ID != "" && !updateIsNext
+// send sends the next mails, and then waits. It waits with the lease, so the next holder keeps the pace, too.
+//
+// After a link, the updates get as much time as the link took. So neither a long list nor strangers' slow addresses hold up the other.
+func (s *sender) send(ctx, lease context.Context, st *state, began time.Time) (err error) {
+	secret, _ := s.lists.Secret(s.name) // read has just opened the list.
+	s.account.use(s.o.Node, st, secret)
+	gap := subscriber.Takes(1, st.settings.Mail.PerMinute)
+	updateIsOwed := s.owed > 0 && len(st.batch.To) > 0
 	var rest time.Duration
-	mails := 1
-	if s.lastWasLink {
-		rest, err = s.sendLink(ctx, lease, &st)
+	if st.request.ID == "" || updateIsOwed {
+		rest, err = s.sendUpdate(ctx, lease, st)
+		gap *= time.Duration(len(st.batch.To))
+		s.owed -= max(gap, time.Since(began))
 	} else {
-		mails = len(st.batch.To)
-		rest, err = s.sendUpdate(ctx, lease, &st)
+		rest, err = s.sendLink(ctx, lease, st)
+		s.owed = time.Since(began)
 	}
-	// It waits with the lease, so the next holder keeps the pace, too.
-	pause(lease, max(rest, subscriber.Takes(mails, st.settings.Mail.PerMinute)-time.Since(began)))
-	if err == nil && rest > 0 {
-		return errAccount
+	pause(lease, gap-time.Since(began))
+	if rest > 0 {
+		s.rest(lease, st.catalog, rest)
+		return errors.Join(err, errAccount)
 	}
 	return err
+}
+
+// rest waits, unless somebody edits the configuration, which may correct the account.
+func (s *sender) rest(lease context.Context, failing *events.Catalog, d time.Duration) {
+	ctx, stop := context.WithTimeout(lease, d)
+	defer stop()
+	for ctx.Err() == nil && s.catalog.Load() == failing {
+		pause(ctx, time.Second)
+	}
 }
 
 // sendLink sends one link for confirming. It returns how long the account needs a rest.
