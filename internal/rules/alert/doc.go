@@ -48,4 +48,24 @@
 //
 // An alert that is open can't be refused any more, and the mailers need its first and last deliveries. If these take more than their
 // share, its source gets no more room, but they stay.
+//
+// # What senders see
+//
+//   - An alert whose `startsAt` is over a minute later than its last repetition is a new outage, and replaces the old one.
+//   - For 4 minutes after a resolve, a firing that began before the resolve may be a late copy. It waits, and opens the alert if no further
+//     resolve comes: after a minute if its node had received the resolve itself, and otherwise after six.
+//   - A repetition with a lower severity leaves an outage as it is.
+//   - An alert is known by its file and its fingerprint, `dedup_key`, `alias`, `id` or `alert_uid`. For the last two the host counts, too;
+//     for a listed member of a group, all its labels. A resolve with a host also ends a firing of that id that named none.
+//   - A change of `expire` also counts for open alerts. The time starts again when dmonitor, its majority or the node that got the last
+//     repetition was away.
+//   - Limits for each file, and for all people together: 2,000 open alerts, and 5,000 new ones in 24 hours; as many warnings besides.
+//     Beyond them: One overflow outage, or warning, says how many more there are at least. It notifies again at ten times as many, at the
+//     next alert after an acknowledgement, and within a minute if further recipients miss alerts: once for each, and at most once a minute.
+//     It ends when there is room again, and the further alerts are resolved or none has come for an hour. Without `recipients`, the
+//     operators and whoever has missed alerts are notified.
+//   - Limits in the history: 5,000 ended alerts; 16 MiB of records of notifications; 16 MiB of reminders and acknowledgements. Beyond them:
+//     The sender with the most loses its oldest, an hour after their end at the earliest. If that is not enough, this sender may have only
+//     50 open alerts, and 100 new ones. Open alerts keep about 1 KiB for each recipient; beyond 48 MiB, they can push out older records of
+//     the checks' notifications.
 package alert

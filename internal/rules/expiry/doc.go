@@ -8,4 +8,9 @@
 //   - After the end it says so, until the credential is replaced or revoked, or nobody has tried it for 35 days.
 //   - A credential that was made for a day or less gets no warning.
 //   - A credential that is used all the time changes the record once an hour.
+//
+// # Replacements
+//
+// The warning ends when a new credential is used, for half of its life at least, and comes back if somebody uses the old one before its
+// end.
 package expiry

@@ -1,14 +1,3 @@
-// Package guard decides whether a change of the configuration needs --yes. It is the one guard of dmonitor apply, config drop and
-// nodes forget.
-//
-// Guarantees:
-//
-//   - It judges the merged configuration before and after the change, so it doesn't matter which source has a file.
-//   - It goes by the files alone: not by a channel's health, the time, absences or a node's variables.
-//   - A problem that was there before is no damage, unless the change makes it worse.
-//   - It judges a sender by sample alerts. They can miss a loss, such as that of the values which match both web* and *-prod.
-//
-// The package is pure.
 package guard
 
 import (

@@ -1,9 +1,3 @@
-// Package plan decides what "dmonitor setup" does. It is pure: what was seen on the machines and what is wanted go in, steps come out.
-//
-//   - A step is in the plan only if its result is missing. So a run can be repeated after any step, and a second run has no steps.
-//   - A node leaves the list only if Want.Remove names it.
-//   - A step that costs a running cluster its majority has a Risk.
-//   - It sees the names of keys, but no key, no password and no address of a heartbeat.
 package plan
 
 import (

@@ -1,10 +1,3 @@
-// Package drill decides about drills. A drill runs each of a person's steps once, as an outage would, to find out whether they wake her.
-// The package is pure.
-//
-// Each person has one Record, which all nodes change by compare-and-swap. A drill has no owner: any mailer claims the next step that is due,
-// and a claim runs out. So a drill outlives the node that has started it. If a node dies while it sends a step, she may get that step twice.
-//
-// A drill is no outage. It has no notices, no deliveries and no fallback, and it needs a majority.
 package drill
 
 import (

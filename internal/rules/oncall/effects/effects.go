@@ -1,6 +1,3 @@
-// Package effects says what a change does to those who are on call: who gains or loses time, when nobody is left, and when one person is on
-// call in two rotas for the same checks. An edit, a swap and an absence are all judged alike, by the configurations before and after. It is
-// pure.
 package effects
 
 import (

@@ -1,4 +1,3 @@
-// Package reach answers what only our own services and views ask about whom an outage reaches. It builds on pkg/oncall, and is pure.
 package reach
 
 import (

@@ -1,7 +1,3 @@
-// Package shifts says who was on call in a month, and which outages reached her. It is pure.
-//
-// People are paid by these figures, so no edit changes the past. Each rota has a Record with the shifts that are over, and the rota that is
-// in force since. It changes only when the rota does. A Tally adds up the records and the logs to a Report.
 package shifts
 
 import (

@@ -1,0 +1,17 @@
+// Package guard decides whether a change of the configuration needs --yes. It is the one guard of dmonitor apply, config drop and
+// nodes forget.
+//
+// Guarantees:
+//
+//   - It judges the merged configuration before and after the change, so it doesn't matter which source has a file.
+//   - It goes by the files alone: not by a channel's health, the time, absences or a node's variables.
+//   - A problem that was there before is no damage, unless the change makes it worse.
+//   - It judges a sender by sample alerts. They can miss a loss, such as that of the values which match both web* and *-prod.
+//
+// The package is pure.
+//
+// # What counts
+//
+// A change damages a sender even if only some of its alerts are affected. Suppose its alerts go to a rota, and a new rule sends those with
+// `team: shop` only to a chat: those alerts lose the rota. If a sender names no recipients, the patterns in `alert.d` count as well.
+package guard

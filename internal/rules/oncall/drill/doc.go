@@ -1,0 +1,17 @@
+// Package drill decides about drills. A drill runs each of a person's steps once, as an outage would, to find out whether they wake her.
+// The package is pure.
+//
+// Each person has one Record, which all nodes change by compare-and-swap. A drill has no owner: any mailer claims the next step that is due,
+// and a claim runs out. So a drill outlives the node that has started it. If a node dies while it sends a step, she may get that step twice.
+//
+// A drill is no outage. It has no notices, no deliveries and no fallback, and it needs a majority.
+//
+// # A drill during an outage, and reminders
+//
+//   - If your phone also has a real outage, OK acknowledges nothing, and you get the codes. OK works again for messages that come after you
+//     have answered the drill, or 35 minutes after its start.
+//   - Outages come first. A drill doesn't dial while your phone has an outage that isn't acknowledged. If an outage needs the same step
+//     during a drill's call, dmonitor hangs up, and calls you about the outage a few seconds later.
+//   - The reminder before her turn suggests a drill after 90 days, after a drill or one of its steps failed, and when her steps have
+//     changed. It notices new settings, such as a phone number, only while the cluster key stays the same.
+package drill
