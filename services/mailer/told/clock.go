@@ -24,6 +24,14 @@ func isMisdated(t events.Told, now time.Time) bool {
 // decidedAfterSending reports whether the two times of a record contradict each other. Then nobody knows when its event was decided.
 func decidedAfterSending(t events.Told) bool { return isAhead(t.Decided, t.Time) }
 
+// sentAfter reports whether a was sent after b. Records that were dated anew may have the same time, and then their decisions give the order.
+func sentAfter(a, b events.Told) bool {
+	if a.Time.Equal(b.Time) && decidedAfterSending(a) {
+		return a.Decided.After(b.Decided)
+	}
+	return a.Time.After(b.Time)
+}
+
 // Dated returns a record as the book keeps it. If its time can't be right, it counts as sent now.
 func Dated(t events.Told, now time.Time) events.Told {
 	if t.Decided.IsZero() {

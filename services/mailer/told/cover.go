@@ -114,14 +114,14 @@ func (b *Book) undone(e Event, recipient string, log Log) bool {
 	if !ends(e.About) || log.seq(e.ID) == 0 {
 		return false
 	}
-	var ended time.Time
+	var ended events.Told
 	for _, r := range b.records[e.About] {
-		if names(r, recipient) && r.Time.After(ended) {
-			ended = r.Time
+		if names(r, recipient) && sentAfter(r, ended) {
+			ended = r
 		}
 	}
 	return slices.ContainsFunc(b.records[Opposite(e.About)], func(o events.Told) bool {
-		return o.Time.After(ended) && log.seq(o.Event) == 0 && names(o, recipient)
+		return sentAfter(o, ended) && log.seq(o.Event) == 0 && names(o, recipient)
 	})
 }
 
