@@ -13,7 +13,8 @@ ENV CGO_ENABLED=0 GOWORK=off
 # The dependencies first: this layer stays valid until go.mod or go.sum changes.
 COPY go.mod go.sum ./
 RUN go mod download
-ARG VERSION=devel
+# Empty: the base version of the source.
+ARG VERSION=
 COPY . .
 # An image from scratch has no user and no certificate authorities: they come from /rootfs. The build cache is dropped, since no
 # later step uses it.

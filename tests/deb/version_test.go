@@ -1,7 +1,9 @@
 package deb
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -18,7 +20,7 @@ func TestVersion(t *testing.T) {
 	t.Parallel()
 	var last string
 	for _, c := range []struct{ describe, want string }{
-		{"", "0.0.0~git20261122.abc1234"}, // no tag yet
+		{"", "0.0.0~git20261122.abc1234"}, // as packages were named before the source had a base version
 		{"v0.4.0-rc.1", "0.4.0~rc.1"},
 		{"v0.4.0-rc.1-3-gabc1234", "0.4.0~rc.1+3.gabc1234"},
 		{"v0.4.0-rc.2", "0.4.0~rc.2"},
@@ -61,5 +63,52 @@ func TestVersionOfThisTree(t *testing.T) {
 	got, err := versionOf(t)
 	if err != nil || !regexp.MustCompile(`^\d+\.\d+\.\d+([+~].*)?$`).MatchString(got) {
 		t.Errorf("version %q (%v)", got, err)
+	}
+}
+
+// TestVersionsOfAHistory: the package of each step upgrades that of the step before, beginning with one from before the base version.
+func TestVersionsOfAHistory(t *testing.T) {
+	t.Parallel()
+	script, err := filepath.Abs("../../packaging/version")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	after := func(step string) string {
+		t.Helper()
+		cmd := exec.Command("sh", "-ec", `
+			base() { echo "const baseVersion = \"$1\"" >pkg/proc/version.go; }
+			commit() { git add .; GIT_COMMITTER_DATE=2026-11-22T$1:00Z git -c user.name=x -c user.email=x@localhost commit -qm x --allow-empty; }
+			`+step+"; packaging/version", "-", script)
+		cmd.Dir = dir
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "TZ=Asia/Tokyo"}
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", step, err, out)
+		}
+		return strings.TrimSpace(string(out))
+	}
+	if got := after(`mkdir -p packaging pkg/proc; cp "$1" packaging; base 1.0.0`); got != "1.0.0" {
+		t.Errorf("without git: %s, want the base version", got)
+	}
+	last := "0.0.0~git20261231.fffffff"
+	for _, c := range []struct{ step, want string }{
+		{"git init -q -b main; commit 09:00", "1.0.0~git20261122090000.COMMIT"},
+		{"git tag v0.4.0; commit 09:01", "1.0.0~git20261122090100.COMMIT"},
+		{"echo >>pkg/proc/version.go", "1.0.0~git20261122090100.COMMIT.dirty"},
+		{"commit 10:00; git tag v1.0.0-rc.1", "1.0.0~rc.1"},
+		{"commit 11:00; git tag v1.0.0", "1.0.0"},
+		{"commit 12:00", "1.0.0+1.COMMIT"},
+		{"base 1.9.0; commit 13:00", "1.9.0~git20261122130000.COMMIT"},
+		{"git tag v1.10.0", "1.10.0"},
+	} {
+		got := after(c.step)
+		if regexp.MustCompile(`g[0-9a-f]{7}`).ReplaceAllString(got, "COMMIT") != c.want {
+			t.Errorf("after %s: %s, want %s", c.step, got, c.want)
+		}
+		if dpkg, err := exec.LookPath("dpkg"); err == nil && exec.Command(dpkg, "--compare-versions", last, "lt", got).Run() != nil {
+			t.Errorf("Debian does not sort %s before %s", last, got)
+		}
+		last = got
 	}
 }
