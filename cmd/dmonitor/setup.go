@@ -28,6 +28,8 @@ type setupCmd struct {
 	Scope         string   `name:"smtp-scope" placeholder:"SCOPE" help:"With OAuth: the scope of the tokens (default at Microsoft: that of its mail server)."`
 	MailFrom      string   `placeholder:"ADDRESS" help:"The sender of the mails."`
 	HeartbeatFile string   `name:"heartbeat-url-file" placeholder:"FILE" help:"Read the address of the outgoing heartbeat from this file, or with - from the standard input (default: ask, if the cluster has none)."`
+	Release       string   `placeholder:"FOLDER|URL" help:"Install the Debian packages of this release, after verifying its signature."`
+	ReleaseKey    string   `placeholder:"FILE" help:"The public key that must have signed the release (default: /etc/apt/keyrings/dmonitor.gpg)."`
 	Package       []string `sep:"none" placeholder:"FILE" help:"Install this Debian package; one for each architecture (default: this program)."`
 	Prober        []string `placeholder:"MACHINE" help:"A machine that should be a remote prober."`
 	Remove        []string `placeholder:"NAME" help:"Remove this node or remote prober. Its configuration files move to another node."`
@@ -67,7 +69,7 @@ func (c setupCmd) Run(a *app) error {
 func (c setupCmd) setup(a *app) (*setup.Setup, error) {
 	o := setup.Options{
 		Nodes: c.Nodes, Probers: c.Prober, Remove: c.Remove, Packages: c.Package, Upgrade: c.Upgrade, Notify: c.Notify, SMTP: c.SMTP,
-		MailFrom: c.MailFrom, Backup: c.Restore, KeyFile: c.KeyFile,
+		MailFrom: c.MailFrom, Backup: c.Restore, KeyFile: c.KeyFile, Release: c.Release, ReleaseKey: c.ReleaseKey,
 		OAuth:   plan.OAuth{TokenURL: c.TokenURL, ClientID: c.ClientID, Scope: c.Scope},
 		Environ: a.environ, Progress: func(line string) { fmt.Fprintln(a.stdout, line) },
 	}

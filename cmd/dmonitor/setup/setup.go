@@ -20,6 +20,7 @@ import (
 	"testing/fstest"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/release"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -29,6 +30,7 @@ import (
 type Options struct {
 	Nodes, Probers, Remove []string
 	Packages               []string
+	Release, ReleaseKey    string // a folder or an address with packages, and the file of the key that has signed them
 	Upgrade                bool
 	Notify                 []string
 	SMTP, MailFrom         string
@@ -45,12 +47,14 @@ type Options struct {
 
 // A Setup is one run. Close ends its connections.
 type Setup struct {
-	o        Options
-	want     plan.Want
-	dir      string // for the sockets of ssh
-	machines []*machine
-	key      string // the content of cluster.key
-	mayFail  string // what the nodes have last said about the copies
+	o         Options
+	want      plan.Want
+	dir       string          // for the sockets of ssh
+	release   *release.Source // nil: none was named
+	downloads string          // the folder with the verified packages of the release
+	machines  []*machine
+	key       string // the content of cluster.key
+	mayFail   string // what the nodes have last said about the copies
 }
 
 // New checks the options, and reads the packages.
@@ -76,6 +80,12 @@ func New(o Options) (*Setup, error) {
 				return nil, err
 			}
 		}
+	}
+	if s.release, err = wantedRelease(o); err != nil {
+		return nil, err
+	}
+	if s.release != nil {
+		return s, nil // Plan gets its packages.
 	}
 	if s.want.Programs, err = programs(o.Packages); err != nil {
 		return nil, err
@@ -131,11 +141,17 @@ func (s *Setup) Close() {
 	if s.dir != "" {
 		_ = os.RemoveAll(s.dir) // It has only sockets.
 	}
+	if s.downloads != "" {
+		_ = os.RemoveAll(s.downloads) // It has only copies.
+	}
 }
 
 // Plan looks at the machines, and returns what is to be done. It changes nothing.
 func (s *Setup) Plan(ctx context.Context) (*plan.Plan, error) {
 	if err := s.readBackup(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.fetchRelease(ctx); err != nil {
 		return nil, err
 	}
 	s.o.Progress("Looking at " + events.Count(len(s.machines), "machine"))

@@ -131,11 +131,11 @@ func (c *cluster) checkMachine(p *Place) error {
 	case !ok:
 		return refuse("add a package for it: --package dmonitor_VERSION_"+p.Arch+".deb", "%s has the architecture %s, and there is no program for that", p.Target, p.Arch)
 	case f.Package && !p.Dpkg:
-		return refuse("leave --package out: then setup installs its own program", "%s can't install Debian packages", p.Target)
+		return refuse("leave --release and --package out: then setup installs its own program", "%s can't install Debian packages", p.Target)
 	case p.Version != "" && p.Packaged && !f.Package:
-		return refuse("name the new package with --package", "%s has dmonitor from a package", p.Target)
+		return refuse("name the new package with --package or --release", "%s has dmonitor from a package", p.Target)
 	case p.Version != "" && !p.Packaged && f.Package:
-		return refuse("leave --package out, and run setup with the new program", "%s has dmonitor without a package", p.Target)
+		return refuse("leave --release and --package out, and run setup with the new program", "%s has dmonitor without a package", p.Target)
 	}
 	return nil
 }
