@@ -1,7 +1,7 @@
 # Targets for work on the project. "make" alone lists them.
 
 GO      ?= go
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
+VERSION ?= $(shell packaging/version --program)
 TOOLS   := $(CURDIR)/.cache/bin
 
 GOLANGCI_LINT := $(TOOLS)/golangci-lint-v2.15.0
@@ -30,7 +30,7 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,bench,browser,cluster,compose,deb,elections,helm,install,metrics,mta,netns,plugins,setup,upgrade,years
+TAGS := acme,bench,browser,cluster,compose,deb,elections,helm,install,metrics,mta,netns,plugins,release,setup,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -68,7 +68,7 @@ HANGS := 12m
 
 .PHONY: test
 test: ## all tests but the heavy ones below
-	@.ci/need /usr/lib/nagios/plugins/check_tcp=monitoring-plugins-basic python3=python3
+	@.ci/need /usr/lib/nagios/plugins/check_tcp=monitoring-plugins-basic python3=python3 gpg=gnupg gpg-agent=gnupg gpgv=gpgv
 	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE) & whole=$$!;) \
 	$(TEST) -timeout $(HANGS) $(TESTFLAGS) $(patsubst ./tests/...,./tests/sim,$(PACKAGES)); code=$$?; wait $$whole && exit $$code
 
@@ -174,6 +174,13 @@ deb: $(NFPM) $(MD2MAN) ## dist/dmonitor_VERSION_ARCH.deb for each of ARCHS (amd6
 tarball: $(MD2MAN) ## the same as tarballs for any Linux
 	@mkdir -p .cache && MD2MAN=$(MD2MAN) packaging/build tarball $(ARCHS)
 
+FOR_RELEASE := apt-ftparchive=apt-utils gpg=gnupg gpg-agent=gnupg gpgv=gpgv jq=jq skopeo=skopeo /usr/share/ca-certificates/mozilla=ca-certificates
+
+.PHONY: release
+release: $(NFPM) $(MD2MAN) ## dist/release, signed, for any web server; needs RELEASE_URL, IMAGE and SIGNING_KEY
+	@.ci/need $(FOR_RELEASE)
+	@NFPM=$(NFPM) MD2MAN=$(MD2MAN) packaging/release
+
 .PHONY: man
 man: $(MD2MAN) ## the manual pages, in dist/man
 	@MD2MAN=$(MD2MAN) packaging/build man
@@ -189,6 +196,12 @@ test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its syste
 test-setup: $(NFPM) $(MD2MAN) ## "dmonitor setup" on containers with real systemd and sshd; needs Docker and "make images"
 	@.ci/need git=git ssh=openssh-client curl=curl unshare=util-linux
 	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags setup -count=1 -v -parallel 3 -timeout 43m $(TESTFLAGS) ./tests/setup
+
+.PHONY: test-release
+test-release: $(NFPM) $(MD2MAN) $(HELM) ## a release on loopback, used by apt, Docker, qemu, Helm and setup; needs Docker and "make images"
+	@.ci/need $(FOR_RELEASE) git=git ssh=openssh-client
+	@.ci/unpack .cache/qemu qemu-user-static
+	HELM=$(HELM) $(GO) test -tags setup,release -count=1 -v -timeout 28m -run '^TestRelease$$' $(TESTFLAGS) ./tests/setup
 
 .PHONY: test-helm
 test-helm: $(HELM) ## the Helm chart: rendered by Helm, and its containers run in Docker; needs root and "make images"

@@ -1,6 +1,6 @@
 # docs/guides/kubernetes.md explains these values.
 
-# The image that you have built with "docker build --target dmonitor", such as registry.example.com/dmonitor:1.
+# Such as registry.example.com/dmonitor:1. The chart of a release names the image of that release.
 image: ""
 imagePullSecrets: []
 

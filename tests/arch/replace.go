@@ -18,6 +18,8 @@ var otherWriters = map[string]string{
 	"plugins/link.go":           "replaces a symbolic link; plugins import nothing of the project",
 	"cmd/dmonitor/demo/node.go": "the demo's configuration, which is deleted at its end",
 	"internal/shape/record.go":  "test data, which git keeps",
+
+	"cmd/dmonitor/setup/release/key.go": "a copy of a public key for gpgv, which is deleted when setup ends",
 }
 
 func replacesFiles(t *Tree) []Finding { return checkWriters(t, otherWriters) }
