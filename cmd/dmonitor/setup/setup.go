@@ -59,7 +59,7 @@ type Setup struct {
 
 // New checks the options, and reads the packages.
 func New(o Options) (*Setup, error) {
-	s := &Setup{o: o, want: plan.Want{Upgrade: o.Upgrade, Remove: o.Remove, Notify: o.Notify, Nearest: confdir.Nearest}}
+	s := &Setup{o: o, want: plan.Want{Upgrade: o.Upgrade, Release: o.Release != "", Remove: o.Remove, Notify: o.Notify, Nearest: confdir.Nearest}}
 	var err error
 	if s.want.Mail, err = checkMail(o); err != nil {
 		return nil, err

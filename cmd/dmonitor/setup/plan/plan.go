@@ -280,7 +280,9 @@ func (m *maker) remark() {
 		switch f, _ := m.program(p); {
 		case m.Upgrade || !m.outdated(p):
 		case f.Package && !p.Packaged:
-			m.note("%s has dmonitor without a package. To upgrade it, run the new program's setup with --upgrade, and without --package", p.Name)
+			m.note("%s has dmonitor without a package. To upgrade it, run the new program's setup with --upgrade, and without --release or --package", p.Name)
+		case m.releaseIsOlder(p):
+			m.note("%s has %s, and the release is older: %s", p.Name, p.Version, f.Version)
 		case f.Package == p.Packaged:
 			m.Outdated = true
 			m.note("%s has %s, not %s. --upgrade changes that", p.Name, p.Version, f.Version)

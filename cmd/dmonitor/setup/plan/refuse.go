@@ -136,8 +136,18 @@ func (c *cluster) checkMachine(p *Place) error {
 		return refuse("name the new package with --package or --release", "%s has dmonitor from a package", p.Target)
 	case p.Version != "" && !p.Packaged && f.Package:
 		return refuse("leave --release and --package out, and run setup with the new program", "%s has dmonitor without a package", p.Target)
+	case c.releaseIsOlder(p):
+		return refuse("name a newer release; a mirror may be out of date. To go back on purpose, name the older package with --package",
+			"%s has %s, and the release is older: %s", p.Target, p.Version, f.Version)
 	}
 	return nil
+}
+
+// releaseIsOlder reports whether --release would downgrade a machine: an old release still has a good signature.
+// Only dpkg's versions have an order. A program without a package may print a bare commit, or "devel".
+func (c *cluster) releaseIsOlder(p *Place) bool {
+	f, ok := c.program(p)
+	return ok && c.Release && p.Packaged && compareVersions(f.Version, p.Version) < 0
 }
 
 func (c *cluster) checkRole(p *Place) error {

@@ -166,6 +166,7 @@ type Program struct {
 // Want is the rest of the command line.
 type Want struct {
 	Programs  []Program // the packages, or else setup's own program
+	Release   bool      // the packages come from --release
 	Upgrade   bool
 	Remove    []string
 	Notify    []string
