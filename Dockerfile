@@ -1,4 +1,5 @@
-# Every program of dmonitor as a small image of its own: docker build --target prober .
+# Every program of dmonitor as a small image of its own:
+# docker build --target prober --build-arg VERSION=$(packaging/version --program) .
 #
 # One stage builds all programs, static; each final stage takes its own. Nothing runs as root, and nothing needs
 # to be writable but /var/lib/dmonitor in the images that carry the bus.

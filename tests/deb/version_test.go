@@ -88,11 +88,9 @@ func TestVersionsOfAHistory(t *testing.T) {
 		}
 		return strings.TrimSpace(string(out))
 	}
-	if got := after(`mkdir -p packaging pkg/proc; cp "$1" packaging; base 1.0.0`); got != "1.0.0" {
-		t.Errorf("without git: %s, want the base version", got)
-	}
 	last := "0.0.0~git20261231.fffffff"
 	for _, c := range []struct{ step, want string }{
+		{`mkdir -p packaging pkg/proc; cp "$1" packaging; base 1.0.0`, "1.0.0~dev"},
 		{"git init -q -b main; commit 09:00", "1.0.0~git20261122090000.COMMIT"},
 		{"git tag v0.4.0; commit 09:01", "1.0.0~git20261122090100.COMMIT"},
 		{"echo >>pkg/proc/version.go", "1.0.0~git20261122090100.COMMIT.dirty"},
