@@ -51,7 +51,7 @@ func (c applyCmd) remote(a *app) (n remoteNode, err error) {
 		return usage("--url is not the address of a node's page", "write for example --url https://monitor.example.com")
 	}
 	if ip, _ := netip.ParseAddr(n.page.Hostname()); n.page.Scheme == "http" && !ip.IsLoopback() && n.page.Hostname() != "localhost" {
-		return usage("--url: plain HTTP would show the token and the files to the network", "use https://; docs/guides/page.md says how a node gets a certificate")
+		return usage("--url: plain HTTP would show the token and the files to the network", "use https://; docs/guides/https.md says how a node gets a certificate")
 	}
 	for _, v := range a.environ {
 		if token, ok := strings.CutPrefix(v, tokenVariable+"="); ok {

@@ -28,10 +28,10 @@ type validateCmd struct {
 }
 
 func (validateCmd) Help() string {
-	return "To check this node's folder, a git checkout, or what a change would have done last month:\n\n" +
+	return "To check this node's folder, a git checkout, or what an edited copy of the folder would have done last month:\n\n" +
 		"    dmonitor validate\n" +
 		"    dmonitor validate . --checkout\n" +
-		"    dmonitor validate . --since 30d"
+		"    dmonitor validate /tmp/copy --since 30d"
 }
 
 func (c validateCmd) Run(a *app) error {

@@ -107,7 +107,7 @@ func TestPageMistakes(t *testing.T) {
 		{"open to others", "HTTP_LISTEN=:8080", "off", "", "", `DMONITOR_HTTP_LISTEN: ":8080": nothing is encrypted there`},
 		{
 			"open to others, with the remedy", "HTTP_LISTEN=10.0.0.1:81", "off", "", "",
-			"set DMONITOR_HTTP_LISTEN=127.0.0.1:81 and put a proxy with TLS in front (docs/guides/page.md), or DMONITOR_INSECURE=true on a network you trust",
+			"set DMONITOR_HTTP_LISTEN=127.0.0.1:81 and put a proxy with TLS in front (docs/guides/https.md), or DMONITOR_INSECURE=true on a network you trust",
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -80,7 +80,7 @@ func (e *Env) checkHTTP() error {
 	}
 	return fmt.Errorf("%q: nothing is encrypted there, and anybody who reaches this address could read what is served, "+
 		"so only loopback addresses are allowed without a certificate (%sHTTP_CERT, %sHTTP_KEY); set it, or set %sHTTP_NAMES to the name of a proxy that ends TLS, "+
-		"or set %sHTTP_LISTEN=%s and put a proxy with TLS in front (docs/guides/page.md), or %sINSECURE=true on a network you trust",
+		"or set %sHTTP_LISTEN=%s and put a proxy with TLS in front (docs/guides/https.md), or %sINSECURE=true on a network you trust",
 		e.HTTPListen, Prefix, Prefix, Prefix, Prefix, net.JoinHostPort("127.0.0.1", port), Prefix)
 }
 

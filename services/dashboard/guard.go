@@ -137,7 +137,7 @@ func (d *Dashboard) ownForms(next http.Handler) http.Handler {
 	protection.AddInsecureBypassPattern("POST " + answerPath + "{token}") // No cookie counts there: whoever knows the address may answer.
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, http.StatusForbidden, "This form was not sent from a page of this dmonitor, so nothing was done. If it was, the web server in "+
-			"front hides its name: let it hand on the Host header, as docs/guides/page.md shows.")
+			"front hides its name: let it hand on the Host header, as docs/guides/https.md shows.")
 	}))
 	return protection.Handler(next)
 }

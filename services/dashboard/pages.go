@@ -100,7 +100,7 @@ func (d *Dashboard) fail(w http.ResponseWriter, r *http.Request, code int, text 
 func (d *Dashboard) noPage(w http.ResponseWriter, r *http.Request) {
 	text := "There is no such page."
 	if r.Header.Get("X-Forwarded-For") != "" {
-		text += " If a web server in front serves dmonitor below a path, it has to remove that path: docs/guides/page.md has an example."
+		text += " If a web server in front serves dmonitor below a path, it has to remove that path: docs/guides/https.md has an example."
 	}
 	d.fail(w, r, http.StatusNotFound, text)
 }
