@@ -130,47 +130,18 @@
 //     So have MQTT packets and WebSocket frames, which are searched as they arrive.
 //   - gRPC is one request by the HTTP/2 of net/http, and two messages with one field each. The gRPC library is only in the tests.
 //
-// # Single plugins, the other addresses of a name, and a broken DNS
+// # Several addresses
 //
-//   - A node runs the plugins in one resident process, which `ps aux` shows as `check_worker`, because starting a program takes much more
-//     processor time than a check. A replaced program is used from the next check on. See failures for what happens when the process
-//     crashes. A copy of the program in a plugin folder runs as your own plugins do.
-//   - With `--each-address`, the performance data are those of the worst address, or else of the slowest.
-//   - A failure that an expired client certificate can't have caused is still a fail: a closed port, a bad certificate of the server, a
-//     server that never asked for one, silence, a status from 500 on, or a gRPC service or a broker that says that it is down.
-//   - Headers are read as tolerantly as curl and browsers read them. A reply without a status line is a fail.
-//   - check_cert warns at 14 days, and fails at 7. ACME clients renew when a third of the lifetime is left: 30 days for a certificate of
-//     90. With 14 days left, renewal has failed for half of that time. The limits are shorter for certificates with a lifetime under 84
-//     days: a warning comes at 7.5 days for 45 days, and at one day for 6 days.
-//   - If an intermediate authority expires before the certificate, that date counts. If there are several chains, the one that is valid
-//     longest counts, as for other clients.
-//   - check_mysql always tries to log in. Disconnecting after the greeting would be worse: MySQL counts such connections, and after 100 of
-//     them (`max_connect_errors`) it blocks the node.
-//   - Without `-e`, check_websocket sends a ping, and then closes the socket. The server is ok after a pong, a message, or a normal answer
-//     to the close. It fails if it drops the connection, closes first or stays silent instead. A message doesn't count if the server then
-//     drops the connection before the plugin closes, without a pong or a closing frame: browsers report that as error 1006.
-//   - A WebSocket server also fails if it closes at once with a code for its own fault: 1011 to 1014, 4500, or 4502 to 4504.
-//   - The plugins try the addresses of a name in turn, a quarter of a second apart, eight at most (ping: four, all at once). They look up
-//     IPv4 and IPv6 addresses at the same time and use each as soon as it is known. So a name server that ignores queries for IPv6
-//     addresses delays nothing.
+// A plugin begins with the first address that it learns, and tries another every quarter of a second. So a name server that ignores queries
+// for IPv6 delays nothing. With --each-address, the performance data are those of the worst address, or else of the slowest.
 //
-// If a check connects to one address and fails there, the node repeats it with `--each-address`, to learn whether the other addresses work.
-// That run has no result. It happens every eight minutes while the check fails, or after a minute if the check was changed or has worked in
-// between. These checks are never repeated:
+// If a check fails at one address, the node repeats it with --each-address every eight minutes, to learn whether the others work. That run
+// has no result. It must be harmless, so the node never repeats a check that logs in, uses a proxy, or sends a secret, a body or an unusual
+// header or method.
 //
-//   - One that sends a login, a secret, a client certificate, `--client-id`, `--send`, `--query`, `--base`, `--rcpt` or `--from`.
-//   - One with a body, a proxy, or a method other than GET and HEAD.
-//   - One with a header other than `Accept`, `Accept-Encoding`, `Accept-Language`, `Cache-Control`, `Host`, `Origin` and `User-Agent`.
-//   - `check_mysql` and `check_postgres`, which always try to log in, and your own plugins.
-//   - One with an interval of more than ten minutes.
+// # A broken domain or a broken resolver
 //
-// A node with a dead resolver, forwarder or uplink gets the same replies as for a broken domain, and must abstain. So if a lookup fails or
-// is slow, the plugin asks each `nameserver` of `/etc/resolv.conf` about the name again. Before and after that, it asks for random names
-// that no cache can have, such as `dmonitor-5f0c91d2a47be368.com`: one under the host's top-level domain, and one under `.com`. The check
-// fails if one resolver answers those, and no resolver knows an address for the host. A name that resolves at once costs no further query.
-// Checks that ask at the same moment share the random names. So with the default `timeout`, a node asks a resolver for about four a second
-// in each top-level domain at most, and for one below each name that gets SERVFAIL.
-//
-// No phase has failed if a run is only too slow, loses some pings, or finds that a certificate expires soon. `check_domain`, `check_tcp
-// --closed` and a script around an included plugin report no phases.
+// A node with a dead resolver gets the same replies as for a broken domain, and must abstain. So if a lookup fails or is slow, the plugin
+// asks each resolver again. Before and after that, it asks for random names that no cache can have, under the host's top-level domain and
+// under .com. The check fails if one resolver answers those, and none knows an address for the host.
 package plugins

@@ -19,29 +19,21 @@
 // What the caller must accept: while the cluster is split, a node that hasn't heard of a logout still accepts that session, and a node
 // without a majority accepts a link that was used on the other side.
 //
-// # Tokens, failed logins and single sign-on
+// # Tokens and groups
 //
-//   - A token `dmonitor-person-1` is made if any node has the name's file. Its rights: those in the file; none without it.
-//   - A token `dmonitor-token-1` is made while `people.d` is empty, or with `--operator`. Its rights: an operator's; a file of that name
-//     can only lower them, and its removal ends the token.
-//   - After 10 failed logins, an address gets one more attempt every 6 seconds. A valid token still works, so strangers can't lock you out.
-//     Each node counts for itself, also for the limit on changes.
-//   - Moving a file ends no token, such as to git, or to and from the old source of a replaced node. Add the new copy first: if no source
-//     has the file for a while, the person's sessions end. Her tokens work again if the file is back unchanged within an hour, by `dmonitor
-//     config restore` or in another source. A file that is written anew in the same source, even by `git revert`, needs new tokens.
-//   - The person's own file counts instead of any group, unless the file is new and has a mistake. The rights of several groups add up: an
-//     operator for all hosts who joins the editors of `@web` can still silence everything, and edits only `@web`. Somebody who comes
-//     through a group acts under her address: `bob-at-example-com`. If the address has other signs than dots and the `@`, a fingerprint at
-//     the end keeps the name unique.
-//   - dmonitor sends the client secret in the header, and in the form if the provider refuses that.
+// A token for a name with a file has the kind dmonitor-person-1, and has no rights without that file. The kind dmonitor-token-1 has the
+// role operator, which a file can only lower.
 //
-// # Revocations under a wrong clock
+// If no source has Ann's file for a while, her sessions end. Her tokens work again if, within an hour, the unchanged file is restored or
+// appears in another source.
 //
-//   - A clock that seems right. Making credentials: works. Revoking: works, and prints the date for you to check.
-//   - A clock that is over a day after the node last ran, or the node doubts it. Making credentials: works, and prints the date for you to
-//     check. Revoking: the same.
-//   - A clock that is before the node last ran. Making credentials: the same. Revoking: revokes until that last run, and exits with 1. Set
-//     the clock, and revoke again.
-//   - A clock that is before 2020. Making credentials: exits with 1, unless a running node counts on from its last run. Revoking: as above;
-//     without a last run, it writes nothing.
+// With single sign-on, a person's own file counts instead of her groups, unless the file is new and has a mistake. The rights of several
+// groups add up.
+//
+// Each node counts failed logins and changes for itself.
+//
+// # Wrong clocks
+//
+// Suppose the clock shows a time before the node's last run. A revocation with that date would miss newer tokens. So the command revokes
+// until the last run, and exits with 1. If the clock is before 2020 and no last run is known, the command writes nothing.
 package access

@@ -12,11 +12,9 @@
 //
 // # Renewals and retries
 //
-//   - A certificate is renewed when a third of its life is left: 30 days for a certificate of 90 days. A certificate of less than ten days
-//     is renewed after half of its life.
-//   - After a failed challenge, dmonitor tries the other port after 10 s. If that fails too, `dmonitor status` has a line `CERTIFICATE`
-//     with the authority's reason and a remedy. Other names aren't affected. The operators are notified after ten minutes, again when a
-//     twelfth of the certificate's life is left, and when the certificate has expired.
-//   - Further attempts follow after 5 minutes, 20 minutes, 1 hour and 2 hours, and then every 4 hours; sooner for a short-lived
-//     certificate.
+// A certificate is renewed when a third of its life is left, or half if it lasts less than ten days.
+//
+// After a failed challenge, the node tries the other port 10 s later. Then the pauses grow from 5 minutes to 4 hours. They are shorter for
+// a short-lived certificate. The operators are notified after ten minutes, when a twelfth of the certificate's life is left, and when it
+// has expired.
 package acme

@@ -36,12 +36,6 @@
 //   - A change is left out if it is dated more than 30 days before its record was stored, or before the oldest entry that the audit has kept.
 //   - Releases up to format 5 gave entries random ids. Such an entry counts for every change like it within five minutes.
 //
-// # What the audit shows
-//
-//   - The audit has what comes into force. A copy that loses a conflict has no entry, nor has a file that moves to another source
-//     unchanged.
-//   - Suppose you raise an alert while the nodes lack a majority, or a node dies right after your change. The nodes add the entry about two
-//     minutes after they have a majority. Such an entry for a corrected update of an incident says `unknown` instead of your name.
-//   - `dmonitor config drop` writes its entry first, and so does an apply that puts unchanged files in force again. If such a command
-//     fails, the audit may list it all the same. Run it again: it is listed once, with the time of your first attempt.
+// The audit lists only files that come into force. A copy that loses a conflict has no entry, nor has a file that moves to another source
+// unchanged.
 package desk

@@ -12,14 +12,11 @@
 // Two people may apply a folder at the same time, and the pieces that they write would have the same keys. So a lease keeps them apart
 // (Exclusively).
 //
-// # Emptied folders and old sources
+// # What an old source keeps
 //
-//   - If you empty the configuration folder, or a folder in it such as `hosts.d`, each of its files is judged by itself. It counts as
-//     removed if an applied folder or another node has the file, even an older one, or if an applied folder has its check in a group. So a
-//     quick fix that you delete doesn't override git. If nobody else has the file, it stays in force.
-//   - As soon as a node or an applied folder has a check, recipient, rota, person or status page, the old source gives up its own copy, so
-//     you can edit or remove that file as usual. The old source stays in two cases: its copy of a file is newer and differs, which
-//     `dmonitor status` shows as a conflict; or it lists a host in a group, and no other source does.
-//   - Removing single files makes no old source, even if you remove the last host, recipient or person.
-//   - A running node can restore files after losing its majority, but not if it has started without a majority.
+// If a folder such as hosts.d is emptied, a file stays in force only if no other node or applied folder has it. So a quick fix that
+// somebody deletes doesn't override git. Removing single files makes no old source.
+//
+// An old source gives up a file as soon as another source has it. It stays while its own copy is newer and differs, or while it alone lists
+// a host in a group.
 package source

@@ -22,19 +22,13 @@
 // What may go wrong: if such a partition lasts longer, or the job has never used that node and doesn't say that it has several addresses,
 // the others judge without the beat.
 //
-// # Overlapping and excused runs
+// # Excused runs
 //
-//   - If runs overlap, add the same `?rid=UUID` to a start and its end; `dmonitor beat` always does. A run that has no end within `runtime`
-//     is then an outage, even while other runs succeed. After a minute, the next success ends that outage. A run that is overdue by then
-//     opens no second outage.
-//   - While a job is excused, a run with a `rid` and no end is a warning, too. If other runs succeed meanwhile, the unfinished run becomes
-//     an outage one `runtime` after the silence or maintenance. After an outage of the parents, dmonitor doesn't wait for that run's end,
-//     which may be lost.
-//   - An outage of the parents doesn't excuse a job that has reported during that outage.
-//   - A reported failure is never excused, and a check that was down before stays down.
-//   - A heartbeat check that is itself a parent is never excused, because its outage suppresses notifications about the hosts behind it.
-//   - A node isn't listening while it is stopped, paused or cut off from all other nodes, or while its disk fails.
-//   - A job knows the nodes that it has used before, or all nodes if it has several addresses or uses the common name. After `dmonitor
-//     nodes forget`, a job that used the forgotten node gets one more turn to report to another node.
-//   - If the disk is too slow for the list of the last runs, the node leaves out some beats, failures last; these beats still count.
+// A node doesn't listen while it is stopped, paused or cut off from all others, or while its disk fails.
+//
+// Nothing excuses a reported failure. An outage of the parents doesn't excuse a job that has reported during it. A heartbeat check that is
+// itself a parent is never excused, because its outage suppresses notifications about the hosts behind it.
+//
+// While a job is excused, a run with a rid and no end is a warning. If other runs succeed, it becomes an outage one `runtime` after the
+// silence or maintenance. After an outage of the parents, nobody waits for that run's end, which may be lost.
 package beat

@@ -88,28 +88,13 @@
 //   - New kinds of records get a subject in RECORDS, because older members reset the settings of the streams that they know.
 //   - TLS between members costs 1.2 times the processor time per message, and 5 % more round-trip time (BenchmarkRoutes).
 //
-// # What people see of wrong clocks
+// # Wrong clocks
 //
-//   - If two nodes differ by over an hour and no third one decides, statistics and monthly reports wait for 12 hours. Then the node with
-//     the earlier clock stores them.
-//   - A node also compares its clock with the time at which it last ran. It goes on checking and notifying in every case.
-//   - A node starts in 1970, or before it last ran: It reports `CLOCK`. It dates outages by the other nodes; a single node counts on from
-//     its last run. That ends when the clock is set. After an hour or another restart, the node believes any date from 2020 on.
-//   - A node starts far ahead of the others: It reports `CLOCK`, and dates outages by the others.
-//   - A node starts alone, much later than it last ran: It can't tell a fast clock from a long pause, so it dates outages by its clock.
-//     Statistics and monthly reports wait until NTP confirms the clock, for an hour at most.
-//   - A command warns if the clock of its machine is a minute or more off, and lists outages and silences by the time of the nodes. The web
-//     page and the API go by that time, too. So do tokens and revocations.
+// A node compares its clock with those of the others, and with the time at which it last ran. If it starts before its last run, or far
+// ahead of the others, it reports CLOCK and dates outages by the others. A single node that is behind counts on from its last run. After an
+// hour or another restart, it believes any date from 2020 on.
 //
-// # Files in the data folder that a person may delete
-//
-//   - `catalog.json`, `certificates`: the configuration, and the encrypted certificates of `https: auto`, for a start without a majority.
-//   - `told.log`, `uncommitted.json`: notifications and decisions that the history couldn't store yet.
-//   - `nodes.last`, `nodes.json`, `names.json`: the latest `nodes.txt`, the known nodes, and this node's earlier names.
-//   - `members.json`: the names of the nodes at the addresses in `nodes.txt`.
-//   - `alive`, `before-leap`: until when dmonitor ran here; the time before the clock jumped ahead, for up to an hour.
-//   - `restored`: the checksum of the backup that `dmonitor setup` has restored here, so that it can go on after an interruption.
-//   - `senders.json`: the last requests of each sender of alerts.
-//   - `hour-….gz`: results of an hour that isn't stored yet.
-//   - `write-check`, `write-check.new`: tests of the disk.
+// A node that starts alone can't tell a fast clock from a long pause, so it dates outages by its clock. Statistics and monthly reports then
+// wait up to an hour for NTP. If two nodes differ by over an hour and no third one decides, they wait for 12 hours, and the node with the
+// earlier clock stores them.
 package bus

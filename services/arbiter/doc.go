@@ -51,16 +51,8 @@
 //     compressed messages per hour: with one for each check, a week of 2,000 checks took five times the space, and seconds to read.
 //   - The current hour of a backup is restored as records, which each arbiter adds to its own hour (statistics_restored.go).
 //
-// # Outages without a majority, and replays
+// # Rounds that can't be replayed
 //
-//   - After a mail without a majority, the outage is committed when the majority is back, and `UP` follows. The `UP` is missing only if all
-//     nodes that agreed have lost their data folders, or never return. A DOWN that is decided within an hour of the mail, with no recovery
-//     in between, is the same outage: nobody is notified again, unless the history can't be read.
-//
-// `replay` can't use:
-//
-//   - Rounds that could not be stored during a long time without a majority (`dmonitor_rounds_unkept_total`).
-//   - The round of an outage whose node died at that moment; `replay` counts such outages.
-//   - Rounds without an outage, beyond 4,000 at once and then one every two minutes on each node.
-//   - A round with more than 256 KiB of input, or whose node restarted after deciding.
+// A round is lost if it has more than 256 KiB of input, or if its node dies or restarts before storing it. Of the rounds without an outage,
+// each node stores 4,000 at once, and then one every two minutes.
 package arbiter

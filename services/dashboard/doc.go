@@ -28,23 +28,13 @@
 //   - The first request after a while waits until the logs are read: 0.5 s, in which the nodes can report their problems, and 4 s at
 //     worst.
 //
-// # Links that acknowledge, and lists
+// # Links that acknowledge
 //
-//   - For an alert, the link's page also has a button that closes it. If the link is for several alerts, you can close one or all.
-//   - In ntfy the link is a button that acknowledges at once. In Telegram the button opens the page.
-//   - A notification about several outages has one link for exactly the outages that it names or counts. If the nodes can't store that list
-//     within 2 s, as without a majority, each of the first ten new outages has its own link.
-//   - The link in the first notification about a host is for one outage. A notification whose outages have ended or are acknowledged has no
-//     link.
-//   - Above 500 checks, a group lists only the checks that aren't OK, until you open the group.
-//   - A node without a majority answers 503, never an empty calendar.
+// A notification about several outages has one link for exactly those outages. If the nodes can't store that list within 2 s, each of the
+// first ten new outages gets its own link.
 //
-// # With certificate files or a proxy
+// # Certificate files
 //
-//   - On the node itself, health checks, Prometheus and tunnels work as without a certificate, also without TLS: `http://localhost:8443`.
-//     Other machines are sent from `http://` to `https://`, except for beats. They need a token for `/metrics`, and `/readyz` gives them no
-//     reasons. `DMONITOR_INSECURE=true` lets everybody read everything without a login.
-//   - If new certificate files are no pair or have expired, the previous certificate stays, and `dmonitor status` reports the problem.
-//     `status` also warns two weeks before a certificate expires.
-//   - `/readyz` gives no reasons with `DMONITOR_HTTP_NAMES`, or to a forwarded request.
+// The node itself can still use plain HTTP, so health checks and tunnels keep working. Other machines are redirected to HTTPS, except for
+// beats. If new files are no pair or have expired, the previous certificate stays, and the node reports the problem.
 package dashboard

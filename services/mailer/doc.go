@@ -30,22 +30,15 @@
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
 //   - Notifications and ends that are a day late are given up.
 //
-// # Storms and fallbacks
+// # Storms
 //
-//   - A storm begins with the fourth host or alert in quick succession. It is over when nothing has come during a pause, and for 10 s after
-//     it.
-//   - If the database fails during a storm of `NodeDown`, its alert has a new name, and gets its own mail at once. That happens five times
-//     in a storm at most.
-//   - Ends, escalations and reminders have the same pauses. A mail lists 500 outages at most, and the rest follows at once.
-//   - Each node may send one first mail. If the node that should end a pause has died, another one does so 15 s later.
-//   - Without a majority there are no pauses. DOWN and UP notifications that were waiting are sent within about a minute. Nobody can
-//     acknowledge them, so they also go to people with a delay. Reminders wait until the majority is back, and so does everything if all
-//     nodes have restarted.
-//   - No fallback gets the same notification twice, however many people they stand in for. If a fallback can't be reached either, the
-//     fallback's own `else` follows.
-//   - After a person's last step, dmonitor skips people who were due anyway, and people who have no step left either.
-//   - If you remove the file of an included channel, its notifications are given up after a minute, and `dmonitor why` says so. If the file
-//     comes back, the channel hears of those outages that still last, and of the end of those that it knew. `STEADY` is tried for a day.
-//     Mail addresses and your own programs need no file, so they are tried for a day.
-//   - An alert may wait for the other outages of its host, but the first notification of a check never waits for an alert.
+// A storm begins with the fourth host or alert in quick succession. It is over when nothing has come during a pause, and for 10 s after it.
+// An alert with a new name skips the pause, at most five times in a storm. If the node that should end a pause has died, another one does
+// so 15 s later. Without a majority there are no pauses.
+//
+// # Removed recipients
+//
+// If the file of an included channel is removed, its notifications are given up after a minute. If the file comes back, the channel hears
+// of the outages that still last, and of the end of those that it knew. Mail addresses and programs need no file, so they are tried for a
+// day.
 package mailer

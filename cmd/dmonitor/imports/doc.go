@@ -17,37 +17,20 @@
 //   - Input beyond the limits of its parser is an error.
 //   - No note contains a password. A file that does has the mode 0640.
 //
-// # How single settings are converted
+// # Conversions that aren't obvious
 //
-//   - Gatus: `[BODY].count == 5` becomes `$.count in [5, "5"]`, because Gatus compares texts.
-//   - Gatus: `[BODY].order == [CONTEXT].id` becomes `$[?$.order == {{id}}] exists`, which holds for `41` and for `"41"`.
-//   - Gatus: `[BODY].queue < 5` becomes `number $.queue < 5`, which also reads a number in a text.
-//   - Gatus: `[CONNECTED] == false` of a TCP port becomes `check_tcp --closed`.
-//   - Gatus: `[DOMAIN_EXPIRATION] > 720h` becomes a separate check `domain`.
-//   - Gatus: a suite becomes one web check with steps, which notifies the recipients of all steps. A stored value is escaped for its place,
-//     unless a URL begins with it. The check fails if the value is empty, null, a list or an object.
-//   - Gatus: `client.oauth2` becomes a first step that gets the token.
-//   - Nagios' `check_ping` counts a loss that reaches a limit, and dmonitor's a loss above the limit. So `20%` may become `19%`.
-//   - Nagios: `check_http -C` only asks for the certificate, so it becomes `check_cert`.
-//   - Nagios: Recipients are the addresses that a contact's commands mail. What is left of `first_notification_delay` after the retries
-//     becomes their `after`.
-//   - Requests keep Kuma's header `Accept`, which asks for HTML first.
-//   - Kuma searches JSON without its blanks and escapes. So a keyword such as `{"healthy":true}` becomes a pattern that also finds indented
-//     JSON. The notes list the monitors whose keyword may still give another result.
-//   - Kuma: A JSON query that retries only after a wrong status gets no `for`.
-//   - A certificate or a domain that expires soon is a warning as early as in Kuma.
-//   - blackbox_exporter: A module that prefers IPv4 gets `-4`, since the exporter reports a failure of IPv4 even if IPv6 works.
-//   - blackbox_exporter: A dialogue that starts TLS becomes `check_cert --starttls`.
-//   - blackbox_exporter: Expressions in CEL are converted if they compare fields with values.
-//   - A parent waits no longer than the quickest check behind it, because it would suppress nothing otherwise. A note names each `for` that
-//     was shortened.
-//   - Identical checks of a host become one check, with all their recipients, the shortest interval and the shortest `for`.
-//   - Upptime: a site with a URL becomes a check with Upptime's defaults: three redirects, the statuses 2xx and 3xx, and 60 s.
-//   - Upptime: `check: tcp-ping`, `check: ws` becomes `check_tcp`, `check_websocket`.
-//   - Upptime: `check: ssl` becomes `check_cert --insecure`, which fails seven days before the certificate expires.
-//   - Upptime: degraded: `maxResponseTime`, `__dangerous__body_degraded` and the like becomes a warning. A site that is also down is DOWN,
-//     where Upptime may say degraded.
-//   - Upptime: `workflowSchedule.uptime` becomes `interval`; by default 5m.
-//   - For `dmonitor compare`, reports up to 15 minutes apart are the same outage, because other tools repeat a check before they notify
-//     anybody.
+// Identical checks of a host become one check, with all their recipients, the shortest interval and the shortest `for`. A parent waits no
+// longer than the quickest check behind it, because it would suppress nothing otherwise.
+//
+// Gatus compares texts, so a condition on 5 also accepts "5". A suite becomes one web check, which notifies the recipients of all its
+// requests.
+//
+// Nagios' check_ping counts a loss that reaches a limit, and ours a loss above it. So 20% may become 19%. What is left of
+// first_notification_delay after the retries becomes the recipients' `after`.
+//
+// Kuma searches JSON without its blanks and escapes. So a keyword such as {"healthy":true} becomes a pattern that also finds indented JSON.
+//
+// A module of blackbox_exporter that prefers IPv4 gets -4, because the exporter reports a failure of IPv4 even if IPv6 works.
+//
+// A site of Upptime keeps Upptime's defaults. If it is both degraded and down, it is DOWN here, although Upptime may say degraded.
 package imports

@@ -49,23 +49,19 @@
 // An alert that is open can't be refused any more, and the mailers need its first and last deliveries. If these take more than their
 // share, its source gets no more room, but they stay.
 //
-// # What senders see
+// # Repetitions and late copies
 //
-//   - An alert whose `startsAt` is over a minute later than its last repetition is a new outage, and replaces the old one.
-//   - For 4 minutes after a resolve, a firing that began before the resolve may be a late copy. It waits, and opens the alert if no further
-//     resolve comes: after a minute if its node had received the resolve itself, and otherwise after six.
-//   - A repetition with a lower severity leaves an outage as it is.
-//   - An alert is known by its file and its fingerprint, `dedup_key`, `alias`, `id` or `alert_uid`. For the last two the host counts, too;
-//     for a listed member of a group, all its labels. A resolve with a host also ends a firing of that id that named none.
-//   - A change of `expire` also counts for open alerts. The time starts again when dmonitor, its majority or the node that got the last
-//     repetition was away.
-//   - Limits for each file, and for all people together: 2,000 open alerts, and 5,000 new ones in 24 hours; as many warnings besides.
-//     Beyond them: One overflow outage, or warning, says how many more there are at least. It notifies again at ten times as many, at the
-//     next alert after an acknowledgement, and within a minute if further recipients miss alerts: once for each, and at most once a minute.
-//     It ends when there is room again, and the further alerts are resolved or none has come for an hour. Without `recipients`, the
-//     operators and whoever has missed alerts are notified.
-//   - Limits in the history: 5,000 ended alerts; 16 MiB of records of notifications; 16 MiB of reminders and acknowledgements. Beyond them:
-//     The sender with the most loses its oldest, an hour after their end at the earliest. If that is not enough, this sender may have only
-//     50 open alerts, and 100 new ones. Open alerts keep about 1 KiB for each recipient; beyond 48 MiB, they can push out older records of
-//     the checks' notifications.
+// If a firing says that it began over a minute after the alert's last repetition, it opens a new outage, which replaces the old one.
+//
+// Suppose a firing arrives within 4 minutes after a resolve, but began before it. It may be a late copy, so it waits for another resolve.
+// If none comes, it opens the alert: after a minute if its node has received the first resolve itself, and otherwise after six.
+//
+// Repetitions may be lost while dmonitor, its majority or the node that got the last one is away. So the time until an alert expires starts
+// again afterwards.
+//
+// # Overflow
+//
+// One overflow outage stands for the alerts beyond a sender's limit. It notifies again when they are ten times as many, at the next alert
+// after an acknowledgement, and when further recipients miss alerts. It ends when there is room again, and those alerts are resolved or
+// none has come for an hour.
 package alert

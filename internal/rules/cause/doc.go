@@ -18,19 +18,11 @@
 // same, its conclusion gives way only to a better one, or to evidence against it (diagnosis.go). The stages of a recovery
 // replace it, too, so the end of the outage brings it back (ending.go).
 //
-// # What people read
+// Lost pings count only if several runs lose some, on each failing node that pings. Answers and losses count for ten minutes. Routers limit
+// how often they answer, so no sentence blames a router that a trace has passed in that time.
 //
-//   - After a new address, a further sentence says what the nodes see there. If the check has lately worked with changing addresses, as
-//     with a CDN, and gets a wrong answer, that answer comes first.
-//   - If the name has several addresses, a further sentence names the one that fails, with its status or its TLS fault. If the check only
-//     reads, the nodes then try the others in the background, every eight minutes. The sentence then says "192.0.2.8 answered when it was
-//     last tried". Try that address yourself before you rely on it.
-//   - If hosts with one address or behind one router fail together: "14 hosts failed in the same minute. All are behind 198.51.100.1." When
-//     many hosts fail, the nodes trace only some of them, so there may be more.
-//   - Lost pings count if several runs lose some, and each failing node that pings does. Answers and losses count for ten minutes.
-//   - An outage stays open while its check is blind, or the nodes have no majority. If too few nodes report DOWN then, `why`, `outages` and
-//     the page begin the sentence with "Seen earlier, but not confirmed now".
-//   - A node runs four traces at once, starts about one a second, and drops traces that have waited for 30 s. Routers limit how often they
-//     answer, so dmonitor doesn't blame a router that a trace passed in the last ten minutes. Proxies, targets of redirects and loopback
-//     addresses are never traced.
+// When many hosts fail, the nodes trace only some of them. So a router may have more failed hosts behind it than a sentence says.
+//
+// An outage stays open while its check is blind, or the nodes have no majority. If too few nodes report DOWN then, people read that the
+// cause was seen earlier, but isn't confirmed now.
 package cause

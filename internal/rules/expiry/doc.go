@@ -9,8 +9,5 @@
 //   - A credential that was made for a day or less gets no warning.
 //   - A credential that is used all the time changes the record once an hour.
 //
-// # Replacements
-//
-// The warning ends when a new credential is used, for half of its life at least, and comes back if somebody uses the old one before its
-// end.
+// A replacement ends the warning for at least half of its own life.
 package expiry

@@ -10,8 +10,6 @@
 //
 // The package is pure.
 //
-// # What counts
-//
-// A change damages a sender even if only some of its alerts are affected. Suppose its alerts go to a rota, and a new rule sends those with
-// `team: shop` only to a chat: those alerts lose the rota. If a sender names no recipients, the patterns in `alert.d` count as well.
+// A change damages a sender even if it affects only some alerts. Suppose the alerts go to a rota, and a new rule sends those with `team:
+// shop` only to a chat. Those alerts lose the rota. If a sender names no recipients, the patterns in alert.d count as well.
 package guard

@@ -8,11 +8,7 @@
 //   - The daily digest also lists the outages that were too short for their `for` (ShortOutages).
 //   - An incident manager gets one incident for each finding, and its end if and after it got the beginning (View.Incidents).
 //
-// # Incidents for warnings
-//
-//   - dmonitor resolves the incident when the warning ends or turns into an outage, which has its own incident. A warning that comes back
-//     gets a new incident.
-//   - The incident is resolved even if you have changed `warnings` or `hosts`, or if a fault left it unknown whether the incident was
-//     opened. Keep the recipient's file until then: the file says how to reach the service.
-//   - At most 2,000 such incidents are open at each incident manager. Further warnings wait.
+// An incident is resolved when its warning ends or becomes an outage, even if the recipient's `warnings` or `hosts` have changed. That
+// needs the recipient's file, which says how to reach the service. At most 2,000 incidents are open at each incident manager, and further
+// warnings wait.
 package digest

@@ -25,25 +25,15 @@
 // A cover may begin after somebody has got the usual notice of an outage. The caller reports each such notice with Notified, and the
 // outage then counts as known.
 //
-// # Rare cases of reminders, short outages, parents and flapping
+// # While an outage waits
 //
-//   - `dmonitor unack` undoes an acknowledgement: reminders start again, at once if a reminder is due.
-//   - A reminder that falls into a silence, maintenance or an outage of all parents comes afterwards. Reminders and escalations about one
-//     host share a message, and may wait up to 17 s for each other.
-//   - What if the majority is lost? `for` is ignored, also for an outage that is already waiting: whoever is on duty then is notified after
-//     about 40 s. A node that is cut off from the others does the same.
-//   - What if I acknowledge an outage that waits because of `for`? Nobody is notified. After "Remind me", people are notified when both
-//     that time and the wait are over.
-//   - What if I edit `for` during an outage? The new value applies at once, unless people were already notified.
-//   - What if a host's outage is seen before its parent's? All nodes check the parents before anybody is notified. If a parent is up, the
-//     wait is one run of its plugin. If no parent replies, the wait is usually 10 s, and 20 s at most.
-//   - What if the parent keeps failing, and nobody hears of it? Outages that are too short for its `for` hold back the host's notification
-//     for the host's own `for` and one more run at most. Short outages of a silenced parent do so for 30 minutes.
-//   - If the fourth outage was sent without a majority, the fifth brings `FLAPPING`.
-//   - What if the hours of all recipients are over, such as `2026-12-24 18:00 to 2026-12-26 09:00`? The hours are ignored, so that somebody
-//     is notified. `dmonitor validate` reports such hours.
-//   - What if I add or edit a file during an outage? The new file applies to the outage. But somebody who would have been due more than a
-//     day before the edit gets only reminders.
+// An edit of `for` applies at once to an outage that waits. If somebody acknowledges that outage, nobody is notified. After "Remind me",
+// people are notified when both that time and the wait are over. Without a majority, `for` is ignored.
+//
+// Suppose a parent keeps failing, each time too briefly for its `for`. That delays the host's notification by at most the host's own `for`
+// and one more run. Short outages of a silenced parent delay it by up to 30 minutes.
+//
+// A reminder that is due under a cover comes when the cover ends.
 package quiet
 
 import "time"

@@ -21,16 +21,11 @@
 //   - No measurement tells a real FAIL from that of a plugin with a time limit of its own, and its words don't either. If other processes
 //     push it over that limit again and again, a FAIL counts in the end. The alternative is a busy node that never reports an outage.
 //
-// # What people see of an overload
+// # What an overload costs
 //
-//   - Each source and each editor gets an equal share of a node's slots (`DMONITOR_CONCURRENCY`) and processor time, and divides that share
-//     among its plugins. Unused shares go to the others.
-//   - If many hosts hang: 99 % of the checks that take less than a second still start within a tenth of their interval. dmonitor may stop a
-//     slow run and repeat it later, so a plugin can be started twice for one check. This needs three slots or more.
-//   - If a check can't start within its interval: Its result is unknown. Such checks take turns, so their outages and recoveries can be
-//     minutes late. `dmonitor status` names the cause.
-//   - If a plugin runs out of time because it waited for a processor: Its result is unknown (on Linux). The next run gets a longer
-//     `DMONITOR_TIMEOUT`, up to ten minutes, so a host that hangs is still DOWN.
-//   - If a plugin fails after such a wait: The plugin may have hit a time limit of its own. So the first FAIL is unknown, or the first ten
-//     after a wait of over a second. Take your limits from `DMONITOR_TIMEOUT`.
+// A run that was stopped is repeated, so a plugin may start twice for one job. A check that can't start within its interval is unknown.
+// Such checks take turns, so their outages and recoveries can be minutes late.
+//
+// On Linux, a run is also unknown if it times out because it has waited for a processor. If the plugin reports FAIL after such a wait, the
+// first FAIL is unknown, or the first ten if it has waited for over a second.
 package admit

@@ -19,16 +19,13 @@
 // MaxStuck of them no more plugins are started. When SIGKILL ends the prober itself, Linux kills the plugins too, except
 // their children and those that are setuid; elsewhere they run to their own end.
 //
-// # Verdicts and self-tests
+// # The word FAIL
 //
-//   - Only visible text counts. Empty lines, colours and other terminal escape sequences, byte order marks, zero-width characters and
-//     punctuation may come before `FAIL`: `[FAIL] no route` and `FAIL: no route` are fails. UTF-16, as Windows tools write it, is read as
-//     text. `FAILED`, `FAIL-SAFE`, the count `FAIL:0` and `"FAIL" not found` are no fails.
-//   - Java: A runtime that can't start is unknown, in spite of its exit code 1.
-//   - `check_ping` and similar plugins need a right that a node may lack: `CAP_NET_RAW`, `net.ipv4.ping_group_range`, or a setuid bit that
-//     `NoNewPrivileges` disables. If all nodes lacked that right, they would agree that everything is down. So each node tries
-//     `check_ping`, `check_icmp` and `check_fping` on 127.0.0.1: at its start, once an hour, and every 30 s while the plugin fails this
-//     test.
-//   - A plugin fails the test if it lacks the right, or if its setuid bit or file capabilities have no effect. A ping plugin other than the
-//     included one also fails by reporting FAIL, unless `net.ipv4.icmp_echo_ignore_all` is set.
+// Only visible text counts, also in UTF-16. Empty lines, colours and punctuation may come first, so "[FAIL] no route" is a fail. FAILED,
+// FAIL-SAFE and the count FAIL:0 are not.
+//
+// # Self-tests
+//
+// A ping needs a right that a node may lack. If all nodes lacked it, they would agree that everything is down. So each node tries
+// check_ping, check_icmp and check_fping on 127.0.0.1: at its start, once an hour, and every 30 s while the plugin fails this test.
 package plugin

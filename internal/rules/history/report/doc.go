@@ -12,11 +12,9 @@
 //
 // # Accuracy
 //
-//   - Response times count only when the check was up: minimum, median, 95th percentile and maximum. The median and the percentile are
-//     accurate to 3 % or half a millisecond.
-//   - A node that dies or restarts loses no figures. Without a majority, the figures wait on each node for a day.
-//   - The table and the list of outages both come from the summaries' `downtimes`. An outage's length may differ by a second or so from the
-//     times of its events. The list says if a part of an outage was blind or not monitored.
-//   - A check has at most 64 `downtimes` in a month; beyond that, neighbours are joined. The length of each outage is then an estimate, as
-//     it is on days that were stored without `downtimes`.
+// Response times count only while the check was up. Their median and 95th percentile are accurate to 3 % or half a millisecond.
+//
+// The length of an outage comes from the summaries' downtimes, so it may differ from its events by about a second. A check has at most 64
+// downtimes in a month, and beyond that neighbours are joined. The lengths are then estimates, as on days that were stored without
+// downtimes.
 package report

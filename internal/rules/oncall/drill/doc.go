@@ -6,12 +6,10 @@
 //
 // A drill is no outage. It has no notices, no deliveries and no fallback, and it needs a majority.
 //
-// # A drill during an outage, and reminders
+// Outages come first. A drill doesn't dial while the phone has an outage that isn't acknowledged. If an outage needs the same step during a
+// drill's call, dmonitor hangs up, and calls about the outage. While a phone has both, the reply OK acknowledges nothing, and the person
+// gets the codes.
 //
-//   - If your phone also has a real outage, OK acknowledges nothing, and you get the codes. OK works again for messages that come after you
-//     have answered the drill, or 35 minutes after its start.
-//   - Outages come first. A drill doesn't dial while your phone has an outage that isn't acknowledged. If an outage needs the same step
-//     during a drill's call, dmonitor hangs up, and calls you about the outage a few seconds later.
-//   - The reminder before her turn suggests a drill after 90 days, after a drill or one of its steps failed, and when her steps have
-//     changed. It notices new settings, such as a phone number, only while the cluster key stays the same.
+// The reminder before her turn suggests a drill after 90 days, after a failure, and when her steps have changed. It notices a new setting,
+// such as a phone number, only while the cluster key stays the same.
 package drill

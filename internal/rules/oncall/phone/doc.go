@@ -6,22 +6,13 @@
 // An answered call covers only what its voice has named. One more call follows for the rest of the storm. A call counts
 // only if its outages are acknowledged (verdict.go), and an SMS only until Twilio reports that it has failed (sms.go).
 //
+// A call waits 5 s for more outages. If Ann misses it, further outages of that storm share her tries, and then go to her next step.
+//
 // # Replies by SMS
 //
-//   - The reply is `OK`, and the only unacknowledged message is a call that rang out, or an SMS that stayed in Twilio's queue: that
-//     acknowledges nothing. dmonitor replies with what is down, and its code.
-//   - The reply is `OK`, and the only unacknowledged message was sent just after it: the same, if the phone has had a message about another
-//     outage within a day.
-//   - A call with `answers: no`, or about a problem of dmonitor itself, is no such message. A message up to a minute after the reply is,
-//     because clocks differ.
+// A bare OK must not acknowledge an outage that Ann hasn't heard of. Suppose the only open message is a call that rang out, or an SMS that
+// is still in Twilio's queue. Then OK acknowledges nothing, and dmonitor replies with what is down, and its code.
 //
-// # Calls
-//
-//   - `dmonitor status` lists a missed call as `NOT SENT` until somebody else is reached, a later call of hers counts, or the outage is
-//     acknowledged, silenced or over. Her own mail isn't enough. A call that didn't get through stays listed.
-//   - A storm is one call, or two. The call waits 5 s for more outages, of any host. The voice names three hosts or alerts, and counts the
-//     rest. If all break in the same place, the voice says where. After you press 1, it offers later outages. If some still aren't
-//     acknowledged, one more call follows a minute after the first.
-//   - If Ann misses a call, dmonitor doesn't begin anew for further outages of the same storm. They share her tries, and then go to her
-//     next step.
+// Clocks differ, so OK may also mean a message that is dated up to a minute after it. But if the phone has had a message about another
+// outage within a day, Ann may mean that one, and she gets the code instead.
 package phone
