@@ -524,10 +524,12 @@ type AppliedCheck struct {
 type Audience struct {
 	// Counts It is missing while the numbers are unknown.
 	Counts *struct {
-		SetAside     int `json:"set_aside"`
-		Subscribed   int `json:"subscribed"`
-		Unconfirmed  int `json:"unconfirmed"`
-		WaitingMails int `json:"waiting_mails"`
+		// Failing The mail account of the page gets no mail out.
+		Failing      *bool `json:"failing,omitempty"`
+		SetAside     int   `json:"set_aside"`
+		Subscribed   int   `json:"subscribed"`
+		Unconfirmed  int   `json:"unconfirmed"`
+		WaitingMails int   `json:"waiting_mails"`
 	} `json:"counts,omitempty"`
 	MailsPerMinute int    `json:"mails_per_minute"`
 	Page           string `json:"page"`

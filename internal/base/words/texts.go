@@ -63,6 +63,7 @@ const (
 	SignupLeave       Key = "signup_leave"
 	SignupLeaveText   Key = "signup_leave_text"
 	SignupLeft        Key = "signup_left"
+	SignupLeftFormer  Key = "signup_left_former"
 	SignupMailText    Key = "signup_mail_text"
 	SignupMailIgnore  Key = "signup_mail_ignore"
 	SignupMailWhy     Key = "signup_mail_why"
@@ -234,8 +235,8 @@ var texts = map[Key]text{
 		"Diese Seite kann keine weiteren Abonnenten aufnehmen. Sie können stattdessen ihrem Feed folgen.",
 	},
 	SignupBadLink: {
-		"This link isn't valid. Copy all of it from our email.",
-		"Dieser Link ist ungültig. Kopieren Sie ihn vollständig aus unserer E-Mail.",
+		"This link isn't valid. Copy all of it from our latest email.",
+		"Dieser Link ist ungültig. Kopieren Sie ihn vollständig aus unserer neuesten E-Mail.",
 	},
 	SignupExpired: {
 		"This link has expired. Enter your address to get a new one.",
@@ -250,6 +251,10 @@ var texts = map[Key]text{
 	SignupLeave:     {"Unsubscribe", "Abmelden"},
 	SignupLeaveText: {"Do you want to stop the emails from {title}?", "Möchten Sie keine E-Mails von {title} mehr bekommen?"},
 	SignupLeft:      {"You are unsubscribed, and we have deleted your address.", "Sie sind abgemeldet, und wir haben Ihre Adresse gelöscht."},
+	SignupLeftFormer: {
+		"We have deleted your address from this list, which is no longer in use. If you still get emails, use the link in the latest one.",
+		"Wir haben Ihre Adresse aus dieser Liste gelöscht, die nicht mehr benutzt wird. Falls noch E-Mails kommen, nutzen Sie den Link in der neuesten.",
+	},
 	SignupMailText: {
 		"Somebody has asked us to send the status updates of {title} to this address. If that was you, please confirm within two days.",
 		"Jemand hat die Statusmeldungen von {title} für diese Adresse bestellt. Wenn Sie das waren, bestätigen Sie es bitte innerhalb von zwei Tagen.",

@@ -43,7 +43,8 @@ func (f *Facts) ForSubscribers(page string) []subscriber.Update {
 	m := f.maker(&settings)
 	all := m.bulletins(m.now.Add(-subscriber.EndWithin))
 	latest := map[string]int{}
-	for _, u := range all {
+	for i, u := range all {
+		all[i].WhileOff = m.Subscribers.IsZero() || u.Time.Before(m.Subscribers)
 		latest[u.Topic] = max(latest[u.Topic], u.Number)
 	}
 	return slices.DeleteFunc(all, func(u subscriber.Update) bool { return u.Number < latest[u.Topic] })

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Subscribers get what recipients get, but only the latest of each incident.
@@ -32,5 +33,27 @@ func TestSubscribersGetTheLatestUpdate(t *testing.T) {
 	w.page(105)
 	if all := w.ForSubscribers("shop"); len(all) != 2 || all[0].Topic == all[1].Topic || all[0].Rank > all[1].Rank {
 		t.Errorf("a relapse must neither replace nor overtake the end of the first incident: %+v", all)
+	}
+}
+
+func TestSubscribersGetOnlyWhatIsSaidWhileMailIsOn(t *testing.T) {
+	w := newWorld(t)
+	edit := func(minute int, mail *events.PageMail) {
+		w.Catalog.Pages[0].Mail = mail
+		w.page(minute)
+	}
+	edit(-10, &events.PageMail{})
+	edit(-5, nil)
+	w.down(0, card)
+	edit(5, &events.PageMail{})
+	if u := w.ForSubscribers("shop")[0]; !u.WhileOff {
+		t.Errorf("%s is sent", u.Title)
+	}
+	w.Records["shop"].Subscribers = at(100_000) // A clock was wrong at that edit.
+	w.page(6)
+	w.up(10, card)
+	w.page(20)
+	if u := w.ForSubscribers("shop")[0]; u.WhileOff {
+		t.Errorf("%s is not sent", u.Title)
 	}
 }

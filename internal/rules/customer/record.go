@@ -33,6 +33,7 @@ type Record struct {
 	Covers      []coverage           `json:"covers,omitempty"`
 	Sets        [][]events.Check     `json:"sets,omitempty"`
 	Recipients  map[string]time.Time `json:"recipients,omitempty"` // in lower case: since when each follows the page
+	Subscribers time.Time            `json:"subscribers,omitzero"` // since when it has subscribe: mail; zero: it hasn't
 	Forgotten   time.Time            `json:"forgotten,omitzero"`   // the last entry of the incidents that were dropped
 	Wait        events.Millis        `json:"wait,omitempty"`       // maker.wait when it was written; an older release may drop it
 }
@@ -137,7 +138,7 @@ func (m *maker) advance() {
 	m.shareSets()
 }
 
-// follow notes since when each recipient follows the page. Nobody gets what was said before.
+// follow notes since when each recipient follows the page, and its subscribers. Nobody gets what was said before.
 func (m *maker) follow() {
 	since, all := m.now, map[string]time.Time{}
 	if m.first { // Format 3 has sent what came after the last edit, and the queue remembers that.
@@ -150,6 +151,10 @@ func (m *maker) follow() {
 		}
 	}
 	m.Recipients = all
+	m.Subscribers = moment.Earlier(cmp.Or(m.Subscribers, m.now), m.now) // It is in the future if a clock was wrong.
+	if m.page.Mail == nil {
+		m.Subscribers = time.Time{}
+	}
 }
 
 // forget drops what the page no longer shows.

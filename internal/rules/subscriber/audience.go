@@ -35,6 +35,9 @@ func (a Audience) Text() string {
 	if a.Counts.Waiting > 0 {
 		text += fmt.Sprintf(" Earlier updates still have %s to send.", events.Count(a.Counts.Waiting, "mail"))
 	}
+	if a.Counts.Failing {
+		text += " But its mail account fails now: see dmonitor status."
+	}
 	return text
 }
 

@@ -24,6 +24,8 @@ type Update struct {
 	Topic  string // the same for the updates that replace each other
 	Number int    // is higher for a later one of them
 	Rank   Rank
+
+	WhileOff bool // it is older than the page's subscribe: mail, and may be from a time when the page was private
 }
 
 // Rank says which updates go first.
@@ -76,7 +78,7 @@ func (m *Mailing) Advance(updates []Update, l List, now time.Time) (givenUp int)
 
 // take gives an update its position, unless it has one.
 func (m *Mailing) take(u Update, l List, now time.Time) {
-	next := Position{Topic: u.Topic, Key: u.Key, Number: u.Number, Time: u.Time}
+	next := Position{Topic: u.Topic, Key: u.Key, Number: u.Number, Time: u.Time, Done: u.WhileOff}
 	i := m.index(u.Topic)
 	if i < 0 {
 		if now.Sub(u.Time) < BeginWithin && next.waiting(l, now) > 0 {

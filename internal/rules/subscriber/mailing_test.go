@@ -40,7 +40,7 @@ func (o *office) after(d time.Duration) { o.now = o.now.Add(d) }
 
 func (o *office) say(topic string, number int, rank Rank) {
 	o.updates = slices.DeleteFunc(o.updates, func(u Update) bool { return u.Topic == topic })
-	o.updates = append(o.updates, Update{events.Bulletin{Key: fmt.Sprint(topic, number), Time: o.now}, topic, number, rank})
+	o.updates = append(o.updates, Update{events.Bulletin{Key: fmt.Sprint(topic, number), Time: o.now}, topic, number, rank, false})
 }
 
 func (o *office) answers(outcome Outcome, people string) {
@@ -126,6 +126,20 @@ func TestNobodyGetsThePast(t *testing.T) {
 	o.say("Y", 1, EndedIncident)
 	o.after(BeginWithin)
 	equal(t, "only an end is sent late", o.send(all), "X3a X3b X3c")
+}
+
+func TestWhatWasSaidWhileMailWasOffIsNotSent(t *testing.T) {
+	t.Parallel()
+	o := newOffice("ab")
+	o.say("X", 1, OpenIncident)
+	o.send(1)
+	o.say("X", 2, OpenIncident)
+	o.say("Y", 1, OpenIncident)
+	for i := range o.updates {
+		o.updates[i].WhileOff = true
+	}
+	equal(t, "mails", o.send(all), "")
+	equal(t, "busy", o.Busy(o.list, o.now), false)
 }
 
 func TestOldPositionsAreForgottenButNothingIsRepeated(t *testing.T) {

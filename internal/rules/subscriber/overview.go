@@ -14,12 +14,14 @@ type Tally struct {
 	Aside       int `json:"set_aside"`
 	Unconfirmed int `json:"unconfirmed"`
 	Waiting     int `json:"waiting_mails"`
+
+	Failing bool `json:"failing,omitempty"` // the page's account gets no mail out
 }
 
 // TallyOf counts a list, and the mails that it waits for.
 func TallyOf(l List, m Mailing, now time.Time) Tally {
 	n := l.Counts()
-	return Tally{Subscribed: n.Subscribed, Aside: n.Aside, Unconfirmed: n.Unconfirmed, Waiting: m.Waiting(l, now)}
+	return Tally{Subscribed: n.Subscribed, Aside: n.Aside, Unconfirmed: n.Unconfirmed, Waiting: m.Waiting(l, now), Failing: m.Failure.IsProblem(now)}
 }
 
 // Overview is what an admin sees of a list.

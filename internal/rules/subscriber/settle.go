@@ -7,6 +7,7 @@ import (
 
 const (
 	mostTries = 100 // for one mail, in about a day
+	shortRow  = 3   // so many addresses in a row are set aside at once
 	longRow   = 10  // if so many addresses fail in a row, the account is at fault
 )
 
@@ -43,24 +44,32 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 	}
 	// A server that loses each of its replies must not get the same mail all day.
 	arrived := r.Outcome == Accepted || r.Outcome == Unclear && isRetry
-	// A server without DNS may refuse everybody for good. So a refusal counts only if it comes again, and the server takes the others.
-	refusedAgain := r.Outcome == Refused && retry.Refused && p.othersArrive()
-	switch {
-	case arrived:
+	if arrived {
 		p.Sent++
 		p.Failed = 0
 		m.Failure = Failure{}
-	case r.Outcome == NoMailbox || refusedAgain:
+		return
+	}
+	// A server with wrong settings may refuse everybody for good. So a refusal counts only if it comes again, and the server takes the others.
+	// That a mailbox doesn't exist counts at once, unless the server keeps saying it.
+	refused := r.Outcome == Refused || r.Outcome == NoMailbox
+	refusedAgain := refused && retry.Refused && p.othersArrive()
+	isGone := r.Outcome == NoMailbox && !retry.Refused && p.Failed < shortRow
+	switch {
+	case isGone || refusedAgain:
 		s.Aside[id] = r.Text
 	case retry.Tries+1 >= mostTries:
 		s.GivenUp++
 	default:
 		retry = retry.failed(now)
-		retry.Refused = r.Outcome == Refused
+		retry.Refused = refused
 		p.putOff(id, retry)
-		if !p.othersArrive() {
-			m.Failure = m.Failure.with(r, now)
-		}
+	}
+	if !isRetry {
+		p.Failed++
+	}
+	if !p.othersArrive() {
+		m.Failure = m.Failure.with(r, now)
 	}
 }
 
@@ -69,9 +78,6 @@ func (p *Position) putOff(id ID, retry Retry) {
 		p.Retries = map[ID]Retry{}
 	}
 	p.Retries[id] = retry
-	if retry.Tries == 1 {
-		p.Failed++
-	}
 }
 
 func (p *Position) othersArrive() bool {

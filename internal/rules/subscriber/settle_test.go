@@ -51,6 +51,20 @@ func TestAServerThatRefusesEverybodySetsNobodyAside(t *testing.T) {
 	}
 }
 
+func TestAServerThatKnowsNoMailboxIsAProblem(t *testing.T) {
+	t.Parallel()
+	for _, people := range []string{"a", "abcdef"} {
+		o := newOffice(people)
+		o.answers(NoMailbox, people)
+		o.say("X", 1, OpenIncident)
+		o.send(all)
+		o.after(problemAfter)
+		o.send(all)
+		equal(t, "set aside", o.list.Counts().Aside, min(len(people), shortRow))
+		equal(t, "a problem", o.Failure.IsProblem(o.now), true)
+	}
+}
+
 func TestScatteredFailuresAreNotTheAccounts(t *testing.T) {
 	t.Parallel()
 	for refused, want := range map[string]int{"bcdefghijlm": 11, "bcdefghijlmnopqrst": 0} {
@@ -117,6 +131,8 @@ func TestAFailingAccountKeepsThePositionForAWeek(t *testing.T) {
 	o.send(1)
 	equal(t, "the loss after some days", o.Loss, Loss{})
 	equal(t, "the account is still a problem", o.Failure.IsProblem(o.now), true)
+	before := Audience{Counts: new(TallyOf(o.list, o.Mailing, o.now))}.Text()
+	equal(t, "whoever writes an update is told", strings.Contains(before, "account fails"), true)
 	o.Advance(nil, nil, o.now)
 	equal(t, "without subscribers", o.Failure, Failure{})
 	equal(t, "busy", o.Busy(o.list, o.now), false)

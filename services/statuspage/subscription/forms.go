@@ -99,6 +99,9 @@ func (s *Service) useLink(r *http.Request, v Visit) (site.Answer, int) {
 	if err := s.door.forOwner(r, id, func(ctx context.Context) error { return s.carryOut(ctx, v, id) }); err != nil {
 		return s.failed(v, err, site.Answer{Button: texts.button})
 	}
+	if v.Settings == nil || v.Settings.Mail == nil { // The team may have copied the list to another page.
+		return site.Answer{Text: words.SignupLeftFormer}, http.StatusOK
+	}
 	return site.Answer{Text: texts.done}, http.StatusOK
 }
 

@@ -67,6 +67,8 @@ func TestSubscribeConfirmUnsubscribe(t *testing.T) {
 	step(post(leave).WithContext(gone), 503, subscriber.Counts{})
 	s.add(subscriber.Most)
 	step(form("annika@example.net"), 422, subscriber.Counts{Subscribed: subscriber.Most})
+	s.page.Mail = nil
+	read += s.visit(post(leave), 200)
 	for _, text := range s.page.Words {
 		if !strings.Contains(read, text) {
 			t.Errorf("nobody reads the text %s", text)

@@ -104,6 +104,7 @@ schemas:
           subscribed: {type: integer}
           set_aside: {type: integer}
           unconfirmed: {type: integer}
+          failing: {type: boolean, description: The mail account of the page gets no mail out.}
           waiting_mails: {type: integer}
   Subscriber:
     type: object
