@@ -44,7 +44,9 @@ func (addCmd) Help() string {
 	b.WriteString("Creates a file for each check in hosts.d/HOST of the configuration folder. It changes no file that exists.\n")
 	b.WriteString("If another source has one of the checks, such as an applied folder, it creates nothing.\n\n")
 	b.WriteString("    dmonitor add www.example.com https ping\n")
+	b.WriteString("    dmonitor add https://www.example.com/\n")
 	b.WriteString("    dmonitor add db.example.com backup --expect \"daily 03:00 Europe/Berlin\"\n")
+	b.WriteString("\nWith a URL, a 404 is down. With the tests http and https, it is only a warning.\n")
 	b.WriteString("\nIncluded tests:\n\n")
 	for _, p := range plugins.All() {
 		fmt.Fprintf(&b, "    %-9s %s\n", p.Name, p.Does)

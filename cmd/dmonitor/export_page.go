@@ -19,7 +19,8 @@ type statusPageCmd struct {
 
 // Help is shown under the command's flags.
 func (statusPageCmd) Help() string {
-	return "Any web server or bucket can serve the files. Write them every minute: the page turns grey when it is ten minutes old.\n" +
+	return "The nodes already serve each page of status.d at /status/NAME/. These files are for when all nodes are down.\n" +
+		"Any web server or bucket can serve the files. Write them every minute: the page turns grey when it is ten minutes old.\n" +
 		"A node that doesn't know the current state writes nothing, and the exit code is 3."
 }
 
