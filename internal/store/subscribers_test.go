@@ -118,7 +118,7 @@ func TestStoredListsStayReadable(t *testing.T) {
 	}
 	const mailing = `{"positions":[{"topic":"t","key":"k","number":1,"time":"2026-03-04T05:06:07Z","start":"0a","last":"0b","done":true,` +
 		`"retries":{"0c":{"tries":1,"last":"2026-03-04T05:06:07Z","refused":true}},"retried":true,"sent":2,"failed":3}],` +
-		`"failure":{"since":"2026-03-04T05:06:07Z","text":"t","remedy":"r","certain":true},"loss":{"mails":4,"time":"2026-03-04T05:06:07Z"}}`
+		`"failure":{"since":"2026-03-04T05:06:07Z","text":"t","remedy":"r","certain":true},"loss":{"mails":4,"time":"2026-03-04T05:06:07Z"},"gone":1}`
 	packed, _ := packedJSON(verbatim[string]().encode).encode(mailing)
 	m, err := mailingKind.encoding.decode(packed)
 	if again, _ := marshal(m); string(again) != mailing || err != nil {

@@ -41,10 +41,13 @@ func (f *Facts) ForSubscribers(page string) []subscriber.Update {
 		return nil
 	}
 	m := f.maker(&settings)
+	if m.Subscribers.IsZero() {
+		return nil
+	}
 	all := m.bulletins(m.now.Add(-subscriber.EndWithin))
 	latest := map[string]int{}
 	for i, u := range all {
-		all[i].WhileOff = m.Subscribers.IsZero() || u.Time.Before(m.Subscribers)
+		all[i].WhileOff = u.Time.Before(m.Subscribers)
 		latest[u.Topic] = max(latest[u.Topic], u.Number)
 	}
 	return slices.DeleteFunc(all, func(u subscriber.Update) bool { return u.Number < latest[u.Topic] })

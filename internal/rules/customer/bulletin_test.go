@@ -10,6 +10,7 @@ import (
 // Subscribers get what recipients get, but only the latest of each incident.
 func TestSubscribersGetTheLatestUpdate(t *testing.T) {
 	w := newWorld(t)
+	w.Catalog.Pages[0].Mail = &events.PageMail{}
 	latest := func(minute int) subscriber.Update {
 		t.Helper()
 		w.page(minute)

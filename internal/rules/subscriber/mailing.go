@@ -43,6 +43,7 @@ type Mailing struct {
 	Positions []Position `json:"positions,omitempty"` // in the order in which their updates came
 	Failure   Failure    `json:"failure,omitzero"`
 	Loss      Loss       `json:"loss,omitzero"`
+	Gone      int        `json:"gone,omitempty"` // addresses that were set aside since an update was last accepted
 }
 
 func (m *Mailing) index(topic string) int {
@@ -88,7 +89,8 @@ func (m *Mailing) take(u Update, l List, now time.Time) {
 	}
 	old := m.Positions[i]
 	isNewer := u.Key != old.Key && u.Number > old.Number // This node may not have read the latest one yet.
-	if isNewer {
+	wasTurnedOff := u.Key == old.Key && u.WhileOff && !old.finished()
+	if isNewer || wasTurnedOff {
 		next.Start = cmp.Or(old.Last, old.Start)
 		m.Positions = append(slices.Delete(m.Positions, i, i+1), next) // At the end, so that frequent updates starve no other incident.
 	}
@@ -135,16 +137,16 @@ type Batch struct {
 	To     []Entry
 }
 
-// Next returns the mails to send now, at most so many. An update that has only retries left comes last. The caller has called Advance.
+// Next returns the mails to send now, at most so many. Updates that don't thrive come last. The caller has called Advance.
 func (m *Mailing) Next(updates []Update, l List, most int, now time.Time) (Batch, bool) {
 	if !m.Failure.Since.IsZero() {
 		most = 1
 	}
 	underWay := m.underWay(updates)
-	for _, goesOn := range []bool{true, false} {
+	for _, thrives := range []bool{true, false} {
 		for _, u := range underWay {
 			p := &m.Positions[m.index(u.Topic)]
-			if p.goesOn() != goesOn {
+			if p.thrives() != thrives {
 				continue
 			}
 			if to := p.next(l, most, now); len(to) > 0 {

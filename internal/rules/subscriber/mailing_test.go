@@ -132,6 +132,7 @@ func TestWhatWasSaidWhileMailWasOffIsNotSent(t *testing.T) {
 	t.Parallel()
 	o := newOffice("ab")
 	o.say("X", 1, OpenIncident)
+	o.say("Z", 1, OpenIncident)
 	o.send(1)
 	o.say("X", 2, OpenIncident)
 	o.say("Y", 1, OpenIncident)

@@ -47,6 +47,7 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 	if arrived {
 		p.Sent++
 		p.Failed = 0
+		m.Gone = 0
 		m.Failure = Failure{}
 		return
 	}
@@ -54,10 +55,11 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 	// That a mailbox doesn't exist counts at once, unless the server keeps saying it.
 	refused := r.Outcome == Refused || r.Outcome == NoMailbox
 	refusedAgain := refused && retry.Refused && p.othersArrive()
-	isGone := r.Outcome == NoMailbox && !retry.Refused && p.Failed < shortRow
+	isGone := r.Outcome == NoMailbox && !retry.Refused && m.Gone < shortRow
 	switch {
 	case isGone || refusedAgain:
 		s.Aside[id] = r.Text
+		m.Gone++
 	case retry.Tries+1 >= mostTries:
 		s.GivenUp++
 	default:

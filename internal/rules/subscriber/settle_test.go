@@ -60,9 +60,30 @@ func TestAServerThatKnowsNoMailboxIsAProblem(t *testing.T) {
 		o.send(all)
 		o.after(problemAfter)
 		o.send(all)
+		o.say("X", 2, OpenIncident)
+		o.send(all)
 		equal(t, "set aside", o.list.Counts().Aside, min(len(people), shortRow))
 		equal(t, "a problem", o.Failure.IsProblem(o.now), true)
 	}
+}
+
+func TestScatteredDeadMailboxesAreSetAsideAtOnce(t *testing.T) {
+	t.Parallel()
+	o := newOffice("abcdefg")
+	o.answers(NoMailbox, "abcefg")
+	o.say("X", 1, OpenIncident)
+	o.send(all)
+	equal(t, "set aside", o.list.Counts().Aside, 6)
+}
+
+func TestARefusedTextHoldsUpNoOtherUpdate(t *testing.T) {
+	t.Parallel()
+	o := newOffice("abcdefghijk")
+	o.answers(Denied, "abcdefghijk")
+	o.say("X", 1, OpenIncident)
+	o.say("Y", 1, OpenIncident)
+	o.send(longRow)
+	equal(t, "next", o.send(1), "Y1a")
 }
 
 func TestScatteredFailuresAreNotTheAccounts(t *testing.T) {

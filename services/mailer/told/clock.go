@@ -24,12 +24,12 @@ func isMisdated(t events.Told, now time.Time) bool {
 // decidedAfterSending reports whether the two times of a record contradict each other. Then nobody knows when its event was decided.
 func decidedAfterSending(t events.Told) bool { return isAhead(t.Decided, t.Time) }
 
-// sentAfter reports whether a was sent after b. Records that were dated anew may have the same time, and then their decisions give the order.
+// sentAfter reports whether a was sent after b. If a was dated anew, its time says little, and a later decision counts, too.
 func sentAfter(a, b events.Told) bool {
-	if a.Time.Equal(b.Time) && decidedAfterSending(a) {
-		return a.Decided.After(b.Decided)
-	}
-	return a.Time.After(b.Time)
+	wasDatedAnew := decidedAfterSending(a) || a.Decided.Before(moment.Earliest)
+	sameMoment := a.Time.Sub(b.Time).Abs() <= maxAhead // b may have kept a time that is slightly ahead.
+	decidedLater := wasDatedAnew && sameMoment && a.Decided.After(b.Decided)
+	return decidedLater || a.Time.After(b.Time)
 }
 
 // Dated returns a record as the book keeps it. If its time can't be right, it counts as sent now.

@@ -49,15 +49,18 @@ func TestClockIn1970DatesNothing(t *testing.T) {
 
 // A clock that is set back gives all records the same time. An outage that began again after its end still needs the committed end.
 func TestRedatedRecordsKeepTheirOrder(t *testing.T) {
-	for opened, want := range map[float64]bool{30: false, 90: true} {
+	for _, c := range []struct {
+		opened, setTo float64
+		again         bool
+	}{{30, -3600, false}, {90, -3600, true}, {90, -525, true}} { // In the last case, the end keeps its time.
 		b := New("fra")
 		end := decision(events.Closed, "first", at(60))
 		b.Told(toldBy("nyc", end, false, at(60), "a@example.com"), at(100))
-		b.Told(toldBy("nyc", decision(events.Opened, "other", at(opened)), false, at(opened), "a@example.com"), at(100))
-		b.ClockWasSet(noon.Add(-time.Hour))
+		b.Told(toldBy("nyc", decision(events.Opened, "other", at(c.opened)), false, at(c.opened), "a@example.com"), at(100))
+		b.ClockWasSet(at(c.setTo))
 		committed := eventOf(end)
-		if got := b.undone(committed, "a@example.com", Log{Known: true, Events: []Logged{{ID: committed.ID, Seq: 1}}}); got != want {
-			t.Errorf("opened after %v s: the end is sent again: %v", opened, got)
+		if got := b.undone(committed, "a@example.com", Log{Known: true, Events: []Logged{{ID: committed.ID, Seq: 1}}}); got != c.again {
+			t.Errorf("%+v: the end is sent again: %v", c, got)
 		}
 	}
 }

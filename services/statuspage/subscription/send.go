@@ -25,10 +25,11 @@ func Lease(page string) string { return "subscribers-" + customer.ID(page) }
 // compete takes the lease whenever something is due, until ctx ends. Nobody holds it in between, because each renewal is a write.
 func (p *page) compete(ctx context.Context) error {
 	for p.due.wait(ctx, nil) {
+		s := sender{page: p}
 		turn, end := context.WithCancel(ctx)
 		err := p.o.Bus.HoldLease(turn, Lease(p.name), p.o.Node.Name, leaseLife, func(lease context.Context, _ uint64) error {
 			defer end()
-			(&sender{page: p}).run(ctx, lease)
+			s.run(ctx, lease)
 			return nil
 		})
 		refused := turn.Err() == nil
@@ -36,7 +37,7 @@ func (p *page) compete(ctx context.Context) error {
 		if refused {
 			return err
 		}
-		pause(ctx, othersTurn)
+		s.rest(ctx)
 	}
 	return nil
 }
@@ -48,6 +49,9 @@ type sender struct {
 	account    account
 	hasWritten bool
 	owed       time.Duration // to the updates, before the next link
+
+	failing *events.Catalog // with which the account has failed; nil: it hasn't
+	restFor time.Duration
 }
 
 // Why a sender stops, apart from errors of the bus.
@@ -103,17 +107,20 @@ func (s *sender) send(ctx, lease context.Context, st *state, began time.Time) (e
 	}
 	pause(lease, gap-time.Since(began))
 	if rest > 0 {
-		s.rest(lease, st.catalog, rest)
+		s.failing = st.catalog
+		s.restFor = rest
 		return errors.Join(err, errAccount)
 	}
 	return err
 }
 
-// rest waits, unless somebody edits the configuration, which may correct the account.
-func (s *sender) rest(lease context.Context, failing *events.Catalog, d time.Duration) {
-	ctx, stop := context.WithTimeout(lease, d)
+// rest waits without the lease, since the server may refuse only this node. An edit of the configuration ends a long rest, because it may
+// correct the account.
+func (s *sender) rest(ctx context.Context) {
+	pause(ctx, othersTurn)
+	ctx, stop := context.WithTimeout(ctx, s.restFor)
 	defer stop()
-	for ctx.Err() == nil && s.catalog.Load() == failing {
+	for ctx.Err() == nil && s.catalog.Load() == s.failing {
 		pause(ctx, time.Second)
 	}
 }
