@@ -28,6 +28,9 @@ var ErrUnknown = errors.New("this node doesn't know the current state, so nothin
 // majority: they might replace better ones from another node.
 func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[string][]byte, error) {
 	cat, err := b.Catalog(ctx)
+	if err == nil {
+		err = stillMajority(ctx, b)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
@@ -56,6 +59,17 @@ func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[strin
 		}
 	}
 	return all, nil
+}
+
+// stillMajority returns an error if the majority has just gone. A leader goes on answering for some 15 seconds then, so a successful reading
+// proves nothing. It counts the members first, because Bus.Majority always fails with an operator's credentials.
+func stillMajority(ctx context.Context, b *bus.Bus) error {
+	members, err := b.AskMembers(ctx)
+	missesMost := func(m bus.Member) bool { return 2*len(members) <= len(m.Listed) }
+	if slices.ContainsFunc(members, missesMost) {
+		return b.Majority(ctx)
+	}
+	return err
 }
 
 func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer.Facts, error) {
