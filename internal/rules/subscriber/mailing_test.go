@@ -81,6 +81,7 @@ func TestANewerUpdateGoesOnAndWrapsAround(t *testing.T) {
 	o.say("X", 1, OpenIncident)
 	equal(t, "the first", o.send(2), "X1a X1b")
 	equal(t, "waiting", o.Waiting(o.list, o.now), 3)
+	equal(t, "busy meanwhile", o.Busy(o.list, o.now), true)
 	o.say("X", 2, OpenIncident)
 	o.Advance(o.updates, o.list, o.now)
 	o.say("X", 3, OpenIncident)

@@ -30,6 +30,7 @@ var files = []struct{ name, text, want string }{
 	{"only a phone", "email,phone\na@x.io,1\n,2\n", "{[a@x.io] map[" + string(NotByMail) + ":1]}"},
 	{"dates", "email,Confirmed At,quarantined_at\na@x.io,1.2.26,NULL\nb@x.io,,\nc@x.io,TRUE,46054", "{[a@x.io] map[quarantined:1 unconfirmed:1]}"},
 	{"statuses", "email,state\na@x.io,Active\nb@x.io,unsubscribed\n", "{[a@x.io] map[unsubscribed:1]}"},
+	{"yes and no", "email,unsubscribed,active\na@x.io,no,yes\nb@x.io,yes,yes\nc@x.io,no,no\n", "{[a@x.io] map[unsubscribed:2]}"},
 
 	{"no address", "a@x.io\n\nben\n", `f:3: "ben" is not one mail address`},
 	{"two in a line", "a@x.io, Ben <b@x.io>\n", "f:1: "},
