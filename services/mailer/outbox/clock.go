@@ -193,12 +193,17 @@ func sameDate(a, b time.Time) bool { return !a.IsZero() && a.Sub(b).Abs() < time
 // cameAfter reports whether the sender of a row knew of an earlier row's message when it began. That order needs no clock.
 func (r *row) cameAfter(earlier *row) bool { return sameDate(r.after, earlier.date.Given) }
 
-// asWritten returns a record with the times of this mailer's clock, if its writer's clock was ahead.
+// asWritten returns a record with the times of this mailer's clock, if its writer's clock was ahead. The writer may have copied Since
+// from the record before, so that time stays if it can be right. Otherwise a notice would age each time that it passes between two clocks.
 func (s *State) asWritten(w events.Waiting) events.Waiting {
 	waited := *w.Notice.Waited
 	w.Notice.Waited = &waited
 	if ahead := w.Tried.Sub(s.now); ahead > skew {
-		w.Tried, w.Due, waited.Since = s.now, w.Due.Add(-ahead), waited.Since.Add(-ahead)
+		w.Tried = s.now
+		w.Due = w.Due.Add(-ahead)
+		if moment.Ahead(waited.Since, s.now) {
+			waited.Since = waited.Since.Add(-ahead)
+		}
 	}
 	if w.Notice.Bulletin == nil || waited.Attempts > 0 { // Otherwise it may wait for its recipient's hours.
 		waited.Since = moment.Past(waited.Since, s.now)
@@ -208,7 +213,10 @@ func (s *State) asWritten(w events.Waiting) events.Waiting {
 
 // triedSince returns from when on the attempts of a notice in hand count, if it was first queued at some time. The last attempt comes when
 // GiveUp is reached. So a notice that seems much older has met a wrong clock, or no mailer was running: it gets its day now.
-func (s *State) triedSince(queued time.Time, attempts int) time.Time {
+func (s *State) triedSince(x *story, queued time.Time, attempts int) time.Time {
+	if x.heard.Sub(queued) > fresh { // No notice is older than its story, but a mailer that was frozen hears of that late.
+		queued = x.heard
+	}
 	tooOld := s.now.Sub(queued) > s.Timing.GiveUp+s.Timing.GiveUp/4
 	hadItsAttempts := time.Duration(attempts)*s.Timing.Server >= s.Timing.GiveUp
 	if tooOld && !hadItsAttempts {

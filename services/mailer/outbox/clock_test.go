@@ -139,6 +139,68 @@ func TestRecordOfAWrongClock(t *testing.T) {
 	}
 }
 
+// Two mailers whose clocks differ try a notice in turn. It doesn't age by that, so it arrives when the server is back.
+func TestRetriesBetweenTwoClocks(t *testing.T) {
+	for name, c := range map[string]struct {
+		ahead   time.Duration
+		restart bool // then no mailer has heard the outage begin
+	}{
+		"hours ahead":  {6 * hour, true},
+		"hours behind": {-6 * hour, true},
+		"years ahead":  {1000 * day, true},
+		"years behind": {-1000 * day, true},
+		"a day ahead":  {day, false},
+		"a day behind": {-day, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 2)
+			w.remind(0)
+			w.ahead = map[string]time.Duration{"b": c.ahead}
+			w.b.restart()
+			w.wait(minute)
+			away := w.serverAway()
+			w.down(www)
+			if c.restart {
+				w.restartAll()
+			}
+			w.wait(hour)
+			away.end()
+			w.wait(2 * minute)
+			w.want(ann, "DOWN www/ssh")
+		})
+	}
+}
+
+// A mailer is frozen while others send DOWN and UP by a clock that is ahead. Its own DOWN comes last, whenever it reads of theirs.
+func TestStaleDownAfterDeliveriesOfAFastClock(t *testing.T) {
+	for name, readsFirst := range map[string]bool{"it reads first": true, "it sends first": false} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 2)
+			slow := w.hold(checked, sendTo(ann)).once()
+			w.down(www)
+			w.a.freeze()
+			w.a.deaf = true
+			w.wait(minute)
+			w.up(www)
+			w.wait(minute)
+			w.b.kill()
+			w.misdateDeliveries(6 * hour)
+			last := w.hold(before, func(a Action) bool { return every[ReadRest](a) || every[Find](a) })
+			first := slow
+			if readsFirst {
+				first, last = last, first
+			}
+			w.a.deaf = false
+			w.a.thaw()
+			first.end()
+			w.wait(15 * second)
+			last.end()
+			w.wait(5 * minute)
+			w.want(ann, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh (correction)")
+		})
+	}
+}
+
 // An acknowledged outage stays quiet for a year, and its end goes to exactly those who got its beginning.
 func TestEndOfAnOldOutage(t *testing.T) {
 	for name, end := range map[string]func(*world){

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -129,7 +130,8 @@ func (s *State) missedBeginning(r *row) (e Event, ok bool) {
 	}
 	_, endedUnsent := s.book.Missed(x.topic.check, x.id) // The remarks say so, however old it is or seems.
 	hasRow := slices.ContainsFunc(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
-	missed := s.now.Sub(x.began) < keep || hasRow || endedUnsent
+	isYoung := s.now.Sub(moment.Later(x.began, x.heard)) < keep
+	missed := isYoung || hasRow || endedUnsent
 	if x.opening != nil {
 		return *x.opening, missed
 	}

@@ -233,7 +233,7 @@ func (o *owing) abandoned(x *story) bool {
 // mayBeLast reports whether a row is doubtful, and no other message has surely arrived after it. An incident that isn't in the log, or
 // that was opened again after its end, stays open whatever follows.
 func (o *owing) mayBeLast(line []*row, r *row) bool {
-	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp || r.date.Unknown(o.now) {
+	if r.doubt == nil || o.now.Sub(r.doubt.at) > o.Timing.GiveUp || r.isUndated(o.now) {
 		return false
 	}
 	end, id := closedBy(line, r), uncorrected(r)
@@ -257,6 +257,12 @@ func (o *owing) mayBeLast(line []*row, r *row) bool {
 	})
 }
 
+// isUndated reports whether nobody can say when the doubtful copy of a row's message was sent. Suppose a wrong clock has dated the first
+// copy in the log: this mailer still knows the time of a second one that it has sent, or has heard being sent.
+func (r *row) isUndated(now time.Time) bool {
+	return r.date.Unknown(now) && r.began.IsZero() && r.doubt.heard.IsZero()
+}
+
 // endsToo reports whether the message of an end also ends the incident of another story, if its sender knows of that.
 func (s *State) endsToo(end *row, x *story) bool {
 	_, closes := s.incident(end, nil, true)
@@ -270,6 +276,8 @@ func (s *State) follows(l, r *row) bool {
 	switch {
 	case d.heard.IsZero() && (l.after.Equal(d.at) || l.cameAfter(r) && r.date.Wrong(s.now) && sameDate(d.at, r.at)): // Its sender had heard of that very message.
 		return true
+	case l.date.Unknown(s.now) && l.began.IsZero() && margin > 0: // Its time only says when this mailer has read of it.
+		return false
 	case !d.heard.IsZero() && !l.began.IsZero():
 		return !l.began.Before(moment.Sooner(d.heard, d.at.Add(skew)))
 	case l.by == s.Node && (r.by == s.Node || margin > 0):

@@ -273,7 +273,7 @@ func (s *State) forget(t *topic) (next time.Time) {
 		if x == last && !x.over() {
 			return false
 		}
-		until := cmp.Or(x.ended, x.seen)
+		until := moment.Later(cmp.Or(x.ended, x.seen), x.heard) // To a clock that is ahead, every end looks old.
 		for _, r := range t.rows {
 			if r.story == x {
 				until = moment.Later(until, s.neededSince(r))

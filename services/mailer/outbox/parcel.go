@@ -129,7 +129,9 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 			s.letGo(r, false, 0)
 		default:
 			w := f.Record.Notice.Waited
-			h.notice, h.attempt, h.since = f.Record.Notice, w.Attempts+1, s.triedSince(s.asWritten(*f.Record).Notice.Waited.Since, w.Attempts)
+			h.notice = f.Record.Notice
+			h.attempt = w.Attempts + 1
+			h.since = s.triedSince(r.story, s.asWritten(*f.Record).Notice.Waited.Since, w.Attempts)
 			s.restoreRemark(r, events.Flapping)
 			p.claims++
 			s.claim(r, f.Seq, func(got Result) {

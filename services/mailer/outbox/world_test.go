@@ -51,6 +51,8 @@ type world struct {
 	inbox    []mail
 	attempts int // Sends
 	problems map[string]bool
+
+	ahead map[string]time.Duration // by how much the clock of a node is wrong, from its next start on
 }
 
 type appointment struct {
@@ -67,6 +69,7 @@ type node struct {
 	disk         []events.Told
 	lacks        string // it has no route to this recipient
 	deaf         bool   // it gets no plain messages
+	ahead        time.Duration
 }
 
 // newWorld starts the mailers a, b and c, or fewer, a minute before noon. Without recipients there is ann.
@@ -146,13 +149,13 @@ func (w *world) edit(change func(*events.Contribution)) {
 }
 
 func (w *world) start(name string, disk []events.Told) {
-	n := &node{w: w, disk: disk}
+	n := &node{w: w, disk: disk, ahead: w.ahead[name]}
 	n.State = New(Options{
 		Node: name, Server: "smtp", Flapping: quiet.FlapsAfter, Timing: DefaultTiming, Journal: disk,
 		Traits: func(to string) Traits {
 			return Traits{Apart: to == pager, Incidents: to == pager, NoPauses: to == pager || to == hook, NeedsFile: to == hook}
 		},
-	}, w.now)
+	}, n.clock())
 	w.nodes = append(slices.DeleteFunc(w.nodes, func(o *node) bool { return o.Node == name }), n)
 	*map[string]**node{"a": &w.a, "b": &w.b, "c": &w.c}[name] = n
 	n.give(Configured{w.catalog})
@@ -175,7 +178,7 @@ func (n *node) give(in Input) { n.soon(func() { n.step(in) }) }
 
 func (n *node) step(in Input) {
 	n.trace("<", in)
-	n.Step(in, n.w.now)
+	n.Step(in, n.clock())
 	for _, e := range n.Ready() {
 		n.trace(">", e.Do)
 		n.soon(func() { n.carryOut(e) })
@@ -188,6 +191,16 @@ func (n *node) trace(arrow string, what any) {
 	if _, dull := what.(Present); *trace && !dull {
 		fmt.Printf("%v %s %s %T %+v\n", n.w.now.Sub(noon), n.Node, arrow, what, what)
 	}
+}
+
+func (n *node) clock() time.Time { return n.w.now.Add(n.ahead) }
+
+// nextTick is Next by the world's clock.
+func (n *node) nextTick() time.Time {
+	if at := n.Next(); !at.IsZero() {
+		return at.Add(-n.ahead)
+	}
+	return time.Time{}
 }
 
 func (n *node) runs() bool { return !n.frozen && !n.dead }
@@ -236,7 +249,7 @@ func (w *world) wait(d time.Duration) {
 		}
 		for _, n := range w.nodes {
 			if n.runs() {
-				next = moment.Sooner(next, n.Next())
+				next = moment.Sooner(next, n.nextTick())
 			}
 		}
 		if next.After(w.now) {
@@ -246,7 +259,7 @@ func (w *world) wait(d time.Duration) {
 		}
 		for _, n := range w.nodes {
 			if n.runs() {
-				n.now = w.now // This is all that the Ticks of each second would have done.
+				n.now = n.clock() // This is all that the Ticks of each second would have done.
 			}
 		}
 		if next.After(end) {
@@ -257,7 +270,7 @@ func (w *world) wait(d time.Duration) {
 			w.todo, w.agenda = append(w.todo, w.agenda[0].do), w.agenda[1:]
 		}
 		for _, n := range w.nodes {
-			if at := n.Next(); n.runs() && !at.IsZero() && !at.After(w.now) {
+			if at := n.nextTick(); n.runs() && !at.IsZero() && !at.After(w.now) {
 				n.give(Tick{})
 			}
 		}
