@@ -47,6 +47,7 @@ func (w *World) planStep(n *node, at time.Time, wrongBy time.Duration) {
 		w.logf("the clock of %s is set, and is now wrong by %v", n.name, wrongBy)
 		n.wrongBy = wrongBy
 		w.misdated.set(slices.ContainsFunc(w.nodes, func(n *node) bool { return n.wrongBy != 0 }), w.now)
+		w.yearsAhead.set(slices.ContainsFunc(w.nodes, func(n *node) bool { return n.wrongBy > year }), w.now)
 		w.disturb()
 	})
 }

@@ -36,6 +36,20 @@ func (j *judge) misreadsHours(x *story, to string) bool {
 	return timed && j.misdated.touch(x.decided, x.from) && j.misdated.touch(x.until.Add(-j.patience), x.until)
 }
 
+// misreadsTurn reports whether somebody in the rota isn't on call at a moment, and a wrong clock may have dated a story in another turn.
+func (j *judge) misreadsTurn(x *story, to string, at time.Time) bool {
+	place := slices.Index(inRota, to)
+	return place >= 0 && j.team(at).onCall(at) != place && j.misdated.touch(x.decided, x.from)
+}
+
+// mayLookExpired reports whether a mailer has started during a story, and a clock was so far ahead before some moment that the story's
+// deliveries seemed to have expired.
+func (j *judge) mayLookExpired(x *story, by time.Time) bool {
+	meanwhile := func(at time.Time) bool { return at.After(x.decided.Add(-unsure)) && at.Before(by) }
+	started := slices.ContainsFunc(j.nodes, func(n *node) bool { return slices.ContainsFunc(n.starts, meanwhile) })
+	return started && j.yearsAhead.touch(x.decided, by)
+}
+
 // nobodyIsFlooded judges promise 11: nothing repeats without end.
 func (j *judge) nobodyIsFlooded() {
 	j.boxes(func(b box, lines []*line) {

@@ -91,7 +91,7 @@ func (j *judge) findGap(x *story, to string, works func(from, until time.Time) (
 			promise, what := j.blame(x, to, t)
 			return &gap{promise, to, x, t, what}, excuse
 		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+j.patienceOf(to)+closely:
-			return &gap{3, to, x, t, "no reminder"}, excuse
+			return &gap{3, to, x, t, "no reminder"}, cmp.Or(excuse, when(j.misreadsTurn(x, to, t), wrongTurn))
 		}
 	}
 	return nil, noLimit

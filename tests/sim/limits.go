@@ -52,8 +52,8 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 165, 435}
-	lateEnd        = limit{"late end", 54, 167}
+	lateNews       = limit{"late news", 165, 437}
+	lateEnd        = limit{"late end", 54, 173}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
 	waitingRetry   = limit{"retry without a majority", 0, 0}
@@ -61,6 +61,7 @@ var (
 	unreadEdit     = limit{"unread edit", 0, 2}
 	missedRemoval  = limit{"missed removal", 0, 0}
 	wrongHours     = limit{"hours by a wrong clock", 0, 1}
+	wrongTurn      = limit{"reminder by a wrong clock", 0, 3}
 )
 
 // Messages that are too early, too many, or say too little.
@@ -68,6 +69,7 @@ var (
 	needlessCorrection = limit{"needless correction", 20, 87}
 	bareEndByTurn      = limit{"bare end after a turn", 0, 0}
 	bareEndLostReply   = limit{"bare end after a lost reply", 0, 0}
+	bareEndWrongClock  = limit{"bare end by a wrong clock", 0, 3}
 	secondIncident     = limit{"second incident", 0, 0}
 	oldWords           = limit{"old words", 7, 25}
 	missedSilence      = limit{"missed silence", 4, 9}

@@ -165,7 +165,12 @@ func (j *judge) pairs(b box, l *line, lines []*line) {
 		return k.turn && !k.Ends && (k.began.After(x.since) && k.began.Before(x.until) || l.turn)
 	}
 	unclear := j.firstAttempt(x, func(m *message) bool { return m.to == b.to && m.unclear })
-	if l.Ends && !j.excused(when(slices.ContainsFunc(lines, meanwhile), bareEndByTurn), when(unclear != nil, bareEndLostReply)) {
+	excuse := cmp.Or(
+		when(slices.ContainsFunc(lines, meanwhile), bareEndByTurn),
+		when(unclear != nil, bareEndLostReply),
+		when(j.mayLookExpired(x, l.began), bareEndWrongClock),
+	)
+	if l.Ends && !j.excused(excuse) {
 		j.broken(2, b.to, b.topic, l.arrived, "%s of %s goes to somebody who never got its beginning", l.state(), l.story)
 	}
 }

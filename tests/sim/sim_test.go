@@ -337,6 +337,14 @@ var failedOnce = []uint64{
 	78118012, 78118077, 78118137,
 	// A message by turn was dated by a clock that was ahead. The mailers ignored its record, so no end followed.
 	74673342,
+	// A notice aged by six hours each time that it passed between two clocks, and was given up after a minute.
+	77066829,
+	// To a clock that was years ahead, an outage that had just begun seemed too old for WAS DOWN.
+	74675175,
+	// A mailer whose clock was years ahead forgot an outage that had just ended, and sent its DOWN by turn.
+	74676285, 74676925,
+	// The judge lacked the limits of a reminder and of a bare end by a wrong clock.
+	70300091, 74676671, 74673422, 74674925, 74675797,
 }
 
 // The stories that once broke a rule break none.

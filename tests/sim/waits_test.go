@@ -24,6 +24,8 @@ func TestStoriesWithForThatFailedOnce(t *testing.T) {
 		108693588,
 		// A turn had reached one recipient, so the other one never heard of an outage that ended before the majority was back.
 		100003439,
+		// A stale DOWN got no correction, because a clock that was ahead had dated its first copy.
+		108267656,
 	} {
 		for _, f := range New(s).Run() {
 			t.Errorf("seed %d: %s", s, f)
