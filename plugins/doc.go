@@ -137,11 +137,12 @@
 //
 // If a check fails at one address, the node repeats it with --each-address every eight minutes, to learn whether the others work. That run
 // has no result. It must be harmless, so the node never repeats a check that logs in, uses a proxy, or sends a secret, a body or an unusual
-// header or method.
+// header or method. The lists are in repeatable.go.
 //
 // # A broken domain or a broken resolver
 //
 // A node with a dead resolver gets the same replies as for a broken domain, and must abstain. So if a lookup fails or is slow, the plugin
 // asks each resolver again. Before and after that, it asks for random names that no cache can have, under the host's top-level domain and
-// under .com. The check fails if one resolver answers those, and none knows an address for the host.
+// under .com. The check fails if one resolver answers those, and none knows an address for the host. Runs share the random names, so with
+// the default timeout a resolver gets at most about four a second for each top-level domain.
 package plugins

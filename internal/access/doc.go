@@ -28,12 +28,13 @@
 // appears in another source.
 //
 // With single sign-on, a person's own file counts instead of her groups, unless the file is new and has a mistake. The rights of several
-// groups add up.
+// groups add up. The client secret goes in the header, and in the form if the provider refuses that.
 //
 // Each node counts failed logins and changes for itself.
 //
 // # Wrong clocks
 //
 // Suppose the clock shows a time before the node's last run. A revocation with that date would miss newer tokens. So the command revokes
-// until the last run, and exits with 1. If the clock is before 2020 and no last run is known, the command writes nothing.
+// until the last run, and exits with 1. If the clock is before 2020 and no last run is known, the command writes nothing. With a clock
+// before 2020, no command issues a token or credentials, unless a running node knows a better time.
 package access

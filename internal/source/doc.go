@@ -17,6 +17,6 @@
 // If a folder such as hosts.d is emptied, a file stays in force only if no other node or applied folder has it. So a quick fix that
 // somebody deletes doesn't override git. Removing single files makes no old source.
 //
-// An old source gives up a file as soon as another source has it. It stays while its own copy is newer and differs, or while it alone lists
-// a host in a group.
+// An old source gives up a file as soon as a running node or an applied folder has the same edit or a newer one. The old source stays while
+// its own copy is newer and differs, or while it alone lists a host in a group.
 package source

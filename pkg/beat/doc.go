@@ -31,4 +31,6 @@
 //
 // While a job is excused, a run with a rid and no end is a warning. If other runs succeed, it becomes an outage one `runtime` after the
 // silence or maintenance. After an outage of the parents, nobody waits for that run's end, which may be lost.
+//
+// After `nodes forget`, a job that used the forgotten node gets one more turn to report to another node.
 package beat

@@ -95,6 +95,6 @@
 // hour or another restart, it believes any date from 2020 on.
 //
 // A node that starts alone can't tell a fast clock from a long pause, so it dates outages by its clock. Statistics and monthly reports then
-// wait up to an hour for NTP. If two nodes differ by over an hour and no third one decides, they wait for 12 hours, and the node with the
-// earlier clock stores them.
+// wait up to an hour for NTP. If two nodes differ by over an hour and no third one decides, statistics and reports wait for 12 hours, and
+// the node with the earlier clock stores them.
 package bus

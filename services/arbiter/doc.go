@@ -53,6 +53,6 @@
 //
 // # Rounds that can't be replayed
 //
-// A round is lost if it has more than 256 KiB of input, or if its node dies or restarts before storing it. Of the rounds without an outage,
-// each node stores 4,000 at once, and then one every two minutes.
+// A round can't be replayed if its input needs more than 256 KiB, if its node restarts after deciding, or if its node dies before storing
+// it. Of the rounds without an outage, each node stores 4,000 at once, and then one every two minutes.
 package arbiter

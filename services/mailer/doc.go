@@ -34,11 +34,12 @@
 //
 // A storm begins with the fourth host or alert in quick succession. It is over when nothing has come during a pause, and for 10 s after it.
 // An alert with a new name skips the pause, at most five times in a storm. If the node that should end a pause has died, another one does
-// so 15 s later. Without a majority there are no pauses.
+// so 15 s later. Without a majority there are no pauses. DOWN and UP notifications that were waiting are then sent within about a minute,
+// unless all nodes have restarted.
 //
 // # Removed recipients
 //
 // If the file of an included channel is removed, its notifications are given up after a minute. If the file comes back, the channel hears
-// of the outages that still last, and of the end of those that it knew. Mail addresses and programs need no file, so they are tried for a
-// day.
+// of the outages that still last, and of the end of those that it knew. STEADY is tried for a day. Mail addresses and programs need no
+// file, so they are tried for a day.
 package mailer

@@ -21,7 +21,8 @@
 // Lost pings count only if several runs lose some, on each failing node that pings. Answers and losses count for ten minutes. Routers limit
 // how often they answer, so no sentence blames a router that a trace has passed in that time.
 //
-// When many hosts fail, the nodes trace only some of them. So a router may have more failed hosts behind it than a sentence says.
+// When many hosts fail, the nodes trace only some of them. So a router may have more failed hosts behind it than a sentence says. Proxies,
+// targets of redirects and loopback addresses are never traced.
 //
 // An outage stays open while its check is blind, or the nodes have no majority. If too few nodes report DOWN then, people read that the
 // cause was seen earlier, but isn't confirmed now.

@@ -9,5 +9,5 @@
 //   - A credential that was made for a day or less gets no warning.
 //   - A credential that is used all the time changes the record once an hour.
 //
-// A replacement ends the warning for at least half of its own life.
+// A team may replace a token every week. So the warning about a replacement begins after half of its life at the earliest.
 package expiry

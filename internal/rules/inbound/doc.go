@@ -11,12 +11,17 @@
 // A group's severity counts only for members that have none. If the members' severities differ, it counts for no member.
 //
 // If the sender has cut a group's list, a missing member doesn't end. One more alert, with only the labels of the whole group, says how
-// many are missing.
+// many are missing. It wakes people unless the sender says that the whole group is a warning.
+//
+// The alert for a webhook that max_alerts has cut ends as REMOVED when the listed alerts are resolved, although others may still fire.
 //
 // # Unclear resolves
 //
 // A resolve without a host is refused if its id is open on several hosts. A resolve for db1 is accepted, but doesn't end the alert of
-// db1.example.com. Its reply says where the id is open.
+// db1.example.com. Its reply says where the id is open. A resolve with a host also ends a firing of that id that named none.
+//
+// After a restart without a majority, a resolve or a new priority may get 503 until the node can read which alerts are open. A firing
+// doesn't wait for that.
 //
 // # Edits while an alert is open
 //

@@ -34,6 +34,8 @@
 // and one more run. Short outages of a silenced parent delay it by up to 30 minutes.
 //
 // A reminder that is due under a cover comes when the cover ends.
+//
+// Only outages of which somebody was notified count towards flapping. If the fourth was sent without a majority, the fifth brings FLAPPING.
 package quiet
 
 import "time"

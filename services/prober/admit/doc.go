@@ -23,9 +23,13 @@
 //
 // # What an overload costs
 //
+// If many hosts hang, 99 % of the checks that take under a second still start within a tenth of their interval. That needs three slots or
+// more.
+//
 // A run that was stopped is repeated, so a plugin may start twice for one job. A check that can't start within its interval is unknown.
 // Such checks take turns, so their outages and recoveries can be minutes late.
 //
-// On Linux, a run is also unknown if it times out because it has waited for a processor. If the plugin reports FAIL after such a wait, the
-// first FAIL is unknown, or the first ten if it has waited for over a second.
+// On Linux, a run is also unknown if it times out because it has waited for a processor. The next job gets a longer timeout, up to ten
+// minutes, so a host that hangs is still DOWN. If the plugin reports FAIL after such a wait, the first FAIL is unknown, or the first ten if
+// it has waited for over a second.
 package admit

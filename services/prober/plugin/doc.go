@@ -27,5 +27,9 @@
 // # Self-tests
 //
 // A ping needs a right that a node may lack. If all nodes lacked it, they would agree that everything is down. So each node tries
-// check_ping, check_icmp and check_fping on 127.0.0.1: at its start, once an hour, and every 30 s while the plugin fails this test.
+// check_ping, check_icmp and check_fping on 127.0.0.1: at its start, once an hour, and every 30 s while the plugin fails this test. A
+// plugin of such a name in the configuration's own folder isn't tried, because it may be anything.
+//
+// A plugin fails the test if it lacks the right, or if its setuid bit or file capabilities have no effect. A ping plugin other than the
+// included one also fails by reporting FAIL, unless net.ipv4.icmp_echo_ignore_all is set.
 package plugin

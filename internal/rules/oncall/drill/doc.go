@@ -8,7 +8,7 @@
 //
 // Outages come first. A drill doesn't dial while the phone has an outage that isn't acknowledged. If an outage needs the same step during a
 // drill's call, dmonitor hangs up, and calls about the outage. While a phone has both, the reply OK acknowledges nothing, and the person
-// gets the codes.
+// gets the codes. OK works again for messages that come after she has answered the drill, or 35 minutes after its start.
 //
 // The reminder before her turn suggests a drill after 90 days, after a failure, and when her steps have changed. It notices a new setting,
 // such as a phone number, only while the cluster key stays the same.

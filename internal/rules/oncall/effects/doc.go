@@ -7,6 +7,6 @@
 //
 // If an edit leaves nobody on call, everybody in the rota who isn't away is notified, because each outage wakes them then.
 //
-// Whoever gains time on call also hears of it by a second channel, in case the first is broken. That is mail if possible, and never a call,
-// an SMS, an incident manager, a webhook or MQTT.
+// Whoever gains time on call also hears of it by a second channel, in case the first is broken. That is mail, unless mail is her first
+// channel or she has none. It is never a call, an SMS, an incident manager, a webhook or MQTT.
 package effects
