@@ -66,7 +66,7 @@ func TestHelpHasGroups(t *testing.T) {
 
 // The most used commands print an example, and their examples fit in 80 columns.
 func TestHelpHasExamples(t *testing.T) {
-	const mostUsed = "status why outages try silence report add checks validate apply plugin ack oncall whom notify alert backup"
+	const mostUsed = "status why outages try silence report add checks validate apply plugin ack oncall whom notify alert backup setup"
 	for name := range strings.FieldsSeq(mostUsed) {
 		examples := strings.Join(helpExample.FindAllString(helpIn80Columns(t, name), -1), "\n")
 		if !strings.Contains(examples, "dmonitor "+name) {

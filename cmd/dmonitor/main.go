@@ -112,7 +112,9 @@ const description = `dmonitor monitors hosts. It reports an outage only when two
 
 Checks and recipients are files in /etc/dmonitor. Environment variables configure the process: see "dmonitor run --help".
 
-To see it at work: dmonitor demo`
+To see it at work: dmonitor demo
+
+The manual is in the folder docs, which the package installs as /usr/share/doc/dmonitor.`
 
 // exitError ends the program with an exit code, but without a message, because the command has printed everything.
 type exitError int

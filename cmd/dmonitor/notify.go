@@ -114,7 +114,8 @@ func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, er
 		all = oncall.Staff(catalog)
 	}
 	if len(all) == 0 {
-		return nil, hintError{errors.New("no recipient is configured, so nobody is notified"), "create a file such as alert.d/you@example.com"}
+		hint := `create a file such as alert.d/you@example.com; if you have one, "dmonitor validate" says what is wrong with it`
+		return nil, hintError{errors.New("no recipient is configured, so nobody is notified"), hint}
 	}
 	if len(c.Recipients) == 0 {
 		return all, nil

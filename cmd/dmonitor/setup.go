@@ -44,8 +44,11 @@ type setupCmd struct {
 // Help is shown under the command's flags.
 func (setupCmd) Help() string {
 	return "It logs in with ssh, uses sudo where needed, prints a plan, and asks:\n\n" +
-		"    dmonitor setup root@tokyo.example.com root@fra.example.com ann@nyc.example.com \\\n" +
-		"      --notify you@example.com --smtp smtp://mail.example.com\n\n" +
+		"    dmonitor setup root@tokyo.example.com root@fra.example.com \\\n" +
+		"      ann@nyc.example.com --notify you@example.com \\\n" +
+		"      --smtp smtp://mail.example.com \\\n" +
+		"      --release https://packages.example.com/dmonitor\n\n" +
+		"Without --release or --package, it installs this very program.\n" +
 		"It changes only what is missing, so you can always run it again: with a longer list to add a node, or with an empty machine\n" +
 		"under an old name to replace one. A node that is only missing in the list is never removed.\n" +
 		"If all nodes are lost, --restore BACKUP --key-file FILE brings the cluster back. See docs/operations/backup.md.\n" +
