@@ -61,7 +61,8 @@ func (k publicKey) verify(ctx context.Context, dir string) (string, error) {
 	case endedKey.Match(status):
 		return "", fmt.Errorf("the key %s has expired or was revoked; %s", k.file, getKey)
 	case !isGood || signer == nil:
-		return "", fmt.Errorf("%s has no valid signature of the key %s; if that is the right key, %s", sumsFile, k.file, distrust)
+		return "", fmt.Errorf("%s has no valid signature of the key %s; your copy may be outdated, so %s; if that doesn't help, %s",
+			sumsFile, k.file, getKey, distrust)
 	}
 	return string(signer[1]), nil
 }
