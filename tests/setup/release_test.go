@@ -18,6 +18,7 @@ func TestRelease(t *testing.T) {
 	p := publish(t)
 	t.Run("parameters", p.needsParameters)
 	t.Run("sums", p.hasSignedSums)
+	t.Run("manual", p.verifiesByHand)
 	t.Run("apt", p.installsWithApt)
 	t.Run("docker", p.runsInDocker)
 	t.Run("arm64", p.runsOnARM)
@@ -29,6 +30,9 @@ func TestRelease(t *testing.T) {
 func (p *published) needsParameters(t *testing.T) {
 	p.refuses(t, makeRelease+"none RELEASE_URL= IMAGE= SIGNING_KEY=", "set RELEASE_URL", "set IMAGE", "set SIGNING_KEY")
 	p.refuses(t, makeRelease+"good IMAGE=registry.invalid/dmonitor:1 SIGNING_KEY=stranger", "without a tag", "set SIGNING_KEY", "good exists")
+	p.refuses(t, makeRelease+"none BASE_IMAGE=oci:$PWD/missing", "can't get oci:", "nothing was built")
+	p.run(t, "skopeo --override-arch arm64 copy oci:base oci:only-arm")
+	p.refuses(t, makeRelease+"none BASE_IMAGE=oci:$PWD/only-arm", "isn't for amd64", "nothing was built")
 }
 
 // hasSignedSums: the sums cover every file but the signatures, and the SBOMs describe the released programs.
@@ -36,6 +40,15 @@ func (p *published) hasSignedSums(t *testing.T) {
 	p.run(t, `cd good; cmp ../key.gpg dmonitor.gpg; gpgv --keyring ../key.gpg SHA256SUMS.sig SHA256SUMS; sha256sum -c SHA256SUMS
 		diff <(find * -type f | sort) <((cut -c67- SHA256SUMS; ls InRelease SHA256SUMS*) | sort)`)
 	p.run(t, `for a in amd64 arm64; do grep $(sha256sum $a/dmonitor | cut -c-64) good/sbom/$a/dmonitor.cdx.json; done`)
+}
+
+// verifiesByHand: the manual's command accepts the release, but not once the key is revoked.
+func (p *published) verifiesByHand(t *testing.T) {
+	const verify = `HOME=$PWD; cd good; sh -c "$(sed -n '/^gpgv /,/sha256sum/p' "$root/docs/operations/verifying.md")"`
+	p.run(t, "cp key.gpg dmonitor.gpg; "+verify, "_amd64.deb: OK")
+	p.run(t, `mkdir -m 700 revoked; other="gpg --homedir revoked --batch --no-autostart"; $other --import key.gpg
+		sed 's/^:-/-/' gnupg/openpgp-revocs.d/*.rev | $other --import; $other --export >dmonitor.gpg`)
+	p.refuses(t, verify, "Signature made")
 }
 
 func (p *published) installsWithApt(t *testing.T) {
@@ -120,10 +133,11 @@ func (p *published) isReproducible(t *testing.T) {
 	p.run(t, "umask 077; TZ=Asia/Kathmandu "+makeRelease+"again; diff good/SHA256SUMS again/SHA256SUMS")
 }
 
-// hasChart: Helm finds the chart by the index, and the chart names the image of the archive.
+// hasChart: Helm finds the chart by the index, also at another address, and the chart names the image of the archive.
 func (p *published) hasChart(t *testing.T) {
 	name := p.run(t, `tar -xOf good/*.oci.tar index.json | jq -r '.manifests[0].annotations["org.opencontainers.image.ref.name"]'`, "registry.invalid/dmonitor:")
 	p.run(t, `helm() { env -i HOME=$PWD "$HELM" "$@"; }
-		helm repo add dmonitor $url/good/helm
+		mv good moved; trap 'mv moved good' EXIT
+		helm repo add dmonitor $url/moved/helm
 		helm template dmonitor dmonitor/dmonitor --devel --set apply.enabled=false`, `image: "`+name+`"`)
 }
