@@ -76,6 +76,7 @@ func (s *State) redateStory(x *story) {
 func (s *State) redateRow(r *row) {
 	r.seen, r.began, r.rang = s.past(r.seen), s.past(r.began), s.past(r.rang)
 	r.since, r.tried = s.past(r.since), s.past(r.tried)
+	r.offered = s.past(r.offered)
 	before := r.at
 	r.at = r.date.At(s.now)
 	switch d := r.doubt; {
@@ -213,9 +214,9 @@ func (s *State) asWritten(w events.Waiting) events.Waiting {
 
 // triedSince returns from when on the attempts of a notice in hand count, if it was first queued at some time. The last attempt comes when
 // GiveUp is reached. So a notice that seems much older has met a wrong clock, or no mailer was running: it gets its day now.
-func (s *State) triedSince(x *story, queued time.Time, attempts int) time.Time {
-	if x.heard.Sub(queued) > fresh { // No notice is older than its story, but a mailer that was frozen hears of that late.
-		queued = x.heard
+func (s *State) triedSince(r *row, queued time.Time, attempts int) time.Time {
+	if r.offered.Sub(queued) > fresh { // A clock is wrong. A smaller difference may be that this mailer was frozen.
+		queued = r.offered
 	}
 	tooOld := s.now.Sub(queued) > s.Timing.GiveUp+s.Timing.GiveUp/4
 	hadItsAttempts := time.Duration(attempts)*s.Timing.Server >= s.Timing.GiveUp

@@ -143,7 +143,7 @@ func TestRecordOfAWrongClock(t *testing.T) {
 func TestRetriesBetweenTwoClocks(t *testing.T) {
 	for name, c := range map[string]struct {
 		ahead   time.Duration
-		restart bool // then no mailer has heard the outage begin
+		restart bool // then no mailer has heard the notice being queued
 	}{
 		"hours ahead":  {6 * hour, true},
 		"hours behind": {-6 * hour, true},
@@ -167,6 +167,27 @@ func TestRetriesBetweenTwoClocks(t *testing.T) {
 			away.end()
 			w.wait(2 * minute)
 			w.want(ann, "DOWN www/ssh")
+		})
+	}
+}
+
+// The end of an outage that has lasted a day gets a day of its own.
+func TestRetriesOfALateEndBetweenTwoClocks(t *testing.T) {
+	for _, ahead := range []time.Duration{day, 1000 * day, -day, -1000 * day} {
+		t.Run(ahead.String(), func(t *testing.T) {
+			w := newWorld(t, 2)
+			w.remind(0)
+			w.ahead = map[string]time.Duration{"b": ahead}
+			w.b.restart()
+			w.wait(minute)
+			w.down(www)
+			w.wait(25 * hour)
+			away := w.serverAway()
+			w.up(www)
+			w.wait(hour)
+			away.end()
+			w.wait(2 * minute)
+			w.want(ann, "DOWN www/ssh", "UP www/ssh")
 		})
 	}
 }

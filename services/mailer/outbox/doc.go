@@ -46,7 +46,8 @@
 //     Turns, retries and corrections have no pauses.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
-// times that it has written.
+// times that it has written. A mailer that hasn't heard a notice being queued believes an age of up to 30 hours. So if two clocks are
+// six hours apart, it may try that notice for 18 hours only; if they are a day apart, its first failure may be the last.
 //
 // # Limits
 //

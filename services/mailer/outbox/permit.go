@@ -80,7 +80,7 @@ func (t Task) apply(s *State) {
 	if w := t.Waited; w != nil {
 		h.attempt, h.since = w.Attempts+h.attempt, w.Since
 	}
-	h.since = s.triedSince(r.story, h.since, h.attempt)
+	h.since = s.triedSince(r, h.since, h.attempt)
 	s.take(r, h)
 	if t.Attempt > 1 || r.story.over() {
 		s.restoreRemark(r, events.Flapping)
