@@ -46,10 +46,26 @@ func (w *World) planStep(n *node, at time.Time, wrongBy time.Duration) {
 		w.count("steps of a clock")
 		w.logf("the clock of %s is set, and is now wrong by %v", n.name, wrongBy)
 		n.wrongBy = wrongBy
+		n.clockSteps = append(n.clockSteps, clockStep{w.now, wrongBy})
 		w.misdated.set(slices.ContainsFunc(w.nodes, func(n *node) bool { return n.wrongBy != 0 }), w.now)
-		w.yearsAhead.set(slices.ContainsFunc(w.nodes, func(n *node) bool { return n.wrongBy > year }), w.now)
 		w.disturb()
 	})
+}
+
+// clockStep says from when on a wall clock was wrong by how much.
+type clockStep struct {
+	at      time.Time
+	wrongBy time.Duration
+}
+
+// wrongAt returns by how much the node's clock was wrong at a moment.
+func (n *node) wrongAt(at time.Time) time.Duration {
+	for _, step := range slices.Backward(n.clockSteps) {
+		if !step.at.After(at) {
+			return step.wrongBy
+		}
+	}
+	return 0
 }
 
 func (w *World) noteDecision(event string) {

@@ -36,18 +36,27 @@ func (j *judge) misreadsHours(x *story, to string) bool {
 	return timed && j.misdated.touch(x.decided, x.from) && j.misdated.touch(x.until.Add(-j.patience), x.until)
 }
 
-// misreadsTurn reports whether somebody in the rota isn't on call at a moment, and a wrong clock may have dated a story in another turn.
+// misreadsTurn reports whether somebody in the rota isn't on call at a moment, and a wrong clock showed another turn when a story began.
 func (j *judge) misreadsTurn(x *story, to string, at time.Time) bool {
-	place := slices.Index(inRota, to)
-	return place >= 0 && j.team(at).onCall(at) != place && j.misdated.touch(x.decided, x.from)
+	t := j.team(at)
+	intoTurn := x.decided.Sub(start) % t.shift
+	showedAnother := func(n *node) bool {
+		shown := intoTurn + n.wrongAt(x.decided)
+		return shown < 0 || shown >= t.shift
+	}
+	return slices.ContainsFunc(j.nodes, showedAnother) && t.offDuty(to, at)
 }
 
-// mayLookExpired reports whether a mailer has started during a story, and a clock was so far ahead before some moment that the story's
-// deliveries seemed to have expired.
-func (j *judge) mayLookExpired(x *story, by time.Time) bool {
-	meanwhile := func(at time.Time) bool { return at.After(x.decided.Add(-unsure)) && at.Before(by) }
-	started := slices.ContainsFunc(j.nodes, func(n *node) bool { return slices.ContainsFunc(n.starts, meanwhile) })
-	return started && j.yearsAhead.touch(x.decided, by)
+// looksExpired reports whether a mailer has started during a story, and its clock was years ahead at the end. To that mailer the story's
+// deliveries seem to have expired. That is no excuse towards somebody who was owed the beginning.
+func (j *judge) looksExpired(x *story, end *line) bool {
+	meanwhile := func(at time.Time) bool { return at.After(x.decided.Add(-unsure)) && at.Before(end.began) }
+	isMisled := func(n *node) bool { return n.wrongAt(x.until) > year && slices.ContainsFunc(n.starts, meanwhile) }
+	if !slices.ContainsFunc(j.nodes, isMisled) {
+		return false
+	}
+	owed, _ := j.owedAtOnce(x, end.to)
+	return !owed
 }
 
 // nobodyIsFlooded judges promise 11: nothing repeats without end.

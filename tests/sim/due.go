@@ -91,10 +91,14 @@ func (j *judge) findGap(x *story, to string, works func(from, until time.Time) (
 			promise, what := j.blame(x, to, t)
 			return &gap{promise, to, x, t, what}, excuse
 		case remind > 0 && t.Sub(later(l.arrived, dueSince)) > remind+j.patienceOf(to)+closely:
-			return &gap{3, to, x, t, "no reminder"}, cmp.Or(excuse, when(j.misreadsTurn(x, to, t), wrongTurn))
+			g = &gap{3, to, x, t, "no reminder"}
+			if !j.misreadsTurn(x, to, t) {
+				return g, excuse
+			}
+			dueSince = never // She is owed reminders again when she is on call.
 		}
 	}
-	return nil, noLimit
+	return g, when(g != nil, wrongTurn)
 }
 
 // blame returns which promise is broken if somebody's last message isn't about an outage.

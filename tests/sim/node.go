@@ -40,6 +40,7 @@ type record struct {
 	unfound    map[string]bool      // notices about which its last question is
 	unread     map[string]time.Time // when no copy of the log has last answered about a check or a trouble
 	starts     []time.Time
+	clockSteps []clockStep
 	killed     spans   // it was down, and hadn't stopped properly
 	diskless   spans   // its disk failed
 	stood      spans   // it was frozen

@@ -168,7 +168,7 @@ func (j *judge) pairs(b box, l *line, lines []*line) {
 	excuse := cmp.Or(
 		when(slices.ContainsFunc(lines, meanwhile), bareEndByTurn),
 		when(unclear != nil, bareEndLostReply),
-		when(j.mayLookExpired(x, l.began), bareEndWrongClock),
+		when(j.looksExpired(x, l), bareEndWrongClock),
 	)
 	if l.Ends && !j.excused(excuse) {
 		j.broken(2, b.to, b.topic, l.arrived, "%s of %s goes to somebody who never got its beginning", l.state(), l.story)

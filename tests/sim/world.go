@@ -49,8 +49,7 @@ type World struct {
 	wrongClocks bool                 // wall clocks are set, in both directions
 	decisions   map[string]time.Time // with such clocks: when each event was really decided first
 	misdated    spans                // and when any of them was wrong
-	yearsAhead  spans
-	roundPause  time.Duration // until a fallback that everybody has missed begins again
+	roundPause  time.Duration        // until a fallback that everybody has missed begins again
 
 	nodes []*node
 	hosts []*host
