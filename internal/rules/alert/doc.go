@@ -65,6 +65,6 @@
 // after an acknowledgement, and when further recipients miss alerts. It ends when there is room again, and those alerts are resolved or
 // none has come for an hour. If the sender's file has no recipients, the overflow goes to the operators and to whoever has missed alerts.
 //
-// An ended alert stays in the history for an hour at least. Open alerts keep about 1 KiB for each recipient. Beyond 48 MiB, they can push
-// out older records of the checks' notifications.
+// An ended alert stays in the history for an hour at least. Open alerts keep about 1 KiB for each recipient. If they fill the log of
+// deliveries, they push out older records of the checks' notifications.
 package alert

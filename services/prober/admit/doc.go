@@ -24,7 +24,7 @@
 // # What an overload costs
 //
 // If many hosts hang, 99 % of the checks that take under a second still start within a tenth of their interval. That needs three slots or
-// more.
+// more, besides the reserve.
 //
 // A run that was stopped is repeated, so a plugin may start twice for one job. A check that can't start within its interval is unknown.
 // Such checks take turns, so their outages and recoveries can be minutes late.

@@ -9,6 +9,6 @@
 // # Short outages
 //
 // An outage is short if it has ended by itself within 10 minutes. An alert that a person has closed, or that was removed from the history,
-// is not short. The report tries values of `for` from 30s to 10m on those. Every real outage would wait that long, too. So it suggests the
-// shortest value that spares at least three quarters of what the best one does. A heartbeat check gets no advice.
+// is not short. The report tries values of `for` from 30s to 10m on the short outages. Every real outage would wait that long, too. So it
+// suggests the shortest value that spares at least three quarters of what the best one does. A heartbeat check gets no advice.
 package shifts
