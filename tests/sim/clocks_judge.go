@@ -39,6 +39,9 @@ func (j *judge) misreadsHours(x *story, to string) bool {
 // misreadsTurn reports whether somebody in the rota isn't on call at a moment, and a wrong clock showed another turn when a story began.
 func (j *judge) misreadsTurn(x *story, to string, at time.Time) bool {
 	t := j.team(at)
+	if t.crew != nil { // Its turns have no fixed length, and its clocks are right.
+		return false
+	}
 	intoTurn := x.decided.Sub(start) % t.shift
 	showedAnother := func(n *node) bool {
 		shown := intoTurn + n.wrongAt(x.decided)
