@@ -175,7 +175,8 @@ func onDisk(b *testing.B, dir string) bool {
 	b.Helper()
 	var fs unix.Statfs_t
 	must(b, unix.Statfs(dir, &fs))
-	return fs.Type != unix.TMPFS_MAGIC
+	const tmpfs = 0x01021994 // Package unix names it only for Linux.
+	return fs.Type != tmpfs
 }
 
 // ownCopy copies a program, so that a setup shares its pages with no other. Under another name than dmonitor, it would start
