@@ -13,9 +13,12 @@ import (
 const (
 	opensAt, parentOpensAt, closesAt = 5 * time.Second, 11 * time.Second, 52 * time.Second
 	answersAfter                     = 15 * time.Second
-	windowAt, silenceAt              = 25 * time.Second, 28 * time.Second
+	windowEndsAt, silenceEndsAt      = 25 * time.Second, 28 * time.Second
 	hoursBeginAt, hoursEndAt         = 31 * time.Second, 34 * time.Second
 	swapBeginsAt, swapEndsAt         = 37 * time.Second, 41 * time.Second
+
+	// Until 21 s after an outage has opened, it is chance whether a mailer takes it for covered from its beginning.
+	coverBeginsAt = 46 * time.Second
 )
 
 const (
@@ -72,8 +75,9 @@ func setChecks(d dice, c *events.Contribution) {
 }
 
 func setWaits(d dice, c *events.Contribution) {
+	const odd = time.Second / 2 // Short outages add up, and must not reach `for` at the very moment at which one ends.
 	for i := range c.Checks {
-		c.Checks[i].For = d.minutes(0, 0, 2, 5)
+		c.Checks[i].For = events.Millis(oneOf(d, 0, 0, 2*time.Minute+odd, 5*time.Minute+odd))
 	}
 	c.Inbound[0].For = d.minutes(0, 0, 3)
 }
@@ -92,7 +96,7 @@ func setParents(d dice, c *events.Contribution) {
 
 func setMaintenance(d dice, c *events.Contribution) {
 	for i := range c.Hosts {
-		c.Hosts[i].Windows, c.Hosts[i].Planned = oneOf(d, nil, []events.Window{d.window(windowAt, windowAt)}), longAgo
+		c.Hosts[i].Windows, c.Hosts[i].Planned = oneOf(d, nil, []events.Window{d.window(coverBeginsAt, windowEndsAt)}), longAgo
 	}
 }
 

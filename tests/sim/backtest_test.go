@@ -10,12 +10,11 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 	"github.com/dmonitor/dmonitor/services/mailer/rerun"
 )
 
-var pastSeed = flag.Uint64("past", 0, "try only this edit on its past")
+var pastSeed = flag.Uint64("past", 0, "try only this edit on its past, and print both worlds")
 
 // leeway is by how much real mailers may be earlier or later than a trial says: they have latencies, and take turns to claim what waits.
 const leeway = 3 * time.Second
@@ -103,11 +102,13 @@ func (e *examiner) examine() {
 			continue
 		}
 		sofar := len(e.wrongs)
-		e.compare(name+", with A", e.messages(was, name), before[name])
-		e.compare(name+", with B", e.messages(would, name), after[name])
+		withA := comparison{e.a, &f, e.messages(was, name), before}
+		withB := comparison{e.b, &f, e.messages(would, name), after}
+		e.compare(name+", with A", withA.said, before[name])
+		e.compare(name+", with B", withB.said, after[name])
 		e.examineChange(&report, name, before[name], after[name])
 		e.stats["compared"]++
-		if len(e.wrongs) > sofar && (isCloseCall(was, name) || isCloseCall(would, name)) {
+		if len(e.wrongs) > sofar && (isCloseCall(was, name) || isCloseCall(would, name) || differByTies(withA, withB)) {
 			e.stats["close calls"]++
 			e.wrongs = e.wrongs[:sofar]
 		}
@@ -118,29 +119,6 @@ func (e *examiner) examine() {
 	if same.Changed+len(same.People)+len(same.Unknown) > 0 {
 		e.wrong("the same files make a difference: %s", same.Lines())
 	}
-}
-
-// isCloseCall reports whether latencies decide about the messages of a failure. Somebody is due just as it ends, or together with another
-// check of its host: then either may be the one whose message waits.
-func isCloseCall(r backtest.Run, name string) bool {
-	i := slices.IndexFunc(r.Stories, func(s backtest.Story) bool { return nameOf(s.Check, s.Opened) == name })
-	if i < 0 {
-		return false
-	}
-	this := &r.Stories[i]
-	saysDownNear := func(s *backtest.Story, at time.Time, within time.Duration) bool {
-		return slices.ContainsFunc(s.Messages, func(m backtest.Message) bool { return m.Kind != backtest.End && m.Time.Sub(at).Abs() <= within })
-	}
-	for _, other := range r.Stories {
-		isSibling := other.Check.Host == this.Check.Host && other.Check != this.Check
-		isTogether := func(m backtest.Message) bool {
-			return m.Kind != backtest.End && saysDownNear(this, m.Time, batch.DefaultWaits.Follow+leeway)
-		}
-		if isSibling && slices.ContainsFunc(other.Messages, isTogether) {
-			return true
-		}
-	}
-	return saysDownNear(this, this.Closed, leeway)
 }
 
 // isUnknowable reports whether B makes an outage of an alert of which A has stored too little.

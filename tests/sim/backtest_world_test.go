@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -59,7 +60,7 @@ func newFate(d dice) (f fate) {
 		f.failures = append(f.failures, failure{when, events.Check{Host: fmt.Sprint("app", i), Test: "slow"}, alert, planAnswers(d, when)})
 	}
 	for i := range d.IntN(3) {
-		when := d.window(silenceAt, silenceAt)
+		when := d.window(coverBeginsAt, silenceEndsAt)
 		s := events.Silence{ID: fmt.Sprint("s", i), Pattern: oneOf(d, "*", "www", "app*"), From: when.From, Until: when.Until, By: "ann"}
 		f.silences = append(f.silences, s)
 	}
@@ -117,6 +118,10 @@ func live(seed uint64, f fate, files events.Contribution) *lived {
 		flapping: quiet.FlapsAfter, agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
 	}
 	w.net.w, w.people.w = w, w
+	if *pastSeed != 0 {
+		w.trace = new(bytes.Buffer)
+		defer func() { fmt.Println(w.Trace()) }()
+	}
 	for i := range 3 {
 		n := newNode(w, i)
 		n.skew = 0
