@@ -215,7 +215,7 @@ func (s *State) asWritten(w events.Waiting) events.Waiting {
 // triedSince returns from when on the attempts of a notice in hand count, if it was first queued at some time. The last attempt comes when
 // GiveUp is reached. So a notice that seems much older has met a wrong clock, or no mailer was running: it gets its day now.
 func (s *State) triedSince(r *row, queued time.Time, attempts int) time.Time {
-	if r.offered.Sub(queued) > fresh { // A clock is wrong. A smaller difference may be that this mailer was frozen.
+	if r.offered.Sub(queued) > fresh { // A smaller difference is no sign of a wrong clock: this mailer may have been frozen.
 		queued = r.offered
 	}
 	tooOld := s.now.Sub(queued) > s.Timing.GiveUp+s.Timing.GiveUp/4

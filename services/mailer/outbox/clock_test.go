@@ -192,6 +192,30 @@ func TestRetriesOfALateEndBetweenTwoClocks(t *testing.T) {
 	}
 }
 
+// A mailer whose clock is a day ahead gets a task, and hears only afterwards that its notice has just been queued.
+func TestTaskOvertakesItsQueueing(t *testing.T) {
+	w := newWorld(t, 1)
+	w.remind(0)
+	w.ahead = map[string]time.Duration{"a": 25 * hour}
+	w.a.restart()
+	w.wait(minute)
+	slow := w.hold(before, every[Find]).once()
+	away := w.serverAway()
+	e := w.decide(www, events.Opened)
+	n := events.Notice{ID: events.NoticeID(e.Outage.Outage, events.Opened, ann), Recipient: ann, Outage: *e.Outage}
+	w.a.deaf = true
+	w.enqueue(n)
+	w.a.deaf = false
+	w.wait(5 * second)
+	w.tell(Queued{n})
+	w.run()
+	slow.end()
+	w.wait(minute)
+	away.end()
+	w.wait(2 * minute)
+	w.want(ann, "DOWN www/ssh")
+}
+
 // A mailer is frozen while others send DOWN and UP by a clock that is ahead. Its own DOWN comes last, whenever it reads of theirs.
 func TestStaleDownAfterDeliveriesOfAFastClock(t *testing.T) {
 	for name, readsFirst := range map[string]bool{"it reads first": true, "it sends first": false} {

@@ -100,15 +100,15 @@
 //   - unread edit: no turn notifies somebody who was added, or put on call, by an edit that no node has read.
 //   - missed removal: a node that has missed the removal of a silence goes by that silence. Nobody may hear of a short outage then.
 //   - hours by a wrong clock: somebody with hours or in a rota may miss an outage that begins and ends while a clock is wrong.
-//   - reminder by a wrong clock: if it dates an outage in another turn of a rota, somebody who isn't on call may get no reminders of it.
+//   - reminder by a wrong clock: if it shows another turn of a rota as an outage begins, somebody who isn't on call may get no reminders.
 //
 // A message may be needless, early, or say too little:
 //
 //   - needless correction: the message before it said the same, but no mailer could tell which had arrived last (promise 1).
 //   - bare end after a turn: an end goes to somebody who got the beginning of another outage of the check by turn (promise 2).
 //   - bare end after a lost reply: an end goes to somebody whose beginning got no reply, and never arrived (promise 2).
-//   - bare end by a wrong clock: to a mailer that starts with a clock years ahead, the deliveries of an open outage seem expired. So the
-//     end goes to everybody who might have got the beginning (promise 2).
+//   - bare end by a wrong clock: if a mailer starts during an outage, and its clock is years ahead at the end, the deliveries seem expired.
+//     So the end goes to everybody who might have got the beginning (promise 2).
 //   - second incident: after a fault, a check that flaps may have two incidents (promise 2).
 //   - missed silence: during or after a fault, a message may be sent in spite of a silence, maintenance or `for` (promise 3).
 //   - unchecked retry: a notice whose first attempt was made during a fault is retried without a new run of its check (promise 4).

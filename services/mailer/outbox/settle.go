@@ -94,6 +94,7 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	for _, r := range slices.Concat(threads...) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
+		h.since = s.triedSince(r, h.since, h.attempt) // Its task may have overtaken the news that it was queued.
 		why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r))
 		inVain := f.InVain
 		if s.isRemoved(r) {
