@@ -43,14 +43,17 @@ type comparison struct {
 	inboxes map[string][]backtest.Notification // about all failures, by name
 }
 
-// differByTies reports whether the trial differs from some worlds, and each difference begins with two things that were due together.
+// differByTies reports whether the trial differs from some worlds, and in each the first difference is between two things that were due
+// together. Any later message about that failure may follow from this one.
 func differByTies(all ...comparison) (differs bool) {
 	for _, c := range all {
-		n, found := c.firstDifference()
-		if found && !c.isTie(n) {
+		if alike(c.said, c.arrived(), leeway) {
+			continue
+		}
+		if n, found := c.firstDifference(); !found || !c.isTie(n) {
 			return false
 		}
-		differs = differs || found
+		differs = true
 	}
 	return differs
 }
@@ -75,6 +78,9 @@ func without(all, others []backtest.Notification) []backtest.Notification {
 func isNear(a, b time.Time) bool { return a.Sub(b).Abs() <= leeway }
 
 func (c comparison) isTie(n backtest.Notification) bool {
+	if n.Kind == backtest.End { // It may be late, but never missing.
+		return c.waitsForAnother(n)
+	}
 	return c.waitsForAnother(n) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n)
 }
 
