@@ -174,6 +174,7 @@ func BenchmarkStep(b *testing.B) {
 					w.down(name)
 					w.wait(5 * second)
 				}
+				w.wait(DefaultTiming.Storm.Longest) // These outages are a storm, so the last ones wait for the end of a pause.
 				b.ReportMetric(float64(cpuTime(b)-began)/outages, "ns/op")
 				w.wantEach(ann, names, "DOWN")
 				with, all := heapInUse(), len(w.a.rows)
