@@ -16,7 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Check is Refused for the nodes on a bus. It takes two seconds if next begins to use a feature, and no time otherwise.
+// Check is Refused for the nodes on a bus. It takes up to two seconds if next begins to use a feature, and no time otherwise.
 func Check(ctx context.Context, b *bus.Bus, next *events.Contribution, inForce []events.Contribution, programs ...string) (confdir.Problems, error) {
 	if !Begins(next, inForce...) {
 		return nil, nil
@@ -28,7 +28,7 @@ func Check(ctx context.Context, b *bus.Bus, next *events.Contribution, inForce [
 	return Refused(next, inForce, WithPrograms(nodes, programs)), nil
 }
 
-// Nodes returns the nodes and probers that are up, and those that may come back, sorted. It takes two seconds.
+// Nodes returns the nodes and probers that are up, and those that may come back, sorted. It takes up to two seconds.
 func Nodes(ctx context.Context, b *bus.Bus) ([]Node, error) {
 	s, err := look(ctx, b)
 	if err != nil {
@@ -55,7 +55,7 @@ func look(ctx context.Context, b *bus.Bus) (s signs, err error) {
 	return s, cmp.Or(err, ctx.Err()) // Whoever listens too briefly misses nodes.
 }
 
-// glance is look without the presences. It takes half a second.
+// glance is look without the presences.
 func glance(ctx context.Context, b *bus.Bus) (s signs, err error) {
 	var group errgroup.Group
 	group.Go(func() (err error) { s.members, err = b.AskMembers(ctx); return err })

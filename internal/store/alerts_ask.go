@@ -14,8 +14,8 @@ import (
 const (
 	// answerWait is how long an intake waits for two arbiters' answers. If only one has come by then, that counts.
 	answerWait = 2 * time.Second
-	// restWait is how long it then waits for the other arbiters. One of them may have died a moment ago.
-	restWait = 200 * time.Millisecond
+	// restWait is how long it then waits for the other arbiters. One of them may be far away and lose a packet, or have died a moment ago.
+	restWait = time.Second
 )
 
 // AlertAnswer is what one arbiter knows about the alerts of some keys.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"slices"
-	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -70,23 +70,18 @@ func (s Beats) Exchange(ctx context.Context, own beat.Answer, awaited []string) 
 		return nil
 	}
 	data, _ := json.Marshal(own) // All of its fields can be encoded.
-	return s.collect(ctx, events.SubjectBeatsTell, data, own.Check, awaited)
+	return collectBeats(s.raw.Ask(ctx, events.SubjectBeatsTell, data), own.Check, awaited)
 }
 
-// askWait is how long nodes get to answer a person.
-const askWait = 500 * time.Millisecond
-
-// Ask returns what the nodes know about a check. It waits half a second, or until the awaited nodes have answered.
+// Ask returns what the nodes know about a check. It waits until the awaited nodes have answered, or all that are up.
 func (s Beats) Ask(ctx context.Context, c events.Check, awaited []string) []beat.Answer {
-	ctx, stop := context.WithTimeout(ctx, askWait)
-	defer stop()
 	data, _ := json.Marshal(c) // two strings
-	return s.collect(ctx, events.SubjectBeatsAsk, data, c, awaited)
+	return collectBeats(s.raw.AskAll(ctx, events.SubjectBeatsAsk, data), c, awaited)
 }
 
-func (s Beats) collect(ctx context.Context, subject string, question []byte, c events.Check, awaited []string) (all []beat.Answer) {
+func collectBeats(answers iter.Seq[[]byte], c events.Check, awaited []string) (all []beat.Answer) {
 	missing := slices.Clone(awaited)
-	for data := range s.raw.Ask(ctx, subject, question) {
+	for data := range answers {
 		if a, err := decode[beat.Answer](data); err == nil && a.Check == c {
 			all, missing = append(all, a), slices.DeleteFunc(missing, func(node string) bool { return node == a.Node })
 		}

@@ -57,11 +57,9 @@ type Reception struct {
 	Stranger Request          `json:"stranger,omitzero"` // the last request with an unknown key
 }
 
-// AskReceptions returns the answers that the nodes give within half a second.
+// AskReceptions returns the answers of the nodes that are up.
 func AskReceptions(ctx context.Context, b *bus.Bus) (all []Reception) {
-	ctx, stop := context.WithTimeout(ctx, askWait)
-	defer stop()
-	for data := range bus.RawOf(b).Ask(ctx, events.SubjectInboundAsk, nil) {
+	for data := range bus.RawOf(b).AskAll(ctx, events.SubjectInboundAsk, nil) {
 		var r Reception
 		if json.Unmarshal(data, &r) == nil {
 			all = append(all, r)

@@ -41,7 +41,7 @@ func Learn(ctx context.Context, b *bus.Bus, r events.StatesRequest) (Known, erro
 	var nodes []events.Presence
 	go func() { // In case that no node answers: this takes longer than the answer.
 		var err error
-		nodes, err = ListenForNodes(listening, b)
+		nodes, err = listen(listening, b)
 		heard <- err
 	}()
 	if s, err := b.AskStates(ctx, r); err == nil {

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -39,25 +41,28 @@ type Node struct {
 	Untrusted  string `json:"-"` // why it and a member can't connect: their cluster keys differ
 }
 
-// ReadNodes asks the members and listens for the probers.
+// ReadNodes asks the nodes and reads the logs, all at the same time.
 func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
-	members, err := b.AskMembers(ctx)
-	if err != nil {
-		return Nodes{}, err
-	}
-	present, err := ListenForNodes(ctx, b)
-	if err != nil {
-		return Nodes{}, err
-	}
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	holder, err := b.LeaseHolder(ctx, events.LeaseScheduler)
+	var members []bus.Member
+	var present []events.Presence
+	var holder string
+	var contributions []events.Contribution
+	var nodesErr, holderErr, configErr error
+	var reading sync.WaitGroup
+	reading.Go(func() { members, present, nodesErr = askNodes(ctx, b) })
+	reading.Go(func() { holder, holderErr = b.LeaseHolder(ctx, events.LeaseScheduler) })
+	reading.Go(func() { contributions, configErr = b.Contributions(ctx) })
+	reading.Wait()
+	if nodesErr != nil {
+		return Nodes{}, nodesErr
+	}
 	v := MergeNodes(members, present, holder)
-	if err != nil {
+	if holderErr != nil {
 		v.Trouble = "the scheduler is not known, because the nodes have no leader; are more than half of the nodes in nodes.txt up?"
 	}
-	contributions, err := b.Contributions(ctx)
-	if err != nil {
+	if configErr != nil {
 		return v, nil // v.Trouble has the reason already
 	}
 	for _, c := range contributions {
@@ -68,6 +73,24 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 	slices.Sort(v.Retired)
 	v.addGone(goneProbers(ctx, b, &v, contributions))
 	return v, nil
+}
+
+// askNodes returns the members and the probers that are up.
+func askNodes(ctx context.Context, b *bus.Bus) (members []bus.Member, present []events.Presence, err error) {
+	var asking errgroup.Group
+	asking.Go(func() (err error) { members, err = b.AskMembers(ctx); return err })
+	asking.Go(func() (err error) { present, err = ListenForNodes(ctx, b); return err })
+	if err := asking.Wait(); err != nil {
+		return nil, nil, err
+	}
+	silentMember := func(p events.Presence) bool {
+		answers := slices.ContainsFunc(members, func(m bus.Member) bool { return m.Name == p.Node })
+		return !answers && bus.RoleOf(p.Node, members) == events.RoleMember
+	}
+	if slices.ContainsFunc(present, silentMember) { // It may have died a moment ago.
+		present, err = listen(ctx, b)
+	}
+	return members, present, err
 }
 
 func (v *Nodes) knows(node string) bool {
@@ -130,11 +153,28 @@ func listedBy(m bus.Member, names map[string]string) (out []string) {
 	return slices.Compact(out)
 }
 
-// listenFor is how long ListenForNodes listens: each announces itself every second.
-const listenFor = 1500 * time.Millisecond
+// ListenForNodes returns the nodes that announce themselves, sorted. An arbiter knows them at once, but counts a node as up for
+// events.PresenceTimeout after its death. Without an arbiter, it takes listenFor.
+func ListenForNodes(ctx context.Context, b *bus.Bus) (nodes []events.Presence, err error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var listening sync.WaitGroup
+	listening.Go(func() { nodes, err = listen(ctx, b) })
+	known, unknown := b.AskStates(ctx, events.StatesRequest{})
+	if unknown != nil {
+		listening.Wait()
+		return nodes, err
+	}
+	stop()
+	listening.Wait()
+	return known.Present, nil
+}
 
-// ListenForNodes collects the nodes that announce themselves.
-func ListenForNodes(ctx context.Context, b *bus.Bus) ([]events.Presence, error) {
+// listenFor is long enough for each node to announce itself, even if a packet is lost on a long line.
+const listenFor = events.PresenceInterval + 800*time.Millisecond
+
+// listen collects the nodes that announce themselves.
+func listen(ctx context.Context, b *bus.Bus) ([]events.Presence, error) {
 	var mu sync.Mutex
 	seen := map[string]events.Presence{}
 	sub, err := bus.Subscribe(b, events.AllPresence, func(p events.Presence) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -22,22 +23,32 @@ func goneProbers(ctx context.Context, b *bus.Bus, v *Nodes, contributions []even
 	if err != nil {
 		return nil
 	}
-	last := map[string]time.Time{}
-	for _, c := range checksToAsk(v, contributions) {
-		if err := b.ResultsOf(ctx, c, time.Time{}, func(r bus.Arrived) error {
-			if r.Time.After(last[r.Node]) {
-				last[r.Node] = r.Time
-			}
-			return nil
-		}); err != nil {
-			break
-		}
-	}
+	last := latestResults(ctx, b, checksToAsk(v, contributions))
 	all := make([]events.Trouble, 0, len(troubles))
 	for _, t := range troubles {
 		all = append(all, t.Trouble)
 	}
 	return v.gone(all, last)
+}
+
+// latestResults returns when each node last ran one of these checks, as far as that can be read.
+func latestResults(ctx context.Context, b *bus.Bus, checks []events.Check) map[string]time.Time {
+	last := map[string]time.Time{}
+	var mu sync.Mutex
+	note := func(r bus.Arrived) error {
+		mu.Lock()
+		defer mu.Unlock()
+		if r.Time.After(last[r.Node]) {
+			last[r.Node] = r.Time
+		}
+		return nil
+	}
+	var reading sync.WaitGroup
+	for _, c := range checks {
+		reading.Go(func() { _ = b.ResultsOf(ctx, c, time.Time{}, note) })
+	}
+	reading.Wait()
+	return last
 }
 
 // checksToAsk returns some checks that any node may run, and some that name a node that isn't up.

@@ -51,6 +51,7 @@ type Status struct {
 	MoreBlind int                           `json:"-"` // checks that are blind and not in Blind
 	Behind    map[events.Check]events.Check `json:"-"` // outages that follow from another one, which is the value
 
+	unread     error           // why Failed may be incomplete
 	madeUp     map[string]bool // the notices in Failed that are missed calls, and no problem
 	recipients []channelRecipient
 	histories  []store.History // only while the cluster key is being changed

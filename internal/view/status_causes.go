@@ -16,7 +16,7 @@ import (
 // for each node, check and notification.
 func (s *Status) ByCause(now time.Time) []Finding {
 	return findAll(now,
-		s.findUnheard, s.troublesOnce, s.problemsOnce, s.awayOnce, s.findCopies, s.blindOnce, s.findWaiting, s.failedOnce,
+		s.findUnheard, s.troublesOnce, s.problemsOnce, s.awayOnce, s.findCopies, s.blindOnce, s.findWaiting, s.failedOnce, s.findUnread,
 		s.findMissingRecipients, s.findScheduler, s.findOverload, s.unfitOnce, s.findOldSecrets, s.findDifferences,
 	)
 }

@@ -41,7 +41,7 @@ type Finding struct {
 // CheckItself lists the problems of dmonitor itself, the urgent ones first.
 func (s *Status) CheckItself(now time.Time) {
 	s.Itself = findAll(now,
-		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findWaiting, s.findFailed,
+		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findWaiting, s.findFailed, s.findUnread,
 		s.findMissingRecipients, s.findScheduler, s.findOverload, s.findUnfit, s.findOldSecrets, s.findDifferences,
 	)
 	s.Well = len(s.Itself) == 0 || s.Itself[0].Later
@@ -158,6 +158,17 @@ func (s *Status) findFailed(now time.Time) (found []Finding) {
 		found = append(found, failedFinding(d, now))
 	}
 	return found
+}
+
+// findUnread says that failed notifications may be missing from the list. Without a majority, that needs no line of its own.
+func (s *Status) findUnread(time.Time) []Finding {
+	if s.unread == nil || s.Trouble != "" {
+		return nil
+	}
+	return []Finding{{
+		What: "TROUBLE", Text: "can't read whether the notifications of the last day were sent: " + s.unread.Error(),
+		Remedy: "try again, or run dmonitor status on another node",
+	}}
 }
 
 func failedFinding(d events.Delivery, now time.Time) Finding {

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -21,7 +23,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	var q queue
 	var members []bus.Member
 	var silences []Silence
-	var err, troublesErr, membersErr, queueErr error
+	var err, troublesErr, membersErr, queueErr, deliveriesErr error
 	var reading sync.WaitGroup
 	reading.Go(func() { f.Known, err = Learn(ctx, b, events.StatesRequest{Unusual: true, Blind: most}) })
 	reading.Go(func() { f.Troubles, troublesErr = openTroubles(ctx, b) })
@@ -32,9 +34,10 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 		for _, one := range found {
 			f.Findings = append(f.Findings, one.Finding)
 		}
-		silences, _ = Silences(ctx, b, now(), false) // The outages don't depend on them.
 	})
-	reading.Go(func() { queueErr = q.read(ctx, b, now()) })
+	reading.Go(func() { silences, _ = Silences(ctx, b, now(), false) }) // The outages don't depend on them.
+	reading.Go(func() { queueErr = q.read(ctx, b) })
+	reading.Go(func() { deliveriesErr = q.readDeliveries(ctx, b, now()) })
 	reading.Wait()
 	if err = cmp.Or(err, troublesErr); err == nil && f.Contributions == nil && needsOldKey(f.Catalog, ring) {
 		f.Contributions, err = b.Contributions(ctx)
@@ -50,6 +53,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
 		s.Trouble = NoMajority
 	}
+	s.unread = deliveriesErr
 	calls := aftermath{catalog: f.Catalog, deliveries: q.deliveries, silences: silences}
 	calls.readAcknowledgements(ctx, b)
 	s.madeUp = calls.madeUp()
@@ -79,7 +83,7 @@ func openTroubles(ctx context.Context, b *bus.Bus) (open []events.Trouble, err e
 	return open, nil
 }
 
-// queue is the data for which the logs need a leader.
+// queue is the state of the scheduler and of the notifications.
 type queue struct {
 	scheduler string
 	pending   uint64
@@ -89,29 +93,30 @@ type queue struct {
 	deliveries []events.Delivery // of the last day
 }
 
-func (q *queue) read(ctx context.Context, b *bus.Bus, now time.Time) error {
+// read asks for what only the leaders of the logs know.
+func (q *queue) read(ctx context.Context, b *bus.Bus) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience/2)
 	defer cancel()
-	var err error
-	if q.scheduler, err = b.LeaseHolder(ctx, events.LeaseScheduler); err != nil {
-		return fmt.Errorf("read the scheduler's lease: %w", err)
-	}
 	var oldest time.Time
-	if q.pending, oldest, err = b.NoticesSince(ctx); err != nil {
-		return fmt.Errorf("count the notices: %w", err)
-	}
+	asking, ctx := errgroup.WithContext(ctx)
+	asking.Go(func() (err error) { q.scheduler, err = b.LeaseHolder(ctx, events.LeaseScheduler); return err })
+	asking.Go(func() (err error) { q.pending, oldest, err = b.NoticesSince(ctx); return err })
+	err := asking.Wait()
 	if q.pending > 0 {
 		q.waiting = &oldest
 	}
-	err = b.Deliveries(ctx, now.Add(-24*time.Hour), func(d events.Delivery) error {
+	return err
+}
+
+// readDeliveries needs no leader, so an error says nothing about the majority.
+func (q *queue) readDeliveries(ctx context.Context, b *bus.Bus, now time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, Patience/2)
+	defer cancel()
+	return b.Deliveries(ctx, now.Add(-24*time.Hour), func(d events.Delivery) error {
 		q.deliveries = append(q.deliveries, d)
 		if d.Outcome == events.Failed {
 			q.failed = append(q.failed, d)
 		}
 		return nil
 	})
-	if err != nil {
-		return fmt.Errorf("read the deliveries: %w", err)
-	}
-	return nil
 }

@@ -48,6 +48,7 @@ func TestCluster(t *testing.T) {
 		{"slow events hold up no others", slowEvents},
 		{"a name is taken once", nameTaken},
 		{"members answer who they are", membersAnswer},
+		{"a question waits for those who can answer, and no longer", questionsWait},
 		{"nobody from outside uses the system account", systemAccount},
 		{"what a node's directory said can be dropped", dropped},
 		{"the catalog follows changes", catalog},

@@ -216,7 +216,7 @@ func (b *Bus) gone(ctx context.Context, node string) error {
 	defer sub.Stop()
 	step := time.NewTicker(listenThere / listenSteps)
 	defer step.Stop()
-	if slices.ContainsFunc(b.reports(ctx), named(node)) {
+	if slices.ContainsFunc(b.allReports(ctx, ""), named(node)) {
 		return ErrThere
 	}
 	return awaitSilence(ctx, heard, step.C)

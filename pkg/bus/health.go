@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -16,10 +15,8 @@ import (
 
 // Processes report problems only when they are asked, so an idle cluster needs no messages for that.
 
-const (
-	healthWait = 500 * time.Millisecond // how long the processes get to answer
-	maxHealth  = 4 * maxMembers         // answers that are read: a node may run each service as a process of its own
-)
+// maxHealth is how many answers are read: a node may run each service as a process of its own.
+const maxHealth = 4 * maxMembers
 
 // AnswerHealth answers each AskHealth with the health of this process. health must not block.
 func (b *Bus) AnswerHealth(health func() events.Health) (*Subscription, error) {
@@ -34,21 +31,16 @@ func (b *Bus) AnswerHealth(health func() events.Health) (*Subscription, error) {
 	})
 }
 
-// AskHealth returns the health of all processes that answer within half a second, sorted by node. A node with several processes
+// AskHealth returns the health of all processes that answer (see Raw.AskAll), sorted by node. A node with several processes
 // has several answers. Invalid answers are left out.
 func (b *Bus) AskHealth(ctx context.Context) ([]events.Health, error) {
 	if !b.nc.IsConnected() {
 		return nil, fmt.Errorf("ask for the health of the nodes: %w", ErrNotConnected)
 	}
-	ctx, stop := context.WithTimeout(ctx, healthWait)
-	defer stop()
 	var all []events.Health
-	for msg, err := range b.ask(ctx, events.SubjectHealth, nil) {
-		if err != nil || len(all) == maxHealth {
-			break
-		}
+	for data := range RawOf(b).AskAll(ctx, events.SubjectHealth, nil) {
 		var h events.Health
-		if json.Unmarshal(msg.Data, &h) == nil && h.Validate() == nil {
+		if json.Unmarshal(data, &h) == nil && h.Validate() == nil {
 			all = append(all, h)
 		}
 	}

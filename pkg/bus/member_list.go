@@ -212,9 +212,7 @@ func (m *member) connections() string {
 }
 
 func (m *member) learnNames() {
-	ctx, stop := context.WithTimeout(m.closing, 2*time.Second)
-	defer stop()
-	now := m.srv.Listed(ctx)
+	now := m.srv.Listed(m.closing)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.memberList.lacks(m.o.Node)
@@ -232,10 +230,11 @@ func (m *member) learnNames() {
 // away returns the addresses of the other members that don't answer, with the reason if one is known.
 func (m *member) away(ctx context.Context) []string {
 	all := m.srv.Away(ctx)
+	reached := append(m.here(), m.o.Node) // A far member may have been too slow for a new connection.
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return slices.DeleteFunc(all, func(addr string) bool {
-		return slices.Contains(m.memberList.now, embed.Listed{Addr: addr, Name: m.o.Node})
+		return slices.ContainsFunc(m.memberList.now, func(l embed.Listed) bool { return l.Addr == addr && slices.Contains(reached, l.Name) })
 	})
 }
 

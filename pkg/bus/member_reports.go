@@ -28,8 +28,9 @@ type copies = map[string]embed.Copy
 // former has the time at which each name was given up.
 type former = map[string]time.Time
 
-// reportWait is how long the members have to answer.
-const reportWait = 500 * time.Millisecond
+// reportWait is how long the members have to answer. At a round trip of 300 ms, an answer takes up to a second if TCP must send a packet
+// again. A line that is silent for much longer is closed anyway, and then nobody waits for that member.
+const reportWait = 2 * time.Second
 
 // A memberReport is what a member reports about itself.
 type memberReport struct {
@@ -45,6 +46,9 @@ type memberReport struct {
 	Copies  copies         `json:"copies,omitempty"`  // of streams, if the question was askCopies
 	Former  former         `json:"former,omitempty"`  // names that it had before
 	diskReport
+
+	Reaches   []string `json:"reaches,omitempty"`   // see Member.Reaches
+	Listeners *int     `json:"listeners,omitempty"` // if the question was askListeners
 
 	Positions positions `json:"positions,omitempty"` // of its copies, if the question was askPositions
 	Holders   holders   `json:"holders,omitempty"`   // of the streams, if the question was askHolders
@@ -81,6 +85,9 @@ func (m *member) answerMembers() error {
 		case question == askRepair+m.o.Node:
 			m.background(func() { m.repair(msg) })
 		case strings.HasPrefix(question, askRepair):
+		case strings.HasPrefix(question, askListeners):
+			listeners := m.srv.Listeners(strings.TrimPrefix(question, askListeners))
+			m.answer(msg, memberReport{Name: r.Name, Reaches: r.Reaches, Listeners: &listeners})
 		case question == askPositions && !r.diskFails():
 			go func() { // A disk that begins to hang must not block the next report, which says so.
 				r.Positions = m.srv.Positions()
@@ -103,11 +110,12 @@ func (m *member) answerMembers() error {
 
 // ownReport returns the report of this member.
 func (m *member) ownReport() memberReport {
+	reaches := append(m.here(), m.o.Node)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	clock := m.o.Clock.current()
 	r := memberReport{
-		Name: m.o.Node, Site: m.o.Site, Version: m.o.Version, Format: events.Format, ID: m.srv.ID(),
+		Name: m.o.Node, Site: m.o.Site, Version: m.o.Version, Format: events.Format, ID: m.srv.ID(), Reaches: reaches,
 		Former: m.Former(), Listed: m.memberList.now, Known: m.memberList.known(), Dropped: slices.Clone(m.memberList.dropped),
 		History: m.history, diskReport: m.disk.report(), Diverged: m.divergence.streams(), Shortened: m.shortening.streams(), Now: time.Now(),
 		Ahead: clock.ahead().Round(time.Second), ClockBehind: clock.doubt == clockBehind, ClockSure: clock.sure(),
@@ -118,18 +126,30 @@ func (m *member) ownReport() memberReport {
 	return r
 }
 
-// reports asks all members, this one included, for their reports. It returns when the time is up: one report for each name, sorted
-// by name.
-func (b *Bus) reports(ctx context.Context) []memberReport {
-	return b.requestReports(ctx, "", maxMembers)
+// allReports asks all members, this one included, for their reports. It returns one for each name, sorted by name.
+func (b *Bus) allReports(ctx context.Context, question string) []memberReport {
+	return b.requestReports(ctx, question, maxMembers)
 }
 
-// allReports is like reports, but returns as soon as all have answered. A node that is connected answers even if it isn't in the
-// list. So it counts, too: otherwise its answer could take the place of a slower member's.
-func (m *member) allReports(ctx context.Context, question string) []memberReport {
-	return m.requestReports(ctx, question, max(len(m.srv.Nodes()), len(m.here())+1))
+// allAnswered reports whether no more reports can come. A question gets only to the nearest member, which is the one that this process
+// is connected to, and to the members that are connected to that one.
+func allAnswered(nearest string, reports []memberReport) bool {
+	i := slices.IndexFunc(reports, named(nearest))
+	if i < 0 {
+		return false
+	}
+	if len(reports[i].Reaches) == 0 { // It is of an older release.
+		return len(reports) >= len(reports[i].Listed)
+	}
+	for _, name := range reports[i].Reaches {
+		if !slices.ContainsFunc(reports, named(name)) {
+			return false
+		}
+	}
+	return true
 }
 
+// requestReports returns when it has enough reports, when all members have answered, or after reportWait.
 func (b *Bus) requestReports(ctx context.Context, question string, enough int) []memberReport {
 	ctx, stop := context.WithTimeout(ctx, reportWait)
 	defer stop()
@@ -146,7 +166,8 @@ func (b *Bus) requestReports(ctx context.Context, question string, enough int) [
 	}
 	var all []memberReport
 	heard := heardReports{}
-	for len(all) < enough {
+	nearest := b.nc.ConnectedServerName()
+	for len(all) < enough && !allAnswered(nearest, all) {
 		var msg *nats.Msg
 		if msg, err = in.next(ctx); err != nil {
 			break

@@ -99,18 +99,21 @@ type Member struct {
 	Behind map[string]string `json:"behind,omitempty"`
 	// Holders says who has the copies of each stream. It is nil if the member is of an older release, or its disk fails.
 	Holders map[string]embed.Holders `json:"-"`
+	// Reaches has the names of the members that it is connected to, and its own. It is nil if the member is of an older release.
+	Reaches []string `json:"-"`
 }
 
-// AskMembers returns the members that answer within half a second, sorted by name. Any connected process may call it.
+// AskMembers returns the members that answer, sorted by name. It waits up to two seconds for those that are connected, and not at all
+// for the others. Any connected process may call it.
 func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 	if !b.nc.IsConnected() {
 		return nil, fmt.Errorf("ask the members: %w", ErrNotConnected)
 	}
 	var out []Member
-	for _, r := range b.requestReports(ctx, askHolders, maxMembers) {
+	for _, r := range b.allReports(ctx, askHolders) {
 		out = append(out, Member{
 			Name: r.Name, Site: r.Site, Version: r.Version, Listed: r.Listed, Known: r.Known, Dropped: r.Dropped, Former: r.Former,
-			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders,
+			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders, Reaches: r.Reaches,
 		})
 	}
 	return out, nil

@@ -50,7 +50,7 @@ func TestProblems(t *testing.T) {
 		t.Errorf("the metrics don't count both problems:\n%s", text)
 	}
 	var all []events.Health
-	testkit.Eventually(t, "an answer on the bus", func() bool { // AskHealth waits for half a second only.
+	testkit.Eventually(t, "an answer on the bus", func() bool {
 		all, err = p.Bus.AskHealth(ctx)
 		return err != nil || len(all) > 0
 	})

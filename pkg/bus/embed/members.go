@@ -123,7 +123,7 @@ func (a answered) lasts(changed, now time.Time) bool {
 }
 
 // Listed returns the members in the list with their names. It asks those that it isn't connected to, and the others now and then.
-// It takes up to a second. A node that is alone knows its own name. A member that answers and stays unconnected is dialled again.
+// It takes up to three seconds. A node that is alone knows its own name. A member that answers and stays unconnected is dialled again.
 func (s *Server) Listed(ctx context.Context) (out []Listed) {
 	nodes := s.Nodes()
 	if !s.Clustered() {
@@ -135,7 +135,7 @@ func (s *Server) Listed(ctx context.Context) (out []Listed) {
 	known := s.connectedNames(time.Now())
 	unknown := slices.DeleteFunc(slices.Clone(nodes), func(addr string) bool { return known[addr].name != "" })
 	found := map[string]Listed{}
-	for _, p := range s.probe(ctx, unknown) {
+	for _, p := range s.probeFor(ctx, unknown, nameWait(known, s.Here())) {
 		if p.err != nil {
 			p.name = ""
 		}
@@ -158,6 +158,18 @@ func (s *Server) Listed(ctx context.Context) (out []Listed) {
 	}
 	s.redial(out, time.Now())
 	return out
+}
+
+// nameWait returns how long to wait for names. A connected member whose line isn't known will answer, though it may be far away.
+func nameWait(known map[string]answered, connected []string) time.Duration {
+	placed := map[string]bool{}
+	for _, a := range known {
+		placed[a.name] = true
+	}
+	if slices.ContainsFunc(connected, func(name string) bool { return !placed[name] }) {
+		return lossyWait
+	}
+	return probeWait
 }
 
 // connectedNames returns, by address, the names that members sent lately and under which they are still connected. It leaves out a
@@ -184,3 +196,12 @@ func (s *Server) connectedNames(now time.Time) map[string]answered {
 
 // ID returns this member's id in the lists of who counts in the majority.
 func (s *Server) ID() string { return s.ns.Node() }
+
+// Listeners returns how many subscriptions this member's own clients have to exactly this subject.
+func (s *Server) Listeners(subject string) int {
+	z, err := s.ns.Subsz(&server.SubszOptions{Account: server.DEFAULT_GLOBAL_ACCOUNT, Subscriptions: true, Test: subject})
+	if err != nil {
+		return 0 // That is no subject.
+	}
+	return len(slices.DeleteFunc(z.Subs, func(d server.SubDetail) bool { return d.Subject != subject }))
+}

@@ -16,11 +16,13 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
-// probeWait is how long a member has to send its name: a few round trips to the other side of the world. Without a key, a host
-// that has sent nothing after greetWait is asked whether it has one.
 const (
+	// probeWait is how long a member has to send its name: three round trips to the other side of the world.
 	probeWait = time.Second
-	greetWait = 600 * time.Millisecond
+	// lossyWait is the same if a packet may be lost. TCP repeats its first one after a second.
+	lossyWait = 3 * time.Second
+	// keyWait is the end of that time. Without a key, a host that has sent nothing until then is asked whether it has one.
+	keyWait = 400 * time.Millisecond
 )
 
 // A peer describes what answered on a member's address.
@@ -41,8 +43,12 @@ var (
 // probe connects to all members' addresses at once, with the TLS of the routes if there is a cluster key. A member sends its
 // name before anything else, so probe sends nothing.
 func (s *Server) probe(ctx context.Context, addrs []string) []peer {
+	return s.probeFor(ctx, addrs, probeWait)
+}
+
+func (s *Server) probeFor(ctx context.Context, addrs []string, wait time.Duration) []peer {
 	routes := s.routeTLS()
-	ctx, stop := context.WithTimeout(ctx, probeWait)
+	ctx, stop := context.WithTimeout(ctx, wait)
 	defer stop()
 	out := make([]peer, len(addrs))
 	var wg sync.WaitGroup
@@ -50,7 +56,7 @@ func (s *Server) probe(ctx context.Context, addrs []string) []peer {
 		wg.Go(func() {
 			out[i].addr = addr
 			if routes == nil {
-				out[i].name, out[i].err = probePlain(ctx, addr, s.keyChecks)
+				out[i].name, out[i].err = probePlain(ctx, addr, wait-keyWait, s.keyChecks)
 			} else {
 				out[i].name, out[i].err = probeTLS(ctx, addr, routes)
 			}
@@ -74,7 +80,7 @@ func dial(ctx context.Context, addr string) (net.Conn, error) {
 
 // probePlain asks a silent host whether it has a key. A member without one may only be slow, and would take repeated handshakes for a
 // sign that this node has a key (see attempts). So a host that has shown none isn't asked again until keyChecks allows it.
-func probePlain(ctx context.Context, addr string, keyChecks *throttle) (string, error) {
+func probePlain(ctx context.Context, addr string, greetWait time.Duration, keyChecks *throttle) (string, error) {
 	greet, stop := context.WithTimeout(ctx, greetWait)
 	defer stop()
 	conn, err := dial(greet, addr)

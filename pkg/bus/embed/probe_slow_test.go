@@ -19,7 +19,7 @@ func TestSlowMemberIsAskedForItsKeyOnce(t *testing.T) {
 	for range 2 {
 		ctx, stop := context.WithTimeout(t.Context(), probeWait)
 		defer stop()
-		if _, err := probePlain(ctx, ln.Addr().String(), keyChecks); err == nil || keyTrouble(err) != "" {
+		if _, err := probePlain(ctx, ln.Addr().String(), probeWait-keyWait, keyChecks); err == nil || keyTrouble(err) != "" {
 			t.Errorf("got %v, want a time-out", err)
 		}
 	}
