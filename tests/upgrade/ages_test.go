@@ -33,10 +33,10 @@ func logsWithAge(t *testing.T, js jetstream.JetStream) (n int) {
 	return n
 }
 
-// Nodes of the last release give the logs an age whenever they look. Today's leave it until the last of those is upgraded.
+// Nodes of format 5 give the logs an age whenever they look. Today's leave it until the last of those is upgraded.
 func TestLogsLoseTheirAgeAfterTheLastUpgrade(t *testing.T) {
 	t.Parallel()
-	s := quick(t, lastRelease).start(t, "web.example")
+	s := quick(t, format5).start(t, "web.example")
 	s.down("web.example", 1)
 	s.replace(0, "") // The first node is the one that changes the streams.
 	s.replace(1, "")

@@ -98,22 +98,27 @@ var (
 // The same for alerts, calls, swaps and applied folders, which older formats lack.
 func TestInterfacesOfATeam(t *testing.T) {
 	t.Parallel()
-	today := busyTeam(t, "")
 	eachFormatSince(t, format5, func(t *testing.T, commit string) {
-		old := busyTeam(t, releasedBinary(t, commit))
-		teams := map[*rig.Node]*team{old.nodes[0]: old, today.nodes[0]: today}
-		for _, line := range commandLines5 {
-			answersAlike(t, line, old.nodes[0], today.nodes[0], func(n *rig.Node) (string, int) {
-				filled := strings.NewReplacer("THIS-MONTH", thisMonth(), "REPOSITORY", teams[n].repository).Replace(line)
-				return n.Run(strings.Fields(filled)...)
-			})
-		}
-		for _, request := range requests5 {
-			answersAlike(t, request, old.nodes[0], today.nodes[0], func(n *rig.Node) (string, int) {
-				return send(t, n, teams[n].token, request, "")
-			})
-		}
+		// The questions change things, so each release gets a team of today for itself.
+		teamsAnswerAlike(t, busyTeam(t, releasedBinary(t, commit)), busyTeam(t, ""), commandLines5, requests5)
 	})
+}
+
+// teamsAnswerAlike is answersAlike for each command and each request.
+func teamsAnswerAlike(t *testing.T, old, today *team, lines, requests []string) {
+	t.Helper()
+	teams := map[*rig.Node]*team{old.nodes[0]: old, today.nodes[0]: today}
+	for _, line := range lines {
+		answersAlike(t, line, old.nodes[0], today.nodes[0], func(n *rig.Node) (string, int) {
+			filled := strings.NewReplacer("THIS-MONTH", thisMonth(), "REPOSITORY", teams[n].repository).Replace(line)
+			return n.Run(strings.Fields(filled)...)
+		})
+	}
+	for _, request := range requests {
+		answersAlike(t, request, old.nodes[0], today.nodes[0], func(n *rig.Node) (string, int) {
+			return send(t, n, teams[n].token, request, "")
+		})
+	}
 }
 
 func thisMonth() string { return time.Now().UTC().Format("2006-01") }

@@ -24,11 +24,14 @@ func TestStoredDataOpens(t *testing.T) {
 		if commit == lastRelease {
 			t.Run("notifications", func(t *testing.T) { t.Parallel(); storedNotifications(t, commit) })
 		}
-		if hasAllOf(commit, format3) {
+		if commit == format3 || commit == lastRelease {
 			t.Run("features", func(t *testing.T) { t.Parallel(); storedFeatures(t, commit) })
 		}
 		if hasAllOf(commit, format5) {
 			t.Run("team", func(t *testing.T) { t.Parallel(); storedTeam(t, commit) })
+		}
+		if hasAllOf(commit, format6) {
+			t.Run("shop", func(t *testing.T) { t.Parallel(); storedShop(t, commit) })
 		}
 	})
 }
@@ -39,6 +42,16 @@ func TestOlderNotificationsAreSent(t *testing.T) {
 	eachFormat(t, func(t *testing.T, commit string) {
 		if commit != lastRelease {
 			storedNotifications(t, commit)
+		}
+	})
+}
+
+// The same for the features of the formats between the first that had them and the last release.
+func TestOlderFeaturesOpen(t *testing.T) {
+	t.Parallel()
+	eachFormatSince(t, format5, func(t *testing.T, commit string) {
+		if commit != lastRelease {
+			storedFeatures(t, commit)
 		}
 	})
 }

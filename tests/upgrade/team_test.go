@@ -129,12 +129,18 @@ func (m *team) ring(n *rig.Node, host string) {
 // pressOne sends the key 1 of the latest call to a node, which must acknowledge the call's outage.
 func (m *team) pressOne(n *rig.Node) {
 	m.t.Helper()
+	if code, twiml := m.press(n); !strings.Contains(twiml, "Acknowledged 1 outage") {
+		m.t.Errorf("the key at %s: %d %s", n.Addr, code, twiml)
+	}
+}
+
+// press sends that key, and returns the node's reply.
+func (m *team) press(n *rig.Node) (code int, twiml string) {
+	m.t.Helper()
 	calls := m.twilio.Now().Calls
 	signed := twiliotest.Action(m.t, calls[len(calls)-1].TwiML)
 	to := strings.Replace(signed, pageURL, "http://"+n.Addr+":8080", 1)
-	if code, twiml := twiliotest.Press(m.t, to, signed, twiliotest.Token, "1"); !strings.Contains(twiml, "Acknowledged 1 outage") {
-		m.t.Errorf("the key at %s: %d %s", n.Addr, code, twiml)
-	}
+	return twiliotest.Press(m.t, to, signed, twiliotest.Token, "1")
 }
 
 var calendarPath = regexp.MustCompile(`/calendar/ann/[\w.-]+\.ics`)
