@@ -12,6 +12,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -57,7 +58,7 @@ func WriteBackup(ctx context.Context, b *Bus, w io.Writer) (BackupInfo, error) {
 		return info, err
 	}
 	for _, name := range info.Streams {
-		err := snapshot(ctx, b.stores, name,
+		err := snapshot(ctx, b.stores, name, replica.SmallestPage,
 			func(p packed) error { return out.json(frameStream, p) },
 			func(piece []byte) error { return out.frame(framePiece, piece) })
 		if err != nil {

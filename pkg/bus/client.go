@@ -49,8 +49,7 @@ func (client) reopened() context.Context     { return context.Background() }
 func (client) catchUp(context.Context) error { return nil }
 func (client) stop(context.Context) error    { return nil }
 
-func (client) growing() *past             { return nil }
-func (c client) reader(string) *nats.Conn { return c.stores }
+func (client) growing() *past { return nil }
 
 func (client) setNodes([]string) error {
 	return errors.New("set the members: this process connects to a bus and has no member")

@@ -75,33 +75,6 @@ func noWayAround(t *testing.T, c *bustest.Cluster) {
 	eventually(t, "the members to find each other again", func() bool { return len(c.Bus(0).Members()) == 2 && len(c.Bus(1).Members()) == 2 })
 }
 
-// leaderOf returns the number of the member that leads a stream.
-func leaderOf(t *testing.T, c *bustest.Cluster, stream string) int {
-	t.Helper()
-	leader := -1
-	eventually(t, "a leader of "+stream, func() bool {
-		for i := range c.Len() {
-			if c.Bus(i) == nil {
-				continue
-			}
-			ctx, stop := context.WithTimeout(t.Context(), time.Second)
-			s, err := c.Bus(i).JetStream().Stream(ctx, stream)
-			stop()
-			if err != nil || s.CachedInfo().Cluster == nil {
-				continue
-			}
-			for j := range c.Len() {
-				if s.CachedInfo().Cluster.Leader == c.Name(j) && c.Bus(j) != nil {
-					leader = j
-					return true
-				}
-			}
-		}
-		return false
-	})
-	return leader
-}
-
 // Different members lead the log, the queue and its consumer. After a while the one that leads the log leads all: when a member has
 // come back, and also when none has left. It waits until the queue is empty.
 func oneLeads(t *testing.T, c *bustest.Cluster) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"strconv"
 	"strings"
 	"time"
@@ -17,7 +18,7 @@ import (
 
 // Any member with a copy of a stream answers direct reads, without an election and without a consumer. So they work while the
 // stream has no leader, and without a majority. The Go client doesn't support their batch form, so this file implements it
-// (NATS ADR-31).
+// (NATS ADR-31). copy_own.go says which copy is asked.
 
 // Limits of one page of a direct read.
 const (
@@ -53,6 +54,9 @@ type directReq struct {
 	Last      string     `json:"last_by_subj,omitempty"` // the last message of a pattern; only for readOne
 	MultiLast []string   `json:"multi_last,omitempty"`   // the last message of every subject of some patterns
 	UpTo      uint64     `json:"up_to_seq,omitempty"`
+	// Only operators' own tools send these two. A member passes them on.
+	UpToTime  *time.Time `json:"up_to_time,omitempty"`
+	NoHeaders bool       `json:"no_hdr,omitempty"`
 }
 
 // api returns the prefix of JetStream's API for this process.
@@ -95,28 +99,50 @@ func (b *Bus) readDirect(ctx context.Context, stream string, req directReq, hand
 }
 
 // readOne makes one attempt to read a single message. It returns ErrNotFound if there is none.
-func (b *Bus) readOne(ctx context.Context, stream string, req directReq) (m stored, err error) {
-	in, err := b.askDirect(stream, &req)
+func (b *Bus) readOne(ctx context.Context, stream string, req directReq) (stored, error) {
+	answers, err := collect(b.membership.direct(ctx, stream, req))
 	if err != nil {
-		return m, err
+		return stored{}, err
 	}
-	msg, err := next(ctx, in)
-	b.inboxes.release(in, err == nil)
-	switch {
-	case err != nil:
-		return m, err
-	case msg.Header.Get("Status") == "404":
-		return m, ErrNotFound
+	switch msg := answers[0]; msg.Header.Get("Status") {
+	case "":
+		return fromDirect(msg)
+	case "404":
+		return stored{}, ErrNotFound
+	default:
+		return stored{}, statusError(msg)
 	}
-	return fromDirect(msg)
 }
 
-func (b *Bus) askDirect(stream string, req *directReq) (*replyInbox, error) {
-	body, err := json.Marshal(req)
-	if err != nil {
-		return nil, err
+// directAnswers are the answers to one direct read: a single message, or a page and the status that ends it. An error ends them early.
+type directAnswers = iter.Seq2[*nats.Msg, error]
+
+// askDirect sends a direct read to a subject, as soon as the caller begins to take the answers. wait is the time for each answer.
+func (b *Bus) askDirect(ctx context.Context, nc *nats.Conn, subject string, req directReq, wait time.Duration) directAnswers {
+	return func(yield func(*nats.Msg, error) bool) {
+		var in *replyInbox
+		body, err := json.Marshal(req)
+		if err == nil {
+			in, err = b.inboxes.ask(nc, &nats.Msg{Subject: subject, Data: body})
+		}
+		if err != nil {
+			yield(nil, err)
+			return
+		}
+		single, over := req.Batch == 0 && req.MultiLast == nil, false
+		defer func() { b.inboxes.release(in, over) }()
+		for !over {
+			msg, err := next(ctx, in, wait)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			over = single || msg.Header.Get("Status") != ""
+			if !yield(msg, nil) {
+				return
+			}
+		}
 	}
-	return b.inboxes.ask(b.membership.reader(stream), &nats.Msg{Subject: b.api() + "DIRECT.GET." + stream, Data: body})
 }
 
 // handleError is an error of the caller's handle, as opposed to one of the bus.
@@ -126,13 +152,7 @@ func (e *handleError) Error() string { return e.err.Error() }
 
 // readPage reads one page. It returns the sequence of the last message that handle got, and whether there are more.
 func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handle func(stored) error) (last uint64, more bool, err error) {
-	in, err := b.askDirect(stream, req)
-	if err != nil {
-		return 0, false, err
-	}
-	defer func() { b.inboxes.release(in, err == nil) }()
-	for {
-		msg, err := next(ctx, in)
+	for msg, err := range b.membership.direct(ctx, stream, *req) {
 		if err != nil {
 			return last, false, err
 		}
@@ -152,6 +172,7 @@ func (b *Bus) readPage(ctx context.Context, stream string, req *directReq, handl
 		}
 		last = m.seq
 	}
+	return last, false, nil
 }
 
 // follows reports whether a message of a page, or its end, comes directly after the one with a sequence; 0 is the page's beginning.
@@ -160,8 +181,8 @@ func follows(msg *nats.Msg, seq uint64) bool {
 	return len(before) == 0 || before[len(before)-1] == strconv.FormatUint(seq, 10)
 }
 
-func next(ctx context.Context, in *replyInbox) (*nats.Msg, error) {
-	ctx, stop := context.WithTimeout(ctx, pageWait)
+func next(ctx context.Context, in *replyInbox, wait time.Duration) (*nats.Msg, error) {
+	ctx, stop := context.WithTimeout(ctx, wait)
 	defer stop()
 	return in.next(ctx)
 }
@@ -186,8 +207,12 @@ func (b *Bus) endOfPage(msg *nats.Msg, status string, req *directReq) (more bool
 	case "503":
 		return false, jetstream.ErrNoStreamResponse
 	default:
-		return false, fmt.Errorf("%s %s", status, msg.Header.Get("Description"))
+		return false, statusError(msg)
 	}
+}
+
+func statusError(msg *nats.Msg) error {
+	return fmt.Errorf("%s %s", msg.Header.Get("Status"), msg.Header.Get("Description"))
 }
 
 func fromDirect(msg *nats.Msg) (stored, error) {

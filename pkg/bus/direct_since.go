@@ -109,16 +109,22 @@ func (b *Bus) readBackwards(ctx context.Context, stream string, end uint64, see 
 	return nil
 }
 
-// readRange makes one attempt to read the messages from one sequence up to, but without, another one. They must fit a page.
-func (b *Bus) readRange(ctx context.Context, stream string, begin, end uint64) (page []stored, err error) {
-	req := directReq{Next: ">", Seq: begin, Batch: int(end - begin), MaxBytes: pageBytes} //nolint:gosec // at most a page
-	_, _, err = b.readPage(ctx, stream, &req, func(m stored) error {
-		if m.seq < end {
-			page = append(page, m)
+// readRange makes one attempt to read the messages from one sequence up to, but without, another one: pageMsgs at most.
+func (b *Bus) readRange(ctx context.Context, stream string, begin, end uint64) (all []stored, err error) {
+	for begin < end {
+		req := directReq{Next: ">", Seq: begin, Batch: int(end - begin), MaxBytes: pageBytes} //nolint:gosec // at most a page
+		last, more, err := b.readPage(ctx, stream, &req, func(m stored) error {
+			if m.seq < end {
+				all = append(all, m)
+			}
+			return nil
+		})
+		if err != nil || !more {
+			return all, err
 		}
-		return nil
-	})
-	return page, err
+		begin = last + 1
+	}
+	return all, nil
 }
 
 // readBefore returns the last message before a sequence; ErrNotFound if there is none. The server only reads forwards, so after a gap this

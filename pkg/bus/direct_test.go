@@ -113,7 +113,7 @@ func readsDespiteLosses(t *testing.T, member *bus.Bus, checks, events int, hosts
 }
 
 // A read notices that it has lost the first message, one in the middle or the last, and gets it again. TestLongHistory does the same
-// with a log that needs a consumer.
+// with more subjects than one direct read covers.
 func TestReadLosesAMessage(t *testing.T) {
 	t.Parallel()
 	const n = 5

@@ -69,9 +69,9 @@ type countedMember struct {
 
 func (*countedMember) alone() bool { return false }
 
-func (m *countedMember) reader(stream string) *nats.Conn {
+func (m *countedMember) direct(ctx context.Context, stream string, req directReq) directAnswers {
 	m.reads++
-	return m.membership.reader(stream)
+	return m.membership.direct(ctx, stream, req)
 }
 
 // AddOlderMember makes a member's leases believe that it is connected to one more, which says nothing.
@@ -160,4 +160,17 @@ func Backdated(file []byte, by time.Duration) ([]byte, error) {
 		err = w.end()
 	}
 	return out.Bytes(), err
+}
+
+// KnowsOfWrite reports whether a member has heard that a stream has a sequence.
+func KnowsOfWrite(b *Bus, stream string, seq uint64) bool {
+	c := b.membership.(*member).copies
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.written[stream].seq >= seq
+}
+
+// Reload makes a member's server take new options, as a change of the nodes or of the key does.
+func Reload(b *Bus) error {
+	return b.membership.(*member).srv.Withhold(map[string]string{"nothing": ""})
 }

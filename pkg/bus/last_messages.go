@@ -1,14 +1,11 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"time"
-
-	"github.com/nats-io/nats.go/jetstream"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"maps"
+	"slices"
 )
 
 // readLast passes at least the last message of each subject that matches a pattern to handle, in the order of their sequences,
@@ -39,77 +36,33 @@ func (b *Bus) readLast(ctx context.Context, stream, pattern string, handle func(
 // errPageFull ends a read after one page.
 var errPageFull = errors.New("the page is full")
 
-// readLastOfMany is readLast for more subjects than the server finds in one direct read. A consumer selects the last messages,
-// but it needs a leader. Without one, readLastOfMany reads all messages, from where the consumer broke off. Operators always
-// read all messages. They may not create consumers, because the creator chooses the subject on which a consumer delivers, and
-// permissions don't apply to that.
+// mostHeld is how many messages readLastOfMany keeps in memory.
+const mostHeld = 4096
+
+// readLastOfMany is readLast for more subjects than the server finds in one direct read. It reads all messages. A consumer could select
+// the last ones, but the server may put it on any member. Decoding costs more than reading, so handle is spared most of the earlier ones.
 func (b *Bus) readLastOfMany(ctx context.Context, stream, pattern string, handle func(stored) error) error {
-	var last uint64
-	if b.kind != events.CredentialOperator {
-		err := b.readLastByConsumer(ctx, stream, pattern, func(m stored) error {
-			last = m.seq
-			return handle(m)
-		})
-		var refused *handleError
-		switch {
-		case errors.As(err, &refused):
-			return refused.err
-		case err == nil || ctx.Err() != nil:
-			return err
+	held := map[string]stored{}
+	err := b.readDirect(ctx, stream, directReq{Next: pattern, Seq: 1}, func(m stored) error {
+		m.header = nil
+		held[m.subject] = m
+		if len(held) < mostHeld {
+			return nil
 		}
-	}
-	return b.readDirect(ctx, stream, directReq{Next: pattern, Seq: last + 1}, handle)
-}
-
-// readLastByConsumer passes the last message of each subject that matches a pattern to handle, in the order of their sequences,
-// for any number of subjects. Unlike readLast it needs a majority, and it returns an error if the member that serves it dies,
-// or a message is lost.
-func (b *Bus) readLastByConsumer(ctx context.Context, stream, pattern string, handle func(stored) error) error {
-	create, stop := context.WithTimeout(ctx, askWait)
-	defer stop()
-	cons, err := b.js.CreateConsumer(create, stream, jetstream.ConsumerConfig{
-		FilterSubject: pattern, DeliverPolicy: jetstream.DeliverLastPerSubjectPolicy, AckPolicy: jetstream.AckNonePolicy,
-		MemoryStorage: true, Replicas: 1, InactiveThreshold: time.Minute,
+		defer clear(held)
+		return inOrder(held, handle)
 	})
-	if err != nil {
-		return fmt.Errorf("read stream %s: %w", stream, err)
-	}
-	info := cons.CachedInfo()
-	for at := (progress{left: info.NumPending}); at.left > 0; {
-		if err := at.fetchPage(ctx, cons, handle); err != nil {
-			return fmt.Errorf("read stream %s: %w", stream, err)
-		}
-	}
-	_ = b.js.DeleteConsumer(ctx, stream, info.Name) // or the server does, after InactiveThreshold
-	return nil
-}
-
-// progress is how many messages of a consumer were read, and how many are left.
-type progress struct{ read, left uint64 }
-
-// fetchPage passes the next messages of a consumer to handle. The consumer never repeats one that was lost.
-func (p *progress) fetchPage(ctx context.Context, cons jetstream.Consumer, handle func(stored) error) error {
-	batch, err := cons.Fetch(int(min(p.left, pageMsgs)), jetstream.FetchMaxWait(pageWait))
 	if err != nil {
 		return err
 	}
-	before := p.read
-	for msg := range batch.Messages() {
-		meta, err := msg.Metadata()
-		if err != nil {
+	return inOrder(held, handle)
+}
+
+func inOrder(all map[string]stored, handle func(stored) error) error {
+	for _, m := range slices.SortedFunc(maps.Values(all), func(a, b stored) int { return cmp.Compare(a.seq, b.seq) }) {
+		if err := handle(m); err != nil {
 			return err
 		}
-		if meta.Sequence.Consumer != p.read+1 {
-			return errGap
-		}
-		p.read, p.left = p.read+1, meta.NumPending
-		m := stored{subject: msg.Subject(), header: msg.Headers(), data: msg.Data(), seq: meta.Sequence.Stream, time: meta.Timestamp}
-		if err := handle(m); err != nil {
-			return &handleError{err}
-		}
 	}
-	if p.read == before {
-		err = fmt.Errorf("no answer within %v", pageWait)
-	}
-	return errors.Join(err, batch.Error(), ctx.Err())
+	return nil
 }

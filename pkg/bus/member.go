@@ -27,7 +27,8 @@ type membership interface {
 	alone() bool
 	complete() bool // this is a member, and is connected to all others
 	growing() *past
-	reader(stream string) *nats.Conn
+	direct(ctx context.Context, stream string, req directReq) directAnswers
+	noteWrite(stream string, seq uint64)
 	setNodes(nodes []string) error
 	catchUp(ctx context.Context) error
 	reopened() context.Context // ends when the stores of this member are opened again
@@ -49,6 +50,9 @@ type member struct {
 	*Bus
 	srv *embed.Server
 
+	copies               *ownCopies
+	ownPace, clientsPace *pace // two, so that a command needn't wait while a new node reads its history
+
 	disk               diskWatch
 	clock              clockWatch
 	learnt             chan struct{} // the names in memberList may have changed
@@ -67,7 +71,7 @@ type member struct {
 // openMember starts the embedded server and connects to it.
 func (b *Bus) openMember(ctx context.Context) error {
 	b.memory.folder, b.names.folder = b.o.Data, b.o.Data
-	m := &member{Bus: b, problems: map[string]struct{}{}}
+	m := &member{Bus: b, problems: map[string]struct{}{}, ownPace: newPace(), clientsPace: newPace()}
 	m.disk.suspect, m.disk.state.dir = make(chan struct{}, 1), b.o.Data
 	revoked := refuses(events.Merge(b.memory.open())) // for the time before the bus can be read
 	var err error
@@ -79,6 +83,7 @@ func (b *Bus) openMember(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	m.copies = newOwnCopies(m.srv.Readable)
 	b.membership = m
 	m.startClock()
 	// It stays with its own server, whatever happens. A pipe within this process can't break unnoticed, so it needs no pings.
@@ -116,7 +121,7 @@ func (m *member) join(ctx context.Context) error {
 	if err := m.openPast(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.readForOthers()); err != nil {
+	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.readForOthers(), m.serveCopies()); err != nil {
 		return fmt.Errorf("answer the other members: %w", err)
 	}
 	m.background(m.followRevoked)

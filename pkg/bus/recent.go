@@ -10,7 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Readers fetch the end of a log again and again, in case they have missed a message, and usually from another member. After a flood that
+// Readers fetch the end of a log again and again, in case they have missed a message, and a member without a copy from another one. After a flood that
 // is thousands of messages which this process has just had. So it keeps them for a while, and asks the log only whether they are right.
 
 const (

@@ -40,10 +40,7 @@ func (b *Bus) EachLastResult(ctx context.Context, handle func(Arrived)) error {
 		handle(Arrived{Result: r, Time: at})
 		return nil
 	})
-	if b.kind == events.CredentialOperator {
-		return b.readLast(ctx, events.StreamResults, events.AllResults, keep)
-	}
-	return b.readLastOfMany(ctx, events.StreamResults, events.AllResults, keep) // They are many, as a rule.
+	return b.readLast(ctx, events.StreamResults, events.AllResults, keep)
 }
 
 // ResultsOf calls handle for the results of one check from all nodes since a time (the zero time: all), oldest first, up to now.

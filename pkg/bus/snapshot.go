@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -23,7 +24,7 @@ const (
 
 // Time limits while a snapshot is copied. The server gives up if nothing moves for 5 s.
 const (
-	chunkWait  = 10 * time.Second // until the server accepts one piece of 128 KiB
+	chunkWait  = 10 * time.Second // until the server accepts one piece
 	finishWait = time.Minute      // until the restored stream is checked and open
 	reachTries = 40               // of 50 ms each: until all servers know the route to the member that receives the pieces
 	reachPause = 50 * time.Millisecond
@@ -36,8 +37,8 @@ type packed struct {
 }
 
 // snapshot requests a snapshot of a stream, and passes the pieces to take, one at a time and in order. It returns after the
-// last one.
-func snapshot(ctx context.Context, nc *nats.Conn, stream string, start func(packed) error, take func([]byte) error) error {
+// last one. They come from the stream's leader, which may be far away, and have pieceBytes each.
+func snapshot(ctx context.Context, nc *nats.Conn, stream string, pieceBytes int, start func(packed) error, take func([]byte) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	inbox := nc.NewInbox()
@@ -47,7 +48,8 @@ func snapshot(ctx context.Context, nc *nats.Conn, stream string, start func(pack
 	}
 	defer func() { _ = sub.Unsubscribe() }() // fails only if the connection is closed
 	var p packed
-	if err := callAPI(ctx, nc, apiSnapshot+stream, map[string]any{"deliver_subject": inbox}, &p); err != nil {
+	request := map[string]any{"deliver_subject": inbox, "chunk_size": pieceBytes, "window_size": replica.Window}
+	if err := callAPI(ctx, nc, apiSnapshot+stream, request, &p); err != nil {
 		return fmt.Errorf("pack stream %s: %w", stream, err)
 	}
 	if err := start(p); err != nil {
@@ -171,7 +173,7 @@ func callAPI(ctx context.Context, nc *nats.Conn, subject string, request, answer
 // there.
 func copyStream(ctx context.Context, from, to *nats.Conn, stream string, settle func(jetstream.StreamConfig) jetstream.StreamConfig) error {
 	var r *restoring
-	err := snapshot(ctx, from, stream,
+	err := snapshot(ctx, from, stream, replica.Window, // Only one piece is on its way at a time.
 		func(p packed) (err error) {
 			r, err = restore(ctx, to, settle(p.Config), p.State)
 			return err

@@ -38,6 +38,7 @@ func (b *Bus) store(ctx context.Context, msg *nats.Msg, opts ...jetstream.Publis
 	for {
 		ack, err := b.membership.write(ctx, msg, opts...)
 		if err == nil {
+			b.announceWrite(ack)
 			return ack.Sequence, nil
 		}
 		switch code, why := refusal(err); code {

@@ -19,6 +19,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nkeys"
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 )
 
 // Time limits. A silent link is given up after two pings of a second each. That finds a cut in about 2.5 s (measured); the
@@ -64,6 +66,7 @@ type Server struct {
 	failed     chan error
 	had        []string    // the streams in the store at the start
 	discard    atomic.Bool // see Discard
+	compacting sync.WaitGroup
 
 	o Options // the options at the start
 
@@ -99,6 +102,9 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err := s.start(ctx, conf, client, cluster); err != nil {
 		s.closeOld()
 		return nil, errors.Join(err, lock.Unlock())
+	}
+	if o.clustered() {
+		s.compacting.Go(s.keepRaftLogsShort)
 	}
 	return s, nil
 }
@@ -196,7 +202,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 		NoLog:      true, // no logger of its own: a reload must not replace ours, which finds write errors
 		MaxPayload: int32(o.MaxPayload),
 		JetStream:  true, SyncAlways: true,
-		JetStreamMaxStore: maxStore, JetStreamMaxMemory: maxMemory,
+		JetStreamMaxStore: maxStore, JetStreamMaxMemory: maxMemory, JetStreamMaxCatchup: replica.Window,
 		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: clientWrite,
 	}
 	if !o.clustered() {
@@ -224,6 +230,7 @@ func (s *Server) Stop(ctx context.Context) error {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		s.compacting.Wait()
 		s.awaitRecovery()
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()

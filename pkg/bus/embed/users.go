@@ -8,6 +8,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nkeys"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -36,7 +37,7 @@ func (s *Server) users(conf *server.Options) error {
 		return err
 	}
 	var described server.Options
-	if err := described.ProcessConfigString(accounts()); err != nil {
+	if err := described.ProcessConfigString(accounts(s.o.Name)); err != nil {
 		return fmt.Errorf("describe the accounts: %w", err)
 	}
 	system := server.NewAccount(server.DEFAULT_SYSTEM_ACCOUNT)
@@ -75,7 +76,9 @@ const orderReplies = events.MaxTimeout + 2*time.Minute
 // reply is requested. The server itself sends the reply, so no permission stops it. An operator could request a message with
 // "$JS.API.STREAM.DELETE.OUTAGES" as the reply subject, and a reply without a body would delete the log. Replies to another
 // account stay there, where nobody else listens.
-func accounts() string {
+//
+// The global account also imports from itself. That gives each copy on this node an address of its own, which the server doesn't offer.
+func accounts(node string) string {
 	publish, subscribe := events.Rights(events.CredentialOperator, operatorAccount)
 	inbox := events.InboxPrefix(events.CredentialOperator, operatorAccount)
 	var exports, imports []string
@@ -91,6 +94,9 @@ func accounts() string {
 		if call, ok := strings.CutPrefix(s, events.OperatorAPI); ok {
 			there = events.JetStreamAPI + call // its own account has no JetStream, and the server would say so
 		}
+		if stream, ok := strings.CutPrefix(there, directGet); ok {
+			there = replica.Best(node, stream)
+		}
 		exports = append(exports, fmt.Sprintf("{service: %q, response: stream%s}", there, replies))
 		imports = append(imports, fmt.Sprintf("{service: {account: %s, subject: %q}, to: %q}", globalAccount, there, s))
 	}
@@ -101,9 +107,15 @@ func accounts() string {
 		exports = append(exports, fmt.Sprintf("{stream: %q}", s))
 		imports = append(imports, fmt.Sprintf("{stream: {account: %s, subject: %q}}", globalAccount, s))
 	}
-	return fmt.Sprintf("accounts {\n%s { jetstream: enabled, exports: [%s] }\n%s { imports: [%s] }\n}",
-		globalAccount, strings.Join(exports, ", "), operatorAccount, strings.Join(imports, ", "))
+	copies := replica.Address(node, "*")
+	exports = append(exports, fmt.Sprintf("{stream: %q}", copies))
+	fromItself := fmt.Sprintf("{stream: {account: %s, subject: %q}, to: %q}", globalAccount, copies, directGet+"*")
+	return fmt.Sprintf("accounts {\n%s { jetstream: enabled, exports: [%s], imports: [%s] }\n%s { imports: [%s] }\n}",
+		globalAccount, strings.Join(exports, ", "), fromItself, operatorAccount, strings.Join(imports, ", "))
 }
+
+// directGet, with the name of a stream, is the subject on which any copy answers.
+const directGet = events.JetStreamAPI + "DIRECT.GET."
 
 // nobodysKey returns a public key whose seed nobody has.
 func nobodysKey() (string, error) {

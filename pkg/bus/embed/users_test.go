@@ -11,7 +11,7 @@ import (
 // A member can still reply to an operator when the slowest check has run.
 func TestRepliesOutliveTheSlowestCheck(t *testing.T) {
 	var o server.Options
-	if err := o.ProcessConfigString(accounts()); err != nil {
+	if err := o.ProcessConfigString(accounts("n0")); err != nil {
 		t.Fatal(err)
 	}
 	for _, a := range o.Accounts {
