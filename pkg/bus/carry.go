@@ -11,7 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// restoreTry is how long the copies of a restored stream may take to be complete. Most take 0.1 s, some 6 s.
+// restoreTry is how long the copies of a restored stream may stay incomplete without growing. Some need 6 s to begin.
 const restoreTry = time.Minute
 
 // carried reports whether a stream is part of the history. Streams in memory and the leases are not.
@@ -63,20 +63,35 @@ func (m *member) carry(ctx context.Context, from *past, id string, want jetstrea
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithTimeout(ctx, restoreTry)
-	defer stop()
-	for {
-		err := m.whole(ctx, info, consumers)
-		if err == nil {
-			break
-		}
-		if sleep(ctx, catchUpTry) != nil {
-			return fmt.Errorf("stream %s was carried over, but is not whole: %w", want.Name, err)
-		}
+	if err := m.awaitWhole(ctx, info, consumers); err != nil {
+		return fmt.Errorf("stream %s was carried over, but is not whole: %w", want.Name, err)
 	}
 	m.log.Info().Uint64("messages", info.State.Msgs).Int("copies", want.Replicas).
 		Msgf("carried over stream %s in %v", want.Name, time.Since(started).Round(time.Millisecond))
 	return nil
+}
+
+// awaitWhole waits for whole as long as the copies grow. Far apart, a long history takes many minutes.
+func (m *member) awaitWhole(ctx context.Context, past *jetstream.StreamInfo, consumers []*jetstream.ConsumerInfo) error {
+	var before uint64
+	for looked := time.Now(); ; {
+		err := m.whole(ctx, past, consumers)
+		if err == nil || sleep(ctx, catchUpTry) != nil {
+			return err
+		}
+		if time.Since(looked) < restoreTry {
+			continue
+		}
+		var copied uint64
+		for _, r := range m.allReports(ctx, askCopies) {
+			copied += r.Copies[past.Config.Name].Msgs
+		}
+		if copied == before {
+			return err
+		}
+		before = copied
+		looked = time.Now()
+	}
 }
 
 // whole returns nil if all copies in the cluster have the whole stream of the past, and its consumers have their old positions.
