@@ -1,8 +1,11 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -60,7 +63,7 @@ func (m *member) readBest(ctx context.Context, p *pace, stream string, req direc
 func (m *member) readElsewhere(ctx context.Context, p *pace, stream string, req directReq, have uint64) ([]*nats.Msg, error) {
 	longest, anyOlder := m.o.Node, false
 	var silence error
-	for _, other := range m.srv.Nearest() {
+	for _, other := range nearestFirst(m.srv.RoundTrips()) {
 		page, err := m.readPaced(ctx, p, m.nc, replica.IfCurrent(other, stream), req)
 		switch {
 		case errors.Is(err, nats.ErrNoResponders):
@@ -85,6 +88,10 @@ func (m *member) readElsewhere(ctx context.Context, p *pace, stream string, req 
 		return collect(m.askDirect(ctx, m.stores, replica.Address(longest, stream), req, pageWait))
 	}
 	return m.readPaced(ctx, p, m.nc, replica.Address(longest, stream), req)
+}
+
+func nearestFirst(trips map[string]time.Duration) []string {
+	return slices.SortedFunc(maps.Keys(trips), func(a, b string) int { return cmp.Compare(trips[a], trips[b]) })
 }
 
 // readPaced reads a page that may come from another member. It may be shorter than req allows.

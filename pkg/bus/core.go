@@ -168,12 +168,18 @@ func subscribeAll(subscribe ...func() (*Subscription, error)) (stop func(), err 
 // ask sends a question to all processes that answer it, and returns the answers as they arrive, until ctx ends. An error comes
 // last.
 func (b *Bus) ask(ctx context.Context, subject string, question []byte) iter.Seq2[*nats.Msg, error] {
+	return b.askMsg(ctx, &nats.Msg{Subject: subject, Data: question})
+}
+
+// askMsg is ask for a question with headers.
+func (b *Bus) askMsg(ctx context.Context, question *nats.Msg) iter.Seq2[*nats.Msg, error] {
 	return func(yield func(*nats.Msg, error) bool) {
 		inbox := b.nc.NewInbox()
 		sub, err := b.nc.SubscribeSync(inbox)
 		if err == nil {
 			defer func() { _ = sub.Unsubscribe() }() // fails only if the connection is closed
-			err = b.nc.PublishRequest(subject, inbox, question)
+			question.Reply = inbox
+			err = b.nc.PublishMsg(question)
 		}
 		for err == nil {
 			var msg *nats.Msg

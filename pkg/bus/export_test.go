@@ -174,3 +174,12 @@ func KnowsOfWrite(b *Bus, stream string, seq uint64) bool {
 func Reload(b *Bus) error {
 	return b.membership.(*member).srv.Withhold(map[string]string{"nothing": ""})
 }
+
+// FarAway returns a bus for answering, which takes itself for another member that is far from all others.
+func FarAway(b *Bus, node string) *Bus {
+	return &Bus{o: Options{Node: node}, log: b.log, nc: b.nc, closing: b.closing, membership: farMember{b.membership}}
+}
+
+type farMember struct{ membership }
+
+func (farMember) isFar(string) bool { return true }

@@ -35,21 +35,31 @@ func (b *Bus) AnswerHours(hours func(events.Check) (all []events.Summary, late b
 		if err := c.Validate(); err != nil {
 			return fmt.Errorf("a question for hours: %w", err)
 		}
+		if b.isForAnother(msg) {
+			return nil
+		}
 		all, late := hours(c)
 		data, err := json.Marshal(all)
 		if err != nil {
 			return err
 		}
-		if late {
-			time.AfterFunc(lateAnswer, func() { _ = msg.Respond(data) }) // fails only if the connection is closed
+		reply := func() error { return msg.Respond(data) }
+		if b.isFromFar(msg) {
+			reply = func() error { return b.offer(msg) }
+		}
+		if late && msg.Header.Get(headerOnly) == "" {
+			time.AfterFunc(lateAnswer, func() { _ = reply() }) // fails only if the connection is closed
 			return nil
 		}
-		return msg.Respond(data)
+		return reply()
 	})
 }
 
-// askAtOnce is how many checks HoursNow asks about at the same time.
-const askAtOnce = 256
+// How many checks HoursNow asks about at the same time, and how many of the answers may come from far away. Each has about 1 kB.
+const (
+	askAtOnce    = 256
+	askFarAtOnce = 32
+)
 
 // HoursNow passes the hours of some checks that aren't stored yet to handle, one after the other. Without an arbiter there are none.
 func (b *Bus) HoursNow(ctx context.Context, checks []events.Check, handle func(events.Summary)) error {
@@ -72,13 +82,16 @@ func (b *Bus) HoursNow(ctx context.Context, checks []events.Check, handle func(e
 
 // hoursNow requests the hours of a check that aren't stored yet. Without an answer it returns none.
 func (b *Bus) hoursNow(ctx context.Context, c events.Check) ([]events.Summary, error) {
-	ctx, stop := context.WithTimeout(ctx, answerWait)
-	defer stop()
 	question, err := json.Marshal(c)
 	if err != nil {
 		return nil, err
 	}
-	msg, err := b.nc.RequestWithContext(ctx, events.SubjectHours, question)
+	msg, err := b.firstAnswer(ctx, b.nearQuestion(events.SubjectHours, question), answerWait)
+	if err == nil && msg.Header.Get(headerOffer) != "" {
+		b.farHours <- struct{}{}
+		msg, err = b.firstAnswer(ctx, questionFor(msg.Header.Get(headerOffer), events.SubjectHours, question), askWait)
+		<-b.farHours
+	}
 	if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, context.DeadlineExceeded) {
 		return nil, nil
 	}
@@ -93,4 +106,10 @@ func (b *Bus) hoursNow(ctx context.Context, c events.Check) ([]events.Summary, e
 		return nil, fmt.Errorf("ask for the last hour of %s: %w", c, err)
 	}
 	return all, nil
+}
+
+func (b *Bus) firstAnswer(ctx context.Context, question *nats.Msg, wait time.Duration) (*nats.Msg, error) {
+	ctx, stop := context.WithTimeout(ctx, wait)
+	defer stop()
+	return b.nc.RequestMsgWithContext(ctx, question)
 }

@@ -24,6 +24,7 @@ type membership interface {
 	failed() <-chan error
 	keyChanged()
 	here() []string // the other members that this one is connected to
+	isFar(other string) bool
 	alone() bool
 	complete() bool // this is a member, and is connected to all others
 	growing() *past

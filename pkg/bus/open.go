@@ -109,6 +109,7 @@ type Bus struct {
 	shares   sync.Map // *shares by stream
 	reported sync.Map // the latest heardReports by question
 	inboxes  inboxes
+	farHours chan struct{} // one for each answer that is on its way from a far arbiter
 	silences mirror[events.Silence]
 	troubles mirror[stored] // the last of each subject
 
@@ -142,6 +143,7 @@ func Open(ctx context.Context, o Options) (*Bus, error) {
 		return nil, errors.New("open the bus: plain, but without an address to connect to (DMONITOR_BUS_URL): a member has streams")
 	}
 	b := &Bus{o: o, log: o.Log, process: rand.Text(), closed: make(chan struct{}), reconnect: map[int]func(missed){}, config: configCopy{turn: make(chan struct{}, 1)}}
+	b.farHours = make(chan struct{}, askFarAtOnce)
 	b.closing, b.begin = context.WithCancel(context.Background())
 	open := b.openClient
 	if o.embeds() {

@@ -2,6 +2,7 @@ package bus
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -40,6 +41,16 @@ func (b *Bus) AnswerStates(states func(r events.StatesRequest, send func(part *e
 		if err := r.Validate(); err != nil {
 			return fmt.Errorf("a request for states: %w", err)
 		}
+		if b.isForAnother(msg) {
+			return nil
+		}
+		if b.isFromFar(msg) {
+			err := states(r, func(*events.States, bool) error { return errEnough }) // A first part shows that there is an answer.
+			if errors.Is(err, errEnough) {
+				return b.offer(msg)
+			}
+			return err
+		}
 		return states(r, func(part *events.States, more bool) error { return sendStates(msg, part, more) })
 	})
 }
@@ -65,14 +76,27 @@ func (b *Bus) AskStates(ctx context.Context, r events.StatesRequest) (*events.St
 	if err := errors.Join(err, r.Validate()); err != nil {
 		return nil, fmt.Errorf("ask for the states of the checks: %w", err)
 	}
+	s, offered, err := b.firstStates(ctx, b.nearQuestion(events.SubjectStates, question))
+	if offered != "" {
+		s, _, err = b.firstStates(ctx, questionFor(offered, events.SubjectStates, question))
+	}
+	return s, err
+}
+
+// firstStates returns the first complete answer. With ErrNoStates, it returns the first member that has offered one, if any.
+func (b *Bus) firstStates(ctx context.Context, question *nats.Msg) (_ *events.States, offered string, _ error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	late := time.AfterFunc(statesWait, stop)
 	defer late.Stop()
 	answers := map[string][]byte{}
-	for msg, err := range b.ask(ctx, events.SubjectStates, question) {
+	for msg, err := range b.askMsg(ctx, question) {
 		if err != nil || msg.Header.Get("Status") != "" {
 			break
+		}
+		if by := msg.Header.Get(headerOffer); by != "" {
+			offered = cmp.Or(offered, by)
+			continue
 		}
 		node := msg.Header.Get(headerNode)
 		answers[node] = append(answers[node], msg.Data...)
@@ -84,11 +108,11 @@ func (b *Bus) AskStates(ctx context.Context, r events.StatesRequest) (*events.St
 		for parts := json.NewDecoder(bytes.NewReader(answers[node])); parts.More(); {
 			var part events.States
 			if err := parts.Decode(&part); err != nil {
-				return nil, fmt.Errorf("the states of the checks that %s knows: %w", node, err)
+				return nil, "", fmt.Errorf("the states of the checks that %s knows: %w", node, err)
 			}
 			s.Add(&part)
 		}
-		return s, nil
+		return s, "", nil
 	}
-	return nil, ErrNoStates
+	return nil, offered, ErrNoStates
 }

@@ -2,8 +2,6 @@ package embed
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -40,8 +38,8 @@ func (s *Server) ownStreams() []server.StreamDetail {
 	return z.AccountDetails[0].Streams
 }
 
-// Nearest returns the names of the members that are connected to this one, the one with the shortest round trip first.
-func (s *Server) Nearest() []string {
+// RoundTrips returns the members that are connected to this one, each with the time that a ping takes.
+func (s *Server) RoundTrips() map[string]time.Duration {
 	z, err := s.ns.Routez(nil)
 	if err != nil {
 		return nil
@@ -54,5 +52,5 @@ func (s *Server) Nearest() []string {
 		}
 		trips[r.RemoteName] = min(cmp.Or(trips[r.RemoteName], trip), trip)
 	}
-	return slices.SortedFunc(maps.Keys(trips), func(a, b string) int { return cmp.Compare(trips[a], trips[b]) })
+	return trips
 }
