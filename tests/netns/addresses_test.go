@@ -56,8 +56,8 @@ func TestBehindNAT(t *testing.T) {
 				rules += fmt.Sprintf("ip daddr %s dnat to %s\n", public[i], addrs[other])
 			}
 		}
-		n.run("", "ip", "route", "add", "10.78.0.0/24", "dev", "eth0")
-		n.run("table ip nat {\nchain out {\ntype nat hook output priority -100;\n"+rules+"}\n}\n", "nft", "-f", "-")
+		n.Run("", "ip", "route", "add", "10.78.0.0/24", "dev", "eth0")
+		n.Run("table ip nat {\nchain out {\ntype nat hook output priority -100;\n"+rules+"}\n}\n", "nft", "-f", "-")
 	}
 	a, b, c := s.nodes[one], s.nodes[two], s.nodes[three]
 	a.list(public[0])
@@ -91,13 +91,13 @@ func TestSwappedAddresses(t *testing.T) {
 	for me, other := range map[*node]*node{a: b, b: a} {
 		me.list(one+".test", two+".test")
 		rig.Write(t, filepath.Join(me.dir, "hosts"), fmt.Sprintf("%s %s.test\n%s %s.test\n", addrs[other.name], me.name, addrs[me.name], other.name))
-		me.run("", "mount", "--bind", filepath.Join(me.dir, "hosts"), "/etc/hosts")
+		me.Run("", "mount", "--bind", filepath.Join(me.dir, "hosts"), "/etc/hosts")
 		me.start()
 	}
 	a.awaitStatus("(2 of 2 nodes up", "is the scheduler")
 	s.pull(one)
 	for _, n := range []*node{a, b} {
-		n.run(fmt.Sprintf("%s %s.test\n%s %s.test\n", addrs[one], one, addrs[two], two), "tee", filepath.Join(n.dir, "hosts"))
+		n.Run(fmt.Sprintf("%s %s.test\n%s %s.test\n", addrs[one], one, addrs[two], two), "tee", filepath.Join(n.dir, "hosts"))
 	}
 	rig.Until(t, "both notice the cut", func() bool { return a.losses() > 0 && b.losses() > 0 })
 	for n, other := range map[*node]string{a: two, b: one} {

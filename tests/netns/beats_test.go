@@ -21,7 +21,7 @@ func TestReceiverOfBeatsIsCutOff(t *testing.T) {
 	for _, check := range []string{"alive/job", "dead/job"} {
 		rig.Write(t, filepath.Join(etc, "hosts.d", check), "expect: every 5s\ngrace: 7s\ninterval: 2s\n")
 		jobs[check] = rig.StartJob(t, func() bool {
-			return s.machines[web].command("curl", "-fsS", "-m", "2", "--noproxy", "*", "http://"+addrs[one]+":8081"+rig.BeatPath(check)).Run() == nil
+			return s.machines[web].Command("curl", "-fsS", "-m", "2", "--noproxy", "*", "http://"+addrs[one]+":8081"+rig.BeatPath(check)).Run() == nil
 		})
 		jobs[check].Await(t)
 	}

@@ -7,8 +7,7 @@
 // them and their links with the last process in them. So nothing stays on the machine, and two runs can't disturb each
 // other.
 //
-// The bridge's nftables rules drop packets. Delay does not need netem, which many kernels lack: the cable of a slow node is
-// a pair of TAP devices, and this process copies the frames from one to the other, later.
+// The bridge's nftables rules drop packets. A slow node has a rig.Cable.
 //
 // A lab has two routers between the nodes and the hosts, and shows that dmonitor says where a check breaks, and never says it wrong. Its
 // faults are rules of the routers and the hosts, or are played by the servers. Many come in pairs: two causes that the nodes can't tell

@@ -76,7 +76,7 @@ func (l *lab) serve() {
 
 	var conn net.PacketConn
 	var err error
-	if l.machines[mail].inside(func() { conn, err = net.ListenPacket("udp", addrs[mail]+":53") }); err != nil {
+	if l.machines[mail].Inside(func() { conn, err = net.ListenPacket("udp", addrs[mail]+":53") }); err != nil {
 		l.t.Fatal(err)
 	}
 	done := make(chan struct{})
@@ -154,7 +154,7 @@ func (l *lab) proxyTo(port string) http.Handler {
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + port})
 	proxy.ErrorLog = log.New(io.Discard, "", 0)
 	proxy.Transport = &http.Transport{DialContext: func(_ context.Context, network, address string) (conn net.Conn, err error) {
-		l.machines[hosts].inside(func() { conn, err = net.Dial(network, address) })
+		l.machines[hosts].Inside(func() { conn, err = net.Dial(network, address) })
 		return conn, err
 	}}
 	return proxy

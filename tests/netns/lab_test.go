@@ -65,7 +65,7 @@ func newLab(t *testing.T, faults []*fault) *lab {
 	l.wire()
 	l.serve()
 	var err error
-	l.machines[mail].inside(func() {
+	l.machines[mail].Inside(func() {
 		l.inbox, err = inbox.New(inbox.Options{SMTPListen: addrs[mail] + ":25", HTTPListen: addrs[mail] + ":80", MaxMails: 1000})
 	})
 	if err != nil {
@@ -83,12 +83,12 @@ func newLab(t *testing.T, faults []*fault) *lab {
 
 func (l *lab) sh(machine, format string, args ...any) {
 	l.t.Helper()
-	l.machines[machine].run("", "sh", "-ec", fmt.Sprintf(format, args...))
+	l.machines[machine].Run("", "sh", "-ec", fmt.Sprintf(format, args...))
 }
 
 func (l *lab) wire() {
 	l.t.Helper()
-	l.machines[far], l.machines[hosts] = newSpace(l.t, far), newSpace(l.t, hosts)
+	l.machines[far], l.machines[hosts] = rig.NewSpace(l.t, far), rig.NewSpace(l.t, hosts)
 	for _, m := range []string{near, far, hosts} {
 		l.sh(m, "cd /proc/sys/net; echo 0 >ipv6/conf/default/accept_dad; echo 1 >ipv4/ip_forward; echo 1 >ipv6/conf/all/forwarding; "+
 			"echo 1000 >ipv4/icmp_ratelimit; echo 0 >ipv4/conf/all/rp_filter; echo 0 >ipv4/conf/default/rp_filter")
@@ -100,7 +100,7 @@ func (l *lab) wire() {
 	}
 	for i, link := range [][2]string{{near, far}, {far, hosts}} {
 		l.sh(link[0], "ip link add out type veth peer name in netns %d; ip link set out up; "+
-			"ip address add 10.79.%[2]d.1/24 dev out; ip address add fd79:%[2]d::1/64 dev out", l.machines[link[1]].holder.Process.Pid, i+1)
+			"ip address add 10.79.%[2]d.1/24 dev out; ip address add fd79:%[2]d::1/64 dev out", l.machines[link[1]].PID(), i+1)
 		l.sh(link[1], "ip link set in up; ip address add 10.79.%d.2/24 dev in; ip address add fd79:%[1]d::2/64 dev in; "+
 			"ip route add default via 10.79.%[1]d.1; ip route add default via fd79:%[1]d::1", i+1)
 	}
@@ -124,7 +124,7 @@ func (l *lab) wire() {
 	}
 	for _, name := range nodes { // Neighbours find each other.
 		rig.Until(l.t, name+" reaches the hosts over IPv6", func() bool {
-			out, _ := l.machines[name].command("bash", "-c", "exec 3<>/dev/tcp/fd79:2::2/1").CombinedOutput()
+			out, _ := l.machines[name].Command("bash", "-c", "exec 3<>/dev/tcp/fd79:2::2/1").CombinedOutput()
 			return strings.Contains(string(out), "refused")
 		})
 	}
@@ -239,7 +239,7 @@ func (l *lab) awaitUsualPaths() {
 }
 
 func (n *node) metrics() string {
-	page, _ := n.command("bash", "-c", `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /metrics HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3`).Output()
+	page, _ := n.Command("bash", "-c", `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /metrics HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3`).Output()
 	return string(page)
 }
 
@@ -291,7 +291,7 @@ func (l *lab) mend() {
 func (l *lab) listen(machine, address string) (listener net.Listener) {
 	l.t.Helper()
 	var err error
-	if l.machines[machine].inside(func() { listener, err = net.Listen("tcp", address) }); err != nil {
+	if l.machines[machine].Inside(func() { listener, err = net.Listen("tcp", address) }); err != nil {
 		l.t.Fatal(err)
 	}
 	return listener

@@ -8,33 +8,35 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 // lan is a switch with a cable to each machine. Faults are rules of the switch.
 type lan struct {
 	t        testing.TB
-	bridge   *space
-	machines map[string]*space
+	bridge   *rig.Space
+	machines map[string]*rig.Space
 }
 
 // newLAN connects machines, given by their names and their addresses in 10.77.0.0/24. Those named in slow get a cable with a
 // variable delay.
-func newLAN(t testing.TB, addrs map[string]string, slow map[string]*slowCable) *lan {
+func newLAN(t testing.TB, addrs map[string]string, slow map[string]*rig.Cable) *lan {
 	t.Helper()
-	l := &lan{t: t, bridge: newSpace(t, "the switch"), machines: map[string]*space{}}
-	l.bridge.run("", "ip", "link", "add", "br0", "type", "bridge")
-	l.bridge.run("", "ip", "link", "set", "br0", "up")
+	l := &lan{t: t, bridge: rig.NewSpace(t, "the switch"), machines: map[string]*rig.Space{}}
+	l.bridge.Run("", "ip", "link", "add", "br0", "type", "bridge")
+	l.bridge.Run("", "ip", "link", "set", "br0", "up")
 	for name, addr := range addrs {
-		m := newSpace(t, name)
+		m := rig.NewSpace(t, name)
 		l.machines[name] = m
 		if cable := slow[name]; cable != nil {
-			cable.connect(t, m, "eth0", l.bridge, port(name))
+			cable.Connect(t, m, "eth0", l.bridge, port(name))
 		} else {
-			l.bridge.run("", "ip", "link", "add", port(name), "type", "veth", "peer", "name", "eth0", "netns", strconv.Itoa(m.holder.Process.Pid))
+			l.bridge.Run("", "ip", "link", "add", port(name), "type", "veth", "peer", "name", "eth0", "netns", strconv.Itoa(m.PID()))
 		}
-		l.bridge.run("", "ip", "link", "set", port(name), "master", "br0", "up")
-		m.run("", "ip", "addr", "add", addr+"/24", "dev", "eth0")
-		m.run("", "ip", "link", "set", "eth0", "up")
+		l.bridge.Run("", "ip", "link", "set", port(name), "master", "br0", "up")
+		m.Run("", "ip", "addr", "add", addr+"/24", "dev", "eth0")
+		m.Run("", "ip", "link", "set", "eth0", "up")
 	}
 	l.faults()
 	return l
@@ -46,19 +48,19 @@ func port(name string) string { return "p-" + name }
 // pull unplugs a machine's cable from the switch. The machine has no carrier then, as with a real cable.
 func (l *lan) pull(name string) {
 	l.t.Helper()
-	l.bridge.run("", "ip", "link", "set", port(name), "down")
+	l.bridge.Run("", "ip", "link", "set", port(name), "down")
 }
 
 // plug plugs it in again.
 func (l *lan) plug(name string) {
 	l.t.Helper()
-	l.bridge.run("", "ip", "link", "set", port(name), "up")
+	l.bridge.Run("", "ip", "link", "set", port(name), "up")
 }
 
 // faults replaces the switch's faults with these rules; without any, the switch works.
 func (l *lan) faults(rules ...string) {
 	l.t.Helper()
-	l.bridge.run(fmt.Sprintf(`add table bridge faults
+	l.bridge.Run(fmt.Sprintf(`add table bridge faults
 delete table bridge faults
 table bridge faults {
 	chain way {
@@ -89,7 +91,7 @@ var packets = regexp.MustCompile(`counter packets (\d+)`)
 func (l *lan) lost() int {
 	l.t.Helper()
 	n := 0
-	for _, m := range packets.FindAllStringSubmatch(l.bridge.run("", "nft", "list", "table", "bridge", "faults"), -1) {
+	for _, m := range packets.FindAllStringSubmatch(l.bridge.Run("", "nft", "list", "table", "bridge", "faults"), -1) {
 		k, err := strconv.Atoi(m[1])
 		if err != nil {
 			l.t.Fatal(err)

@@ -19,9 +19,9 @@ const (
 )
 
 // newSlowStage returns a stage, and the cable of each node, still without a delay.
-func newSlowStage(t *testing.T) (*stage, map[string]*slowCable) {
+func newSlowStage(t *testing.T) (*stage, map[string]*rig.Cable) {
 	t.Helper()
-	cables := map[string]*slowCable{one: {}, two: {}, three: {}}
+	cables := map[string]*rig.Cable{one: {}, two: {}, three: {}}
 	return newStage(t, settings{interval: 3 * time.Second, timeout: 3 * time.Second, slow: cables}), cables
 }
 
@@ -31,8 +31,8 @@ func TestLatency(t *testing.T) {
 	s, cables := newSlowStage(t)
 	for n, far := range nodes {
 		cable := cables[far]
-		cable.set(atTheLimit)
-		before := cable.moved.Load()
+		cable.SetDelay(atTheLimit)
+		before := cable.Sent()
 		s.awaitResults(3, nodes...)
 		s.wantExactly(n, n, nodes...)
 		s.host.Down()
@@ -41,10 +41,10 @@ func TestLatency(t *testing.T) {
 		s.up()
 		s.awaitEvents(n+1, n+1, nodes...)
 		s.wantExactly(n+1, n+1, nodes...)
-		if cable.moved.Load() == before {
+		if cable.Sent() == before {
 			t.Error("nothing went through the slow cable: the test has shown nothing")
 		}
-		cable.set(0)
+		cable.SetDelay(0)
 	}
 	s.awaitWhole()
 	s.wantExactly(len(nodes), len(nodes), nodes...)
@@ -62,7 +62,7 @@ const mostDuplicates = 100
 // A node that is almost a second away from the others, there and back, finds them again after each break. Their calls don't go on crossing.
 func TestFarNodeComesBack(t *testing.T) {
 	s, cables := newSlowStage(t)
-	cables[three].set(belowTheLimit)
+	cables[three].SetDelay(belowTheLimit)
 	duplicates := func() int { return s.countLogged("Duplicate Route") }
 	for range 3 {
 		losses, before := s.nodes[three].losses(), duplicates()

@@ -57,8 +57,8 @@ func TestNothingIsLeftBehind(t *testing.T) {
 // stay sets everything up, prints the namespaces, and waits.
 func stay(t *testing.T) {
 	s := newStage(t, settings{})
-	for _, sp := range append([]*space{s.bridge}, s.spaces()...) {
-		name, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", sp.holder.Process.Pid))
+	for _, sp := range append([]*rig.Space{s.bridge}, s.spaces()...) {
+		name, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", sp.PID()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,8 +68,8 @@ func stay(t *testing.T) {
 	select {}
 }
 
-func (l *lan) spaces() []*space {
-	var all []*space
+func (l *lan) spaces() []*rig.Space {
+	var all []*rig.Space
 	for _, s := range l.machines {
 		all = append(all, s)
 	}

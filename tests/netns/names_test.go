@@ -20,7 +20,7 @@ const wwwName = "www.example.com"
 func (s *stage) startNames() {
 	s.t.Helper()
 	for _, more := range []string{servfail, nxdomain} {
-		s.machines[web].run("", "ip", "addr", "add", more+"/24", "dev", "eth0")
+		s.machines[web].Run("", "ip", "addr", "add", more+"/24", "dev", "eth0")
 	}
 	for addr, known := range map[string]map[string][]netip.Addr{
 		addrs[web] + ":53": {wwwName + ".": {netip.MustParseAddr(addrs[web])}},
@@ -29,7 +29,7 @@ func (s *stage) startNames() {
 	} {
 		var conn net.PacketConn
 		var err error
-		s.machines[web].inside(func() { conn, err = net.ListenPacket("udp", addr) })
+		s.machines[web].Inside(func() { conn, err = net.ListenPacket("udp", addr) })
 		if err != nil {
 			s.t.Fatal(err)
 		}

@@ -38,7 +38,7 @@ type settings struct {
 	name     string                // of the host; empty: its address
 	interval time.Duration         // how often each node runs the check; 0: every two seconds
 	timeout  time.Duration         // of the check; 0: two seconds
-	slow     map[string]*slowCable // nodes with a slow cable
+	slow     map[string]*rig.Cable // nodes with a slow cable
 	resolv   map[string]string     // the node's /etc/resolv.conf; empty: this machine's
 }
 
@@ -53,7 +53,9 @@ type stage struct {
 
 // node is one `dmonitor run`, and a client at its port that receives everything of interest.
 type node struct {
-	*space
+	*rig.Space
+	t       testing.TB
+	name    string
 	dir     string
 	env     []string
 	program []string        // the command that stands for dmonitor; empty: the binary, as root
@@ -80,11 +82,11 @@ func newStage(t *testing.T, set settings) *stage {
 	}
 	s := &stage{lan: newLAN(t, addrs, set.slow), check: set.name + "/tcp", nodes: map[string]*node{}}
 	var err error
-	s.machines[web].inside(func() { s.host, err = host.New(host.Options{HTTPListen: addrs[web] + ":80"}) })
+	s.machines[web].Inside(func() { s.host, err = host.New(host.Options{HTTPListen: addrs[web] + ":80"}) })
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.machines[mail].inside(func() {
+	s.machines[mail].Inside(func() {
 		s.inbox, err = inbox.New(inbox.Options{SMTPListen: addrs[mail] + ":25", HTTPListen: addrs[mail] + ":80", MaxMails: 1000})
 	})
 	if err != nil {
@@ -110,7 +112,7 @@ func newStage(t *testing.T, set settings) *stage {
 
 func (s *stage) newNode(name string, set settings) *node {
 	s.t.Helper()
-	n := &node{space: s.machines[name], dir: s.t.TempDir()}
+	n := &node{Space: s.machines[name], t: s.t, name: name, dir: s.t.TempDir()}
 	etc := filepath.Join(n.dir, "etc")
 	rig.Write(s.t, filepath.Join(etc, "nodes.txt"), fmt.Sprintf("%s\n%s\n%s\n", addrs[one], addrs[two], addrs[three]))
 	if name == one { // the cluster runs the merged configuration
@@ -120,7 +122,7 @@ func (s *stage) newNode(name string, set settings) *node {
 	}
 	if text := set.resolv[name]; text != "" {
 		rig.Write(s.t, n.resolvConf(), text)
-		n.run("", "mount", "--bind", n.resolvConf(), "/etc/resolv.conf")
+		n.Run("", "mount", "--bind", n.resolvConf(), "/etc/resolv.conf")
 	}
 	n.env = []string{
 		"DMONITOR_CONFIG=" + etc, "DMONITOR_DATA=" + filepath.Join(n.dir, "var"), "DMONITOR_NODE=" + name, "DMONITOR_INSECURE=true",
@@ -151,7 +153,7 @@ func (n *node) start() {
 	if n.program == nil {
 		n.program = []string{rig.Binary(n.t)}
 	}
-	cmd := n.spawn(n, n.env, append(n.program, "run", "--until-eof")...)
+	cmd := n.Spawn(n, n.env, append(n.program, "run", "--until-eof")...)
 	n.t.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
@@ -168,7 +170,7 @@ const clients = "127.0.0.1:4222"
 func (n *node) subscribe() {
 	n.t.Helper()
 	dial := func() (conn net.Conn, err error) {
-		n.inside(func() { conn, err = net.Dial("tcp", clients) })
+		n.Inside(func() { conn, err = net.Dial("tcp", clients) })
 		return conn, err
 	}
 	n.outages = rig.SubscribeVia(n.t, dial, n.name, "dmonitor.outages.>")
@@ -178,7 +180,7 @@ func (n *node) subscribe() {
 // dmonitor runs a command of dmonitor on the node's machine.
 func (n *node) dmonitor(args ...string) (stdout string, code int) {
 	n.t.Helper()
-	cmd := n.command(append([]string{rig.Binary(n.t)}, args...)...)
+	cmd := n.Command(append([]string{rig.Binary(n.t)}, args...)...)
 	cmd.Env = append(os.Environ(), n.env...)
 	out, err := cmd.Output()
 	var exit *exec.ExitError
@@ -248,7 +250,7 @@ func (s *stage) awaitOwnResults(n int, who ...string) {
 func (s *stage) up() {
 	s.t.Helper()
 	var err error
-	s.machines[web].inside(func() { err = s.host.Up() })
+	s.machines[web].Inside(func() { err = s.host.Up() })
 	if err != nil {
 		s.t.Fatal(err)
 	}

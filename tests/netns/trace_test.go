@@ -22,7 +22,7 @@ import (
 // chain is a node, three routers and a host in a row. Link i has the networks 10.78.i.0/24 and fd78:i::/64; 2 is its far end.
 type chain struct {
 	t        *testing.T
-	spaces   []*space
+	spaces   []*rig.Space
 	accepted atomic.Int64 // connections at the host's port 80
 }
 
@@ -39,12 +39,12 @@ func newChain(t *testing.T) *chain {
 	t.Helper()
 	c := &chain{t: t}
 	for i := range chainHost + 1 {
-		s := newSpace(t, fmt.Sprint("machine-", i))
+		s := rig.NewSpace(t, fmt.Sprint("machine-", i))
 		c.spaces = append(c.spaces, s)
 		c.sh(i, "cd /proc/sys/net; echo 0 >ipv6/conf/default/accept_dad; echo 1 >ipv4/ip_forward; echo 1 >ipv6/conf/all/forwarding")
 	}
 	for i := 1; i <= chainHost; i++ {
-		c.sh(i-1, fmt.Sprintf("ip link add out type veth peer name in netns %d; ip link set out up", c.spaces[i].holder.Process.Pid))
+		c.sh(i-1, fmt.Sprintf("ip link add out type veth peer name in netns %d; ip link set out up", c.spaces[i].PID()))
 		c.sh(i, "ip link set in up")
 		for bits, v6 := range map[int]bool{24: false, 64: true} {
 			near, far := chainAddress(v6, i, 1), chainAddress(v6, i, 2)
@@ -58,7 +58,7 @@ func newChain(t *testing.T) *chain {
 	c.sh(0, "echo 0 65534 >/proc/sys/net/ipv4/ping_group_range")
 	var l net.Listener
 	var err error
-	if c.spaces[chainHost].inside(func() { l, err = net.Listen("tcp", ":80") }); err != nil {
+	if c.spaces[chainHost].Inside(func() { l, err = net.Listen("tcp", ":80") }); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
@@ -78,7 +78,7 @@ func newChain(t *testing.T) *chain {
 
 func (c *chain) sh(machine int, script string) string {
 	c.t.Helper()
-	return c.spaces[machine].run("", "sh", "-ec", script)
+	return c.spaces[machine].Run("", "sh", "-ec", script)
 }
 
 // chainFilter returns a script that adds a rule to a hook of the firewall.
@@ -95,7 +95,7 @@ func (c *chain) plugin(name string, v6, raw bool, args ...string) string {
 		script += "--inh-caps=+net_raw --ambient-caps=+net_raw "
 	}
 	script += `bash -c 'exec -a check_` + name + ` /proc/self/fd/3 "$@"' - "$@"`
-	return c.spaces[0].run("", append([]string{"sh", "-c", script + " || true", rig.Binary(c.t), chainAddress(v6, chainHost, 2)}, args...)...)
+	return c.spaces[0].Run("", append([]string{"sh", "-c", script + " || true", rig.Binary(c.t), chainAddress(v6, chainHost, 2)}, args...)...)
 }
 
 // trace returns the end of a trace, the echo and the numbers of the routers, with * for a silent one.
@@ -171,14 +171,14 @@ func TestTraceKnocksOnceAndOpensNoConnection(t *testing.T) {
 func TestNodePublishesATraceWithTheUsualPath(t *testing.T) {
 	t.Parallel()
 	c, dir := newChain(t), t.TempDir()
-	n := &node{space: c.spaces[0], env: []string{
+	n := &node{Space: c.spaces[0], t: t, name: one, env: []string{
 		"DMONITOR_CONFIG=" + dir, "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_NODE=" + one,
 	}}
 	address := chainAddress(false, chainHost, 2)
 	rig.Write(t, filepath.Join(dir, "hosts.d", address, "tcp"), "interval: 2s\ntimeout: 1s\nargs: [-p, \"80\"]\n")
 	n.start()
 	dial := func() (conn net.Conn, err error) {
-		n.inside(func() { conn, err = net.Dial("tcp", clients) })
+		n.Inside(func() { conn, err = net.Dial("tcp", clients) })
 		return conn, err
 	}
 	traces := rig.SubscribeVia(t, dial, one, events.AllTraces)

@@ -10,64 +10,29 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // Patience limits every wait. It is long because machines are shared. Only a test that fails takes longer because of it.
 const Patience = 3 * time.Minute
 
-// built is the folder with the programs that this process has built; empty if no test needed any.
-var built string
-
-// build builds dmonitor once per process, and returns the binary's path. Main removes it.
-var build = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "dmonitor-rig-")
-	if err != nil {
-		return "", err
-	}
-	built = dir
-	binary := filepath.Join(dir, "dmonitor")
-	return binary, testkit.Build(binary, "", "github.com/dmonitor/dmonitor/cmd/dmonitor")
-})
-
-// Main runs the tests of a package that uses Binary, and removes what it built.
-func Main(m *testing.M) {
-	code := m.Run()
-	RemoveBinary()
-	os.Exit(code)
-}
-
-// RemoveBinary removes what Binary has built, for a package with a TestMain of its own.
-func RemoveBinary() {
-	if built != "" {
-		os.RemoveAll(built)
-	}
-}
-
-// Binary returns the path of dmonitor, built from this tree.
-func Binary(t testing.TB) string {
-	t.Helper()
-	binary, err := build()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return binary
-}
-
 // Node is one `dmonitor run` with its own address and folders.
 type Node struct {
 	Command string // another command of dmonitor than run
+	LogFile string // if the test fails, the log goes there instead of into its output
 	t       testing.TB
+	Name    string
 	Addr    string // loopback address; ports are the usual ones
 	dir     string
 	env     []string
 	binary  string // empty: dmonitor as it is in this tree
+	space   *Space // its network; nil: that of the test
+	lines   *Lines // to the other nodes, if it has a network
 	cmd     *exec.Cmd
 	done    chan struct{}
 	mu      sync.Mutex
@@ -90,7 +55,7 @@ func NewNodes(t testing.TB, n int, files map[string]string, env ...string) []*No
 		members = append(members, fmt.Sprintf("%s.%d:2929", base, i+1))
 	}
 	for i := range n {
-		nd := &Node{t: t, Addr: fmt.Sprintf("%s.%d", base, i+1), dir: t.TempDir()}
+		nd := &Node{t: t, Name: fmt.Sprintf("node-%d", i+1), Addr: fmt.Sprintf("%s.%d", base, i+1), dir: t.TempDir()}
 		Write(t, filepath.Join(nd.Etc(), "nodes.txt"), strings.Join(members, "\n")+"\n")
 		if i == 0 {
 			for name, text := range files {
@@ -102,7 +67,7 @@ func NewNodes(t testing.TB, n int, files map[string]string, env ...string) []*No
 		}
 		nd.WriteKey(keyText)
 		nd.env = append([]string{
-			"DMONITOR_CONFIG=" + nd.Etc(), "DMONITOR_DATA=" + nd.Data(), "DMONITOR_NODE=" + fmt.Sprintf("node-%d", i+1),
+			"DMONITOR_CONFIG=" + nd.Etc(), "DMONITOR_DATA=" + nd.Data(), "DMONITOR_NODE=" + nd.Name,
 			"DMONITOR_LISTEN=" + nd.Addr + ":2929", "DMONITOR_CLIENT_LISTEN=" + nd.Addr + ":4222",
 			"DMONITOR_HTTP_LISTEN=" + nd.Addr + ":8080", "DMONITOR_LOG_FORMAT=json",
 			"DMONITOR_FLAPPING=0", // Hosts of tests go down more often than others.
@@ -110,6 +75,7 @@ func NewNodes(t testing.TB, n int, files map[string]string, env ...string) []*No
 		nodes = append(nodes, nd)
 		t.Cleanup(nd.cleanUp)
 	}
+	farIfAsked(t, nodes)
 	return nodes
 }
 
@@ -189,19 +155,22 @@ func (n *Node) Etc() string { return filepath.Join(n.dir, "etc") }
 // Start runs the node.
 func (n *Node) Start() {
 	n.t.Helper()
+	n.start(cmp.Or(n.Command, "run"))
+}
+
+func (n *Node) start(command string, env ...string) {
+	n.t.Helper()
 	// Its standard input ends when this process does, for whatever reason. So no node is left behind.
-	n.cmd = exec.Command(n.program(), cmp.Or(n.Command, "run"), "--until-eof")
+	n.cmd = exec.Command(n.program(), command, "--until-eof")
 	if _, err := n.cmd.StdinPipe(); err != nil {
 		n.t.Fatal(err)
 	}
-	n.cmd.Env = append(os.Environ(), n.env...)
+	n.cmd.Env = slices.Concat(os.Environ(), n.env, env)
 	n.cmd.Stderr = lockedWriter{n}
 	// If a process group has lost its shell, and one of its processes is stopped like a frozen node, the kernel hangs up on the
 	// group (setpgid(2)). So each node has its own group, and depends only on this process.
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := n.cmd.Start(); err != nil {
-		n.t.Fatal(err)
-	}
+	n.space.Inside(func() { must(n.t, n.cmd.Start()) })
 	n.done = make(chan struct{})
 	go func() {
 		n.exitErr = n.cmd.Wait()
@@ -296,9 +265,15 @@ func (n *Node) cleanUp() {
 		}
 		n.Kill()
 	}
-	if n.t.Failed() {
-		n.t.Logf("%s was at the end: %s; its log:\n%s", n.Addr, state, n.Log())
+	if !n.t.Failed() {
+		return
 	}
+	if n.LogFile == "" {
+		n.t.Logf("%s was at the end: %s; its log:\n%s", n.Addr, state, n.Log())
+		return
+	}
+	Write(n.t, n.LogFile, n.Log())
+	n.t.Logf("%s was at the end: %s; its log is in %s", n.Addr, state, n.LogFile)
 }
 
 // dying makes a node write the stacks of all its goroutines to its log, which also ends it. It returns the state that the
@@ -339,7 +314,8 @@ func (n *Node) RunAll(args ...string) (stdout, stderr string, code int) {
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	var exit *exec.ExitError
-	if err := cmd.Run(); err != nil && !errors.As(err, &exit) {
+	n.space.Inside(func() { must(n.t, cmd.Start()) })
+	if err := cmd.Wait(); err != nil && !errors.As(err, &exit) {
 		n.t.Fatalf("dmonitor %v: %v", args, err)
 	}
 	return out.String(), errs.String(), cmd.ProcessState.ExitCode()

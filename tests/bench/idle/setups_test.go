@@ -21,7 +21,7 @@ type setup struct {
 	nodes    int
 	checks   int      // http checks, each once a minute
 	features []string // see features
-	used     bool     // it has the data of a year; see invent
+	used     bool     // it has the data of a year; see rig.WriteHistory
 	inMemory bool     // its data folders are; to store a year takes some 100,000 syncs
 	observed bool     // see split
 	bare     bool     // NATS servers instead of nodes
@@ -89,12 +89,10 @@ func program(b *testing.B) string {
 	return rig.Binary(b)
 }
 
-func hostName(i int) string { return fmt.Sprintf("host-%03d.example.com", i) }
-
 func (s setup) files(target string) map[string]string {
 	files := map[string]string{"alert.d/ops@example.com": ""}
 	for i := range s.checks {
-		files["hosts.d/"+hostName(i)+"/http"] = fmt.Sprintf("interval: 1m\nargs: [%q]\n", target)
+		files["hosts.d/"+rig.HostName(i)+"/http"] = fmt.Sprintf("interval: 1m\nargs: [%q]\n", target)
 	}
 	for _, f := range s.features {
 		for name, text := range features[f] {
@@ -131,10 +129,8 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	if s.inMemory {
 		data = moveToMemory(b, nodes)
 	}
-	var logs map[string][]entry
 	if s.used {
-		logs = invent(b, s.checks, *days)
-		fill(b, data, logs)
+		rig.WriteHistory(b, data, s.checks, *days)
 	}
 	r := running{name: s.name, diskless: !onDisk(b, filepath.Dir(data))}
 	if s.observed {
@@ -147,7 +143,7 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 	r.ready = func() {
 		rig.Until(b, s.name+": a check has run", func() bool { return served.Load() > 0 })
 		if s.used {
-			awaitLogs(b, nodes[0], logs)
+			rig.AwaitHistory(b, data)
 		}
 	}
 	r.stop = func() {
@@ -162,7 +158,9 @@ func (s setup) startNodes(b *testing.B, path string) (running, []*rig.Node) {
 func moveToMemory(b *testing.B, nodes []*rig.Node) string {
 	b.Helper()
 	dir, err := os.MkdirTemp("/dev/shm", "dmonitor-idle-") //nolint:usetesting // b.TempDir may be on a disk
-	must(b, err)
+	if err != nil {
+		b.Fatal(err)
+	}
 	b.Cleanup(func() { os.RemoveAll(dir) })
 	for _, n := range nodes {
 		n.Set("DMONITOR_DATA", filepath.Join(dir, n.Addr))
@@ -174,7 +172,9 @@ func moveToMemory(b *testing.B, nodes []*rig.Node) string {
 func onDisk(b *testing.B, dir string) bool {
 	b.Helper()
 	var fs unix.Statfs_t
-	must(b, unix.Statfs(dir, &fs))
+	if err := unix.Statfs(dir, &fs); err != nil {
+		b.Fatal(err)
+	}
 	const tmpfs = 0x01021994 // Package unix names it only for Linux.
 	return fs.Type != tmpfs
 }

@@ -1,4 +1,4 @@
-package idle
+package rig
 
 import (
 	"bytes"
@@ -25,9 +25,12 @@ const (
 	deliveriesKept, daysKept, hoursKept = 90 * day, 91 * day, 8*day - time.Hour
 )
 
+// HostName returns the name of a host in the invented history. Its check is http.
+func HostName(i int) string { return fmt.Sprintf("host-%03d.example.com", i) }
+
 // past invents what a cluster has stored after some time of use.
 type past struct {
-	b      *testing.B
+	t      testing.TB
 	now    time.Time
 	checks []events.Check
 	logs   map[string][]entry // by stream, in any order
@@ -35,11 +38,11 @@ type past struct {
 }
 
 // invent returns the logs of a cluster with so many checks, after so many days. Each outage and alert was mailed and acknowledged.
-func invent(b *testing.B, checks, days int) map[string][]entry {
-	b.Helper()
-	p := past{b: b, now: time.Now().UTC().Truncate(time.Hour), logs: map[string][]entry{}, zip: gzip.NewWriter(nil)}
+func invent(t testing.TB, checks, days int) map[string][]entry {
+	t.Helper()
+	p := past{t: t, now: time.Now().UTC().Truncate(time.Hour), logs: map[string][]entry{}, zip: gzip.NewWriter(nil)}
 	for i := range checks {
-		p.checks = append(p.checks, events.Check{Host: hostName(i), Test: "http"})
+		p.checks = append(p.checks, events.Check{Host: HostName(i), Test: "http"})
 	}
 	first := p.now.Add(-time.Duration(days)*day - outageLasts)
 	for i := range days * outagesADay {
@@ -47,13 +50,13 @@ func invent(b *testing.B, checks, days int) map[string][]entry {
 	}
 	share := alert.DefaultShares[events.StreamOutages].Messages / 2
 	for i := range days * alertsADay {
-		check := events.Check{Host: hostName(i % checks), Test: fmt.Sprintf("diskfull%s%012x", events.AlertMark, i)}
+		check := events.Check{Host: HostName(i % checks), Test: fmt.Sprintf("diskfull%s%012x", events.AlertMark, i)}
 		report := &events.Alert{Title: "The disk is full", Labels: []events.AlertLabel{{Name: "instance", Value: check.Host}}}
 		p.outage(check, first.Add(time.Duration(i)*day/alertsADay), report, days*alertsADay-i > share)
 	}
 	for at := first; at.Before(p.now.Add(-day)); at = at.Add(day) {
 		id := fmt.Sprintf("%x", at.Unix())
-		p.add(events.StreamRemarks, at, &events.Silence{ID: id, Pattern: hostName(1), From: at, Until: at.Add(time.Hour), Because: "an update", By: "ann"}, false)
+		p.add(events.StreamRemarks, at, &events.Silence{ID: id, Pattern: HostName(1), From: at, Until: at.Add(time.Hour), Because: "an update", By: "ann"}, false)
 	}
 	p.summaries(events.Day, min(daysKept, p.now.Sub(first)))
 	p.summaries(events.Hour, min(hoursKept, p.now.Sub(first)))
@@ -63,7 +66,7 @@ func invent(b *testing.B, checks, days int) map[string][]entry {
 func (p *past) encode(m events.Message) []byte {
 	data, err := events.Encode(m)
 	if err != nil {
-		p.b.Fatal(err)
+		p.t.Fatal(err)
 	}
 	return data
 }

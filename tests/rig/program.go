@@ -1,0 +1,92 @@
+package rig
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+// built is the folder with the programs that this process has built; empty if no test needed any.
+var built string
+
+// build builds dmonitor once per process, and returns the binary's path. Main removes it.
+var build = sync.OnceValues(func() (string, error) {
+	dir, err := os.MkdirTemp("", "dmonitor-rig-")
+	if err != nil {
+		return "", err
+	}
+	built = dir
+	binary := filepath.Join(dir, "dmonitor")
+	return binary, testkit.Build(binary, "", "github.com/dmonitor/dmonitor/cmd/dmonitor")
+})
+
+// Main runs the tests of a package that uses Binary, and removes what it built.
+func Main(m *testing.M) {
+	code := m.Run()
+	RemoveBinary()
+	os.Exit(code)
+}
+
+// RemoveBinary removes what Binary has built, for a package with a TestMain of its own.
+func RemoveBinary() {
+	if built != "" {
+		os.RemoveAll(built)
+	}
+}
+
+// Binary returns the path of dmonitor, built from this tree.
+func Binary(t testing.TB) string {
+	t.Helper()
+	binary, err := build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return binary
+}
+
+// building lets one test build at a time, so that the others find the result.
+var building sync.Mutex
+
+// ReleasedBinary returns the path of a commit's program. It is built from the repository's history, unless an earlier run has done that.
+func ReleasedBinary(t testing.TB, commit string) string {
+	t.Helper()
+	binary := filepath.Join(Root(t), ".cache", "releases", commit+"-"+runtime.Version()+"-"+runtime.GOARCH, "dmonitor")
+	building.Lock()
+	defer building.Unlock()
+	if _, err := os.Stat(binary); err == nil {
+		return binary
+	}
+	must(t, os.MkdirAll(filepath.Dir(binary), 0o755))
+	partial := fmt.Sprintf("%s.%d", binary, os.Getpid()) // Another process must not find half a program.
+	must(t, testkit.Build(partial, filepath.Join(ReleasedTree(t, commit), "cmd", "dmonitor"), "."))
+	must(t, os.Rename(partial, binary))
+	return binary
+}
+
+// ReleasedTree returns a temporary folder with the files of a commit.
+func ReleasedTree(t testing.TB, commit string) string {
+	t.Helper()
+	tree := t.TempDir()
+	archive := exec.Command("sh", "-c", `git -C "$1" archive "$2" | tar -x -C "$3"`, "sh", Root(t), commit, tree)
+	if out, err := archive.CombinedOutput(); err != nil {
+		t.Fatalf("take %s out of the history: %v\n%s", commit, err, out)
+	}
+	return tree
+}
+
+// Root returns the top of the repository.
+func Root(t testing.TB) string {
+	t.Helper()
+	out, err := exec.Command("git", "rev-parse", "--show-toplevel").Output()
+	if err != nil {
+		t.Fatalf("ask git for the top of the repository: %v", err)
+	}
+	return strings.TrimSpace(string(out))
+}
