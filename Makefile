@@ -30,7 +30,7 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,bench,browser,cluster,compose,deb,elections,helm,install,metrics,mta,netns,plugins,release,setup,upgrade,years
+TAGS := acme,bench,browser,cluster,compose,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -154,6 +154,15 @@ test-latency: ## three nodes whose answers take a second; needs root and an idle
 	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux
 	$(GO) test -tags netns -count=1 -v -timeout 9m -run '^TestLatency$$' $(TESTFLAGS) ./tests/netns
 
+# PROGRAM=path/to/dmonitor or COMMIT=13e2ff08 runs that instead of this tree's program.
+FAR = ./tests/far -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)"
+
+.PHONY: test-far
+test-far: ## three nodes on three continents, with loss and a month of history; needs root and an idle machine (10 minutes)
+	@.ci/need ip=iproute2 nsenter=util-linux git=git
+	@rm -rf .cache/far
+	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 29m $(TESTFLAGS) $(FAR)
+
 .PHONY: test-upgrade
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)
 	@.ci/need git=git
@@ -256,6 +265,11 @@ bench: ## measure: running a plugin, dmonitor beside similar programs, idle node
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 30m ./tests/bench/alerts
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x ./services/mailer/outbox
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
+
+.PHONY: bench-far
+bench-far: ## measure: mails, commands and a restart, near and on three continents; needs root (5 minutes)
+	@.ci/need ip=iproute2 nsenter=util-linux git=git
+	$(GO) test -tags far -v -run '^$$' -bench . -benchtime 1x -timeout 20m $(TESTFLAGS) $(FAR)
 
 .PHONY: compare
 compare: ## measure dmonitor's column of docs/reference/compared.md; logs and mails in .cache/compared (8 minutes)

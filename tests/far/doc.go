@@ -1,0 +1,19 @@
+// Package far tests and measures three real nodes on three continents, with 200 checks, a month of history and a cluster key; see rig.Far.
+// The checked hosts and the mail server are near to all nodes.
+//
+// TestFar loses 1 % of the packets, and takes one cluster through the steps of its life. It demands of each step:
+//
+//   - People are notified of each outage, and of its end.
+//   - Afterwards the cluster calms down: it sends at most twice as much as when it was idle, and every node says that all is OK.
+//   - No connection between healthy nodes is dropped.
+//   - Nobody gets an untrue mail, about dmonitor or about a check.
+//
+// While a node of 1.0.0 runs, it demands only the first. If it fails, the nodes' logs are in .cache/far.
+//
+//	make test-far
+//	make test-far TESTFLAGS="-run TestFar/backup"   # one step
+//	make test-far COMMIT=13e2ff08                   # or PROGRAM=path/to/dmonitor
+//	make bench-far                                  # BenchmarkFar; it takes COMMIT and PROGRAM, too
+//
+// The tests have the build tag "far". They need root, and an idle machine: a node that waits for the processor misses pings.
+package far
