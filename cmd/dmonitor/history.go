@@ -28,19 +28,13 @@ func (c historyCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	var all []view.Past
 	of := events.Hour
 	if c.Days {
 		of = events.Day
 	}
-	for _, check := range checks {
-		p, err := view.History(a.ctx, b, check, of, a.now())
-		if err != nil {
-			return fmt.Errorf("%w: %w", errBusGone, err)
-		}
-		if len(p.Periods) > 0 {
-			all = append(all, p)
-		}
+	all, err := view.Histories(a.ctx, b, checks, of, a.now())
+	if err != nil {
+		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
 	if len(all) == 0 {
 		if err := view.RefuseAlert(a.ctx, b, checks[0], "it has no availability"); err != nil {

@@ -55,9 +55,12 @@ func (c whyCmd) Run(a *app) error {
 		at = now
 	}
 	var answers []why.Answer
+	queued := evidence.CountQueued(a.ctx, b)
 	for _, check := range checks {
+		known := k.About(check)
+		known.Queued = queued
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
-		answers = append(answers, why.Explain(evidence.GatherMore(ctx, b, k.About(check), check, at.Local(), now)))
+		answers = append(answers, why.Explain(evidence.GatherMore(ctx, b, known, check, at.Local(), now)))
 		cancel()
 	}
 	unknown := exitIf(answers[0].Ended == why.Configured)

@@ -3,7 +3,10 @@ package view
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -46,6 +49,26 @@ func History(ctx context.Context, b *bus.Bus, c events.Check, of events.Period, 
 		return Past{}, fmt.Errorf("read the history: %w", err)
 	}
 	return PastOf(c, all), nil
+}
+
+// historiesAtOnce is how many checks Histories reads at the same time. Each may wait for a far arbiter's current hour.
+const historiesAtOnce = 8
+
+// Histories is History for several checks. It leaves out those of which nothing is known.
+func Histories(ctx context.Context, b *bus.Bus, checks []events.Check, of events.Period, now time.Time) ([]Past, error) {
+	all := make([]Past, len(checks))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(historiesAtOnce)
+	for i, c := range checks {
+		group.Go(func() (err error) {
+			all[i], err = History(ctx, b, c, of, now)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(p Past) bool { return len(p.Periods) == 0 }), nil
 }
 
 // Summaries returns the hours or days of a check since a time.

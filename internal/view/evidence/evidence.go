@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -37,6 +38,7 @@ type gathering struct {
 	*why.Evidence
 	bus    *bus.Bus
 	latest []events.NodeVote
+	queued func() (uint64, error)
 	today  time.Time // the real time; Now differs if the evidence is gathered as of a wrong date
 }
 
@@ -55,12 +57,26 @@ type Known struct {
 	Catalog events.Catalog    // at least the part about the check's host, the recipients and the rotas
 	Nodes   []events.Presence // that are up now
 	Latest  []events.NodeVote // the latest result of each node: with many checks, the log doesn't keep results for long
+
+	Queued func() (uint64, error) // from CountQueued, for a caller with several checks; may be nil
+}
+
+// CountQueued returns a function that counts the queued notifications. It asks the queue's leader only once, because that may be far away.
+func CountQueued(ctx context.Context, b *bus.Bus) func() (uint64, error) {
+	return sync.OnceValues(func() (uint64, error) {
+		ctx, stop := context.WithTimeout(ctx, leaderWait)
+		defer stop()
+		return b.PendingNotices(ctx)
+	})
 }
 
 // GatherMore is Gather for callers that know some of it already.
 func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, now time.Time) why.Evidence {
 	k.Catalog.Alerts = nil // The events say what the alert was at that time.
-	g := gathering{&why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes}, b, k.Latest, now}
+	if k.Queued == nil {
+		k.Queued = CountQueued(ctx, b)
+	}
+	g := gathering{&why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes}, b, k.Latest, k.Queued, now}
 	g.gather(ctx, k.Catalog)
 	if open, ok := g.openInTheFuture(); ok { // Its round and its notifications have dates of the same clock.
 		then := open.Time.Add(time.Minute).In(at.Location())
@@ -72,28 +88,38 @@ func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, no
 
 func (g *gathering) gather(ctx context.Context, cat events.Catalog) {
 	configured(g.Evidence, cat)
-	for _, part := range []struct {
-		source why.Source
-		read   func(context.Context) error
-	}{
-		{why.Results, g.results},
-		{why.Rounds, g.rounds},
-		{why.Outages, g.outages},
-		{why.Troubles, g.troubles},
-		{why.Remarks, g.remarks},
-		{why.Silences, g.silences},
-		{why.Deliveries, g.deliveries},
-		{why.History, g.idle},
-		{why.Diagnoses, g.diagnosis},
-		{why.Notices, g.waiting},
-	} {
-		if err := part.read(ctx); err != nil && !errors.Is(err, errEnough) {
-			g.Unread = append(g.Unread, part.source)
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	asking.Go(func() { _, _ = g.queued() }) // The answer is on its way while the logs are read. waiting takes it.
+	g.read(ctx, part{why.Results, g.results}, part{why.Rounds, g.rounds}, part{why.Outages, g.outages}, part{why.Troubles, g.troubles})
+	g.read(ctx, part{why.Remarks, g.remarks}, part{why.Silences, g.silences})
+	g.read(ctx, part{why.Deliveries, g.deliveries}, part{why.History, g.idle})
+	g.read(ctx, part{why.Diagnoses, g.diagnosis})
+	g.changes(ctx)
+	g.read(ctx, part{why.Notices, g.waiting})
+	g.retries(ctx)
+	g.alert(ctx)
+}
+
+// A part reads one source.
+type part struct {
+	source why.Source
+	read   func(context.Context) error
+}
+
+// read reads some parts side by side, and notes those that fail. None may use a field that another one sets.
+func (g *gathering) read(ctx context.Context, parts ...part) {
+	failures := make([]error, len(parts))
+	var reading sync.WaitGroup
+	for i, p := range parts {
+		reading.Go(func() { failures[i] = p.read(ctx) })
+	}
+	reading.Wait()
+	for i, err := range failures {
+		if err != nil && !errors.Is(err, errEnough) {
+			g.Unread = append(g.Unread, parts[i].source)
 		}
 	}
-	g.retries(ctx)
-	g.changes(ctx)
-	g.alert(ctx)
 }
 
 func configured(e *why.Evidence, cat events.Catalog) {
@@ -328,7 +354,7 @@ func (g *gathering) diagnosis(ctx context.Context) (err error) {
 func (g *gathering) waiting(ctx context.Context) (err error) {
 	ctx, stop := context.WithTimeout(ctx, leaderWait)
 	defer stop()
-	g.Waiting, err = g.bus.PendingNotices(ctx)
+	g.Waiting, err = g.queued()
 	hasWaited := slices.ContainsFunc(g.Remarks, func(r events.Remark) bool { return r.Cause == events.ByFor })
 	if err != nil || !hasWaited {
 		return err
