@@ -108,19 +108,21 @@ func (d *Desk) Close(ctx context.Context, who access.Person, r Closing) ([]Close
 // close closes some open alerts in somebody's name. of says for the audit how she has chosen them.
 func (d *Desk) close(ctx context.Context, by string, open []Closed, of, because string) error {
 	reports := make([]alert.Report, len(open))
+	checks := make([]events.Check, len(open))
 	for i, a := range open {
+		checks[i] = a.Check
 		reports[i] = alert.Report{Action: alert.Close, Check: a.Check, By: by, Reason: because}
 	}
 	taken, err := d.intake.Take(ctx, reports)
 	if err != nil {
 		return err
 	}
-	d.shows(ctx, false, open[len(open)-1].Check)
 	entry := entryOf(actOf(taken[0]), open[0].Title)
 	if len(open) > 1 { // The event of each one names the person, too.
 		entry = summaryOf(taken, of)
 	}
-	d.audit(ctx, entry)
+	d.audit(ctx, entry) // Meanwhile the arbiters end the outages.
+	d.shows(ctx, false, checks...)
 	return nil
 }
 
@@ -163,17 +165,27 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil
 }
 
-// shows waits a moment until the history has an alert open or not, so that the next command or page shows it. It reports whether it has.
-func (d *Desk) shows(ctx context.Context, open bool, c events.Check) bool {
+// shows waits a moment until the history has all these alerts open, or none, so that the next command or page shows that. It reports
+// whether it has.
+func (d *Desk) shows(ctx context.Context, open bool, checks ...events.Check) bool {
 	ctx, stop := context.WithTimeout(ctx, sideWait)
 	defer stop()
-	for d.isOpen(ctx, c) != open && ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(askAgain):
+	for _, c := range checks {
+		for ctx.Err() == nil && d.isOpenHere(ctx, c) != open {
+			select {
+			case <-ctx.Done():
+			case <-time.After(askAgain):
+			}
 		}
 	}
 	return ctx.Err() == nil
+}
+
+// isOpenHere is isOpen for the nearest copy of the history, which is the one that the next command reads.
+func (d *Desk) isOpenHere(ctx context.Context, c events.Check) bool {
+	var last events.Event
+	err := d.bus.OutagesOf(ctx, c, time.Time{}, func(o bus.Committed) error { last = o.Event; return nil })
+	return err == nil && last == events.Opened
 }
 
 func (d *Desk) isOpen(ctx context.Context, c events.Check) bool {
