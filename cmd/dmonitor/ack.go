@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -102,14 +103,7 @@ func (c ackCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	for _, o := range down {
-		if r := o.Acknowledged; view.ForGood(r) {
-			fmt.Fprintf(a.stdout, "%s was acknowledged before, by %s%s\n", view.Called(a.ctx, b, o.Check), r.By, reason(r.Reason))
-		} else if err := a.acknowledgeIfDown(b, order, o.Check); err != nil {
-			return err
-		}
-	}
-	return nil
+	return a.acknowledgeAll(b, order, down)
 }
 
 func (c ackCmd) drill(a *app) error {
@@ -168,12 +162,7 @@ func (c unackCmd) Run(a *app) error {
 	if down = slices.DeleteFunc(down, func(o view.Outage) bool { return o.Acknowledged == nil }); len(down) == 0 {
 		return notAcknowledged(c.Outages.pattern)
 	}
-	for _, o := range down {
-		if err := a.acknowledgeIfDown(b, order, o.Check); err != nil {
-			return err
-		}
-	}
-	return nil
+	return a.acknowledgeAll(b, order, down)
 }
 
 func notAcknowledged(what string) error {
@@ -182,19 +171,41 @@ func notAcknowledged(what string) error {
 
 // acknowledge acknowledges the outage of one check, or undoes that, and prints it.
 func (a *app) acknowledge(b *bus.Bus, o events.Order, c events.Check) error {
+	line, err := a.sendAcknowledgement(b, o, c, view.Called(a.ctx, b, c))
+	fmt.Fprint(a.stdout, line)
+	return err
+}
+
+// acknowledgeAll is acknowledge for several outages. It is no error if one has ended in the meantime.
+func (a *app) acknowledgeAll(b *bus.Bus, order events.Order, down []view.Outage) error {
+	lines, err := desk.Each(down, func(o view.Outage) (string, error) {
+		name := view.NameOf(o.Check, o.Report)
+		if r := o.Acknowledged; view.ForGood(r) && order.Kind != events.OrderUnacknowledge {
+			return fmt.Sprintf("%s was acknowledged before, by %s%s\n", name, r.By, reason(r.Reason)), nil
+		}
+		line, err := a.sendAcknowledgement(b, order, o.Check, name)
+		if errors.Is(err, bus.ErrNotFound) {
+			return name + " has just recovered.\n", nil
+		}
+		return line, err
+	})
+	fmt.Fprint(a.stdout, strings.Join(lines, ""))
+	return err
+}
+
+// sendAcknowledgement sends the order for one check, and returns the line that says what was done.
+func (a *app) sendAcknowledgement(b *bus.Bus, o events.Order, c events.Check, name string) (string, error) {
 	o.Check = &c
-	name := view.Called(a.ctx, b, c)
 	switch done, err := a.do(b, o, nil); {
 	case err != nil:
-		return err
+		return "", err
 	case o.Kind == events.OrderUnacknowledge:
-		fmt.Fprintf(a.stdout, "%s is no longer acknowledged. Reminders start again.\n", name)
+		return name + " is no longer acknowledged. Reminders start again.\n", nil
 	case o.Kind == events.OrderRemind && done.Remark != nil:
-		fmt.Fprintf(a.stdout, "Acknowledged %s until %s. %s\n", name, moment(done.Remark.Ends), a.whatFollows(b, done.Remark))
+		return fmt.Sprintf("Acknowledged %s until %s. %s\n", name, moment(done.Remark.Ends), a.whatFollows(b, done.Remark)), nil
 	default:
-		fmt.Fprintf(a.stdout, "Acknowledged %s. No more reminders for this outage.\n", name)
+		return fmt.Sprintf("Acknowledged %s. No more reminders for this outage.\n", name), nil
 	}
-	return nil
 }
 
 // whatFollows says what happens after an acknowledgement that has an end.
@@ -203,14 +214,4 @@ func (a *app) whatFollows(b *bus.Bus, acknowledgement *events.Remark) string {
 		return fmt.Sprintf("It waits until %s (for): if it is still down then, people are notified.", moment(until))
 	}
 	return "If it is still down then, people are reminded."
-}
-
-// acknowledgeIfDown is like acknowledge, for one of several outages. It is no error if that outage has ended in the meantime.
-func (a *app) acknowledgeIfDown(b *bus.Bus, o events.Order, c events.Check) error {
-	err := a.acknowledge(b, o, c)
-	if errors.Is(err, bus.ErrNotFound) {
-		fmt.Fprintf(a.stdout, "%s has just recovered.\n", view.Called(a.ctx, b, c))
-		return nil
-	}
-	return err
 }

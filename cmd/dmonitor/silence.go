@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -192,17 +193,26 @@ func (c liftCmd) Run(a *app) error {
 	if len(active) == 0 {
 		return hintError{fmt.Errorf("no silence has the id or pattern %q", c.Which), "dmonitor silences lists them"}
 	}
-	for _, s := range active {
-		if _, err := a.do(b, events.Order{Kind: events.OrderLift, Silence: s.ID}, nil); err != nil {
-			return err
-		}
+	return a.liftAll(b, active)
+}
+
+// liftAll removes silences, and prints that.
+func (a *app) liftAll(b *bus.Bus, all []view.Silence) error {
+	removed, err := desk.Each(all, func(s view.Silence) (view.Silence, error) {
+		_, err := a.do(b, events.Order{Kind: events.OrderLift, Silence: s.ID}, nil)
+		return s, err
+	})
+	if err == nil && len(removed) == 0 {
+		return fmt.Errorf("the silence has just ended: %w", bus.ErrNotFound)
+	}
+	for _, s := range removed {
 		if s.Planned {
 			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", reach.ShownPattern(s.Pattern), moment(s.From))
 			continue
 		}
 		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", reach.ShownPattern(s.Pattern))
 	}
-	return nil
+	return err
 }
 
 type silencesCmd struct {

@@ -60,10 +60,16 @@ func Called(ctx context.Context, b *bus.Bus, c events.Check) string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, alertsWait)
 	defer cancel()
-	if last, _ := b.LastOutage(ctx, c); last.Alert != nil {
-		return c.Host + ": " + board.ReportOf(&last.Outage).Called(c.Test)
+	last, _ := b.LastOutage(ctx, c)
+	return NameOf(c, board.ReportOf(&last.Outage))
+}
+
+// NameOf is Called for a caller that has the check's outage.
+func NameOf(c events.Check, r board.Report) string {
+	if r.Alert == nil {
+		return c.String()
 	}
-	return c.String()
+	return c.Host + ": " + r.Called(c.Test)
 }
 
 // RefuseAlert returns an error if the last outage of a check was an alert. lacks says what an alert hasn't, such as "no node can run it".

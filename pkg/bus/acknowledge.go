@@ -17,8 +17,8 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, no
 		}
 		return Done{}, fmt.Errorf("acknowledge that %s is down: %w", o.Check, err)
 	}
-	last, err := b.LastOutage(ctx, *o.Check)
-	if err == nil && (last.Event != events.Opened || outage != "" && last.Outage.Outage != outage) {
+	last, err := b.outageToAcknowledge(ctx, *o.Check, outage)
+	if err == nil && !opens(last, outage) {
 		err = ErrNotFound
 	}
 	if err != nil {
@@ -52,4 +52,20 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, no
 	ctx, stop := context.WithTimeout(ctx, callWait) // An operator is waiting, and ctx may allow as much time as a plugin takes.
 	defer stop()
 	return Done{Remark: &r}, b.PutRemark(ctx, r)
+}
+
+// outageToAcknowledge is LastOutage, but it asks the leader only if the nearest copy doesn't have the outage open. It does no harm to
+// acknowledge an outage that ended a moment ago, but one that began a moment ago must be found.
+func (b *Bus) outageToAcknowledge(ctx context.Context, c events.Check, outage string) (Committed, error) {
+	if m, err := b.readOne(ctx, events.StreamOutages, directReq{Last: events.ProposeFilter(c)}); err == nil {
+		if last, known, _ := outageLog.decode(m); known && opens(last, outage) {
+			return last, nil
+		}
+	}
+	return b.LastOutage(ctx, c)
+}
+
+// opens reports whether an event opens the outage with an id; with the empty id, any outage.
+func opens(event Committed, outage string) bool {
+	return event.Event == events.Opened && (outage == "" || event.Outage.Outage == outage)
 }

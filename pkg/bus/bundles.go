@@ -17,7 +17,7 @@ import (
 
 const (
 	bundleLife    = key.AnswerLife + 24*time.Hour // a bundle outlives its tokens, also if clocks differ
-	bundledAtOnce = 16                            // outages of a bundle that are read or acknowledged at the same time
+	bundledAtOnce = 128                           // outages of a bundle that are read or acknowledged at the same time
 )
 
 // Bundles stores which outages one link or button acknowledges.
@@ -96,7 +96,7 @@ func (s Bundles) read(ctx context.Context, name string) (events.Bundle, error) {
 func (s Bundles) find(ctx context.Context, o events.Bundled) (Answered, error) {
 	ctx, stop := context.WithTimeout(ctx, callWait)
 	defer stop()
-	last, err := s.b.LastOutage(ctx, o.Check)
+	last, err := s.b.outageToAcknowledge(ctx, o.Check, o.Outage)
 	if errors.Is(err, ErrNotFound) || err == nil && last.Outage.Outage != o.Outage {
 		return Answered{}, nil
 	}

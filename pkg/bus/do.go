@@ -47,7 +47,7 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 		return Done{}, err
 	}
 	if o.Kind != events.OrderLift && o.Kind != events.OrderTry {
-		if err := RawOf(b).WithinShare(ctx, events.StreamRemarks, o.By); err != nil {
+		if err := b.mayRemark(o.By); err != nil {
 			return Done{}, err
 		}
 	}
@@ -69,6 +69,14 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 	default:
 		return Done{}, fmt.Errorf("order %s: unknown to this version", o.Kind)
 	}
+}
+
+// mayRemark returns ErrShare if a person has written too much. Her orders of the same moment share one request to the leader.
+func (b *Bus) mayRemark(person string) error {
+	_, err, _ := b.polls.Do("share of "+person, func() (any, error) {
+		return nil, RawOf(b).WithinShare(b.closing, events.StreamRemarks, person)
+	})
+	return err
 }
 
 func (b *Bus) removeSilence(ctx context.Context, o events.Order, now time.Time) (Done, error) {
@@ -175,15 +183,38 @@ type reply struct {
 // maxDo is the longest time for an order: the longest timeout of a check, and some calls.
 const maxDo = events.MaxTimeout + tryGrace + 4*callWait
 
-// requestOrder asks a member to carry out an order, and returns its answer.
+// tooManyOrders is the reply of a member that hasn't begun with an order. Released members send it too, so it must never change.
+const tooManyOrders = "too many orders at the same time; try again in a moment"
+
+// requestOrder asks a member to carry out an order, and returns its answer. A member of format 6 takes only 32 orders at a time, which is
+// less than one command may send. So a change waits for its turn.
 func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(events.Result)) (Done, error) {
 	ctx, stop := context.WithTimeout(ctx, maxDo)
 	defer stop()
+	for began := time.Now(); ; {
+		r, err := b.sendOrder(ctx, o, answer)
+		if err != nil {
+			return Done{}, err
+		}
+		mayWait := o.Kind != events.OrderTry && time.Since(began) < 4*callWait
+		if r.Error != tooManyOrders || !mayWait {
+			return r.done(o)
+		}
+		if err := sleep(ctx, busyPause); err != nil {
+			return Done{}, err
+		}
+	}
+}
+
+// busyPause is how long a change waits after tooManyOrders.
+const busyPause = 250 * time.Millisecond
+
+// sendOrder sends an order once, and returns the last reply.
+func (b *Bus) sendOrder(ctx context.Context, o events.Order, answer func(events.Result)) (r reply, _ error) {
 	data, err := events.Encode(&o)
 	if err != nil {
-		return Done{}, err
+		return r, err
 	}
-	var r reply
 	for msg, err := range b.ask(ctx, o.Subject(), data) {
 		if err == nil && len(msg.Data) == 0 && msg.Header.Get("Status") == "503" {
 			err = nats.ErrNoResponders
@@ -193,7 +224,7 @@ func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(even
 			err = json.Unmarshal(msg.Data, &r)
 		}
 		if err != nil {
-			return Done{}, fmt.Errorf("ask a node to %s: %w", o.Kind, err)
+			return r, fmt.Errorf("ask a node to %s: %w", o.Kind, err)
 		}
 		if len(r.Result) == 0 {
 			break // This is the last one.
@@ -202,7 +233,7 @@ func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(even
 			answer(*got)
 		}
 	}
-	return r.done(o)
+	return r, nil
 }
 
 func (r reply) done(o events.Order) (d Done, err error) {
@@ -239,36 +270,44 @@ func decodeReply[T any, P interface {
 	return &got, err
 }
 
-// maxOrders is how many orders a member carries out at the same time. Otherwise a faulty script could keep all nodes busy with
-// plugins.
-const maxOrders = 32
+// How many orders a member carries out at the same time.
+const (
+	maxTries   = 32 // Otherwise a faulty script could keep all nodes busy with plugins.
+	maxChanges = 256
+)
 
 // answerOrders carries out the orders of operators. Each order goes to one member.
 func (m *member) answerOrders() error {
-	running := make(chan struct{}, maxOrders)
+	tries := make(chan struct{}, maxTries)
+	changes := make(chan struct{}, maxChanges)
 	_, err := m.nc.QueueSubscribe(events.SubjectDo+"*", "members", func(msg *nats.Msg) {
+		o, err := events.Decode[events.Order](msg.Subject, msg.Data)
+		if err != nil {
+			m.answer(msg, reply{End: true, Error: err.Error()})
+			return
+		}
+		running := changes
+		if o.Kind == events.OrderTry {
+			running = tries
+		}
 		select {
 		case running <- struct{}{}:
-			m.background(func() { defer func() { <-running }(); m.carryOut(msg) }) // It may take long, and other orders must not wait.
+			m.background(func() { defer func() { <-running }(); m.carryOut(msg, o) }) // It may take long, and other orders must not wait.
 		default:
-			m.answer(msg, reply{End: true, Error: "too many orders at the same time; try again in a moment"})
+			m.answer(msg, reply{End: true, Error: tooManyOrders})
 		}
 	})
 	return err
 }
 
-func (m *member) carryOut(msg *nats.Msg) {
+func (m *member) carryOut(msg *nats.Msg, o events.Order) {
 	ctx, stop := context.WithTimeout(m.closing, maxDo)
 	defer stop()
-	var done Done
-	o, err := events.Decode[events.Order](msg.Subject, msg.Data)
-	if err == nil {
-		done, err = m.Do(ctx, o, func(r events.Result) {
-			if data, err := events.Encode(&r); err == nil {
-				m.answer(msg, reply{Result: data})
-			}
-		})
-	}
+	done, err := m.Do(ctx, o, func(r events.Result) {
+		if data, err := events.Encode(&r); err == nil {
+			m.answer(msg, reply{Result: data})
+		}
+	})
 	switch {
 	case errors.Is(err, ErrNotFound):
 		m.answer(msg, reply{End: true, Nothing: true})

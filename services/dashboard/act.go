@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -137,17 +138,15 @@ func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name
 		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was acknowledged. Try again in a moment.")
 		return
 	}
-	var by []*events.Remark
-	for _, c := range checks {
-		o.Check = &c
-		done, err := d.bus.Do(detached(r), o, nil)
-		if err != nil && !errors.Is(err, bus.ErrNotFound) {
-			d.failWith(w, r, err)
-			return
-		}
-		if err == nil { // otherwise it has recovered in the meantime
-			by = append(by, done.Remark)
-		}
+	by, err := desk.Each(checks, func(c events.Check) (*events.Remark, error) {
+		one := o
+		one.Check = &c
+		done, err := d.bus.Do(detached(r), one, nil)
+		return done.Remark, err
+	})
+	if err != nil {
+		d.failWith(w, r, err)
+		return
 	}
 	if len(by) == 0 {
 		d.fail(w, r, http.StatusNotFound, "Nothing is DOWN there that nobody has acknowledged.")
@@ -163,22 +162,18 @@ func (d *Dashboard) unacknowledgeHost(w http.ResponseWriter, r *http.Request, na
 		d.fail(w, r, http.StatusServiceUnavailable, "The page is still reading what is DOWN, so nothing was undone. Try again in a moment.")
 		return
 	}
-	done := 0
-	for _, s := range open {
-		_, err := d.bus.Do(detached(r), events.Order{By: name, Kind: events.OrderUnacknowledge, Check: &s.Check}, nil)
-		if err != nil && !errors.Is(err, bus.ErrNotFound) {
-			d.failWith(w, r, err)
-			return
-		}
-		if err == nil { // otherwise it wasn't acknowledged
-			done++
-		}
+	done, err := desk.Each(open, func(s board.Span) (bus.Done, error) {
+		return d.bus.Do(detached(r), events.Order{By: name, Kind: events.OrderUnacknowledge, Check: &s.Check}, nil)
+	})
+	if err != nil {
+		d.failWith(w, r, err)
+		return
 	}
-	if done == 0 {
+	if len(done) == 0 {
 		d.fail(w, r, http.StatusNotFound, "No outage of this host is acknowledged.")
 		return
 	}
-	d.goBack(w, r, name, fmt.Sprintf("Undid the acknowledgement of %s of %s. Reminders start again.", events.Count(done, "outage"), host))
+	d.goBack(w, r, name, fmt.Sprintf("Undid the acknowledgement of %s of %s. Reminders start again.", events.Count(len(done), "outage"), host))
 }
 
 func itThem(n int) string {

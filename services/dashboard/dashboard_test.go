@@ -29,7 +29,10 @@ type stage struct {
 // newStage starts a dashboard on a bus of its own.
 func newStage(t *testing.T, o Options) *stage {
 	t.Helper()
-	o.Bus, o.Node, o.Version, o.Log = bustest.New(t, 1).Bus(0), "n0", "test", zerolog.New(zerolog.NewTestWriter(t))
+	if o.Bus == nil {
+		o.Bus = bustest.New(t, 1).Bus(0)
+	}
+	o.Node, o.Version, o.Log = "n0", "test", zerolog.New(zerolog.NewTestWriter(t))
 	d, err := New(o)
 	if err != nil {
 		t.Fatal(err)

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -88,19 +88,23 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 		return reply{}, err
 	}
 	slices.SortFunc(down, func(a, b view.Outage) int { return a.Compare(b.Check) })
-	done := ackReply{Changed: []events.Check{}, Unchanged: []events.Check{}}
+	done := ackReply{Unchanged: []events.Check{}}
+	var checks []events.Check
 	for _, o := range down {
 		if undo := kind == events.OrderUnacknowledge; undo && o.Acknowledged == nil || !undo && view.ForGood(o.Acknowledged) {
 			done.Unchanged = append(done.Unchanged, o.Check)
 			continue
 		}
-		order.Check = &o.Check
-		switch _, err := s.do(ctx, c, order); {
-		case err == nil:
-			done.Changed = append(done.Changed, o.Check)
-		case !errors.Is(err, bus.ErrNotFound): // Otherwise it has just recovered.
-			return reply{}, err
-		}
+		checks = append(checks, o.Check)
+	}
+	done.Changed, err = desk.Each(checks, func(check events.Check) (events.Check, error) {
+		one := order
+		one.Check = &check
+		_, err := s.do(ctx, c, one)
+		return check, err
+	})
+	if err != nil {
+		return reply{}, err
 	}
 	if len(done.Changed)+len(done.Unchanged) == 0 {
 		return reply{}, fail(http.StatusNotFound, "nothing is DOWN there: %s", r.Pattern)
