@@ -122,11 +122,8 @@ func (s Versions) Add(ctx context.Context, h History, d Draft, ring *key.Ring) (
 		return h, err
 	}
 	had, _ := piecesOf(h)
-	for id := range had {
-		if !own[id] && !needed[id] {
-			_ = s.removePiece(ctx, id) // Tidy removes what is left.
-		}
-	}
+	maps.DeleteFunc(had, func(id string, _ bool) bool { return own[id] || needed[id] })
+	s.removePieces(ctx, slices.Collect(maps.Keys(had)))
 	return next, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -19,7 +20,6 @@ import (
 
 const (
 	pieceBytes   = 1 << 20
-	pieceWrites  = 4
 	pieceContext = "files of a source" // no secret is encrypted for that
 	unsealed     = "plain."            // begins a piece that was stored without a cluster key
 	// orphanAge is how long a piece may wait for the version that refers to it.
@@ -123,13 +123,37 @@ func (s Versions) load(ctx context.Context, one slot, ring *key.Ring) ([]files.F
 	return all, nil
 }
 
+// bytesUnderWay limits the pieces that are written at the same time, because they share the line with the votes. A usual folder has a
+// hundred small ones, which all fit. A larger piece goes alone.
+const bytesUnderWay = 64 << 10
+
 func (s Versions) putPieces(ctx context.Context, pieces map[string][]byte) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(pieceWrites)
+	room := semaphore.NewWeighted(bytesUnderWay)
 	for id, data := range pieces {
-		group.Go(func() error { return s.piece(id).overwrite(ctx, data) })
+		group.Go(func() error {
+			size := int64(min(len(data), bytesUnderWay))
+			if err := room.Acquire(ctx, size); err != nil {
+				return err
+			}
+			defer room.Release(size)
+			return s.piece(id).overwrite(ctx, data)
+		})
 	}
 	return group.Wait()
+}
+
+// removedAtOnce is how many pieces are removed at the same time. Each is fetched from the leader first.
+const removedAtOnce = 16
+
+// removePieces removes pieces that no version needs any more. Tidy removes what is left after an error.
+func (s Versions) removePieces(ctx context.Context, ids []string) {
+	var removing errgroup.Group
+	removing.SetLimit(removedAtOnce)
+	for _, id := range ids {
+		removing.Go(func() error { return s.removePiece(ctx, id) })
+	}
+	_ = removing.Wait()
 }
 
 func (s Versions) removePiece(ctx context.Context, id string) error {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -25,10 +26,9 @@ func (b *Bus) PutContribution(ctx context.Context, c events.Contribution) error 
 	if c.Size() <= events.MaxMessage {
 		data, err := events.Encode(&c)
 		if err == nil {
-			if _, err := b.store(ctx, rootMessage(c.Node, data)); err != nil {
+			if err := b.putWhole(ctx, c.Node, data); err != nil {
 				return fail(err)
 			}
-			b.purgePieces(ctx, c.Node)
 			return nil
 		}
 		if !errors.Is(err, events.ErrSize) {
@@ -39,6 +39,19 @@ func (b *Bus) PutContribution(ctx context.Context, c events.Contribution) error 
 		return fail(err)
 	}
 	return nil
+}
+
+// putWhole stores a contribution that fits a message, and then removes the pieces of an earlier one.
+func (b *Bus) putWhole(ctx context.Context, node string, data []byte) error {
+	var hasPieces bool
+	var asking sync.WaitGroup
+	asking.Go(func() { hasPieces = b.mayHavePieces(ctx, node) })
+	_, err := b.store(ctx, rootMessage(node, data))
+	asking.Wait()
+	if err == nil && hasPieces {
+		b.purgeConfig(ctx, node+allPieces)
+	}
+	return err
 }
 
 func rootMessage(node string, data []byte) *nats.Msg {
@@ -167,10 +180,17 @@ func (b *Bus) knownPieces(ctx context.Context, pieces []events.Piece) map[string
 
 // purgePieces removes the pieces that a node's configuration no longer needs. What stays because of an error costs only memory.
 func (b *Bus) purgePieces(ctx context.Context, node string) {
-	all := node + ".*.*"
-	if _, err := b.lastFromLeader(ctx, kvStream+events.BucketConfig, kvKey(events.BucketConfig, all)); !errors.Is(err, ErrNotFound) {
-		b.purgeConfig(ctx, all)
+	if b.mayHavePieces(ctx, node) {
+		b.purgeConfig(ctx, node+allPieces)
 	}
+}
+
+// allPieces, after the name of a node, matches the keys of its pieces.
+const allPieces = ".*.*"
+
+func (b *Bus) mayHavePieces(ctx context.Context, node string) bool {
+	_, err := b.lastFromLeader(ctx, kvStream+events.BucketConfig, kvKey(events.BucketConfig, node+allPieces))
+	return !errors.Is(err, ErrNotFound)
 }
 
 func (b *Bus) purgeConfig(ctx context.Context, keys string) {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
@@ -24,9 +26,15 @@ func (a Applier) reach(ctx context.Context) ([]feature.Node, error) {
 	waiting, stop := context.WithTimeout(ctx, reachFor)
 	defer stop()
 	for {
-		_, err := bus.RawOf(a.Bus).Sources(waiting)
+		nodes := a.nodes
+		asking, ctx := errgroup.WithContext(ctx)
+		asking.Go(func() error { _, err := bus.RawOf(a.Bus).Sources(waiting); return err })
+		if nodes == nil {
+			asking.Go(func() (err error) { nodes, err = feature.Nodes(ctx, a.Bus); return err })
+		}
+		err := asking.Wait()
 		if err == nil {
-			break
+			return nodes, nil
 		}
 		select {
 		case <-waiting.Done():
@@ -34,10 +42,6 @@ func (a Applier) reach(ctx context.Context) ([]feature.Node, error) {
 		case <-time.After(reachEvery):
 		}
 	}
-	if a.nodes != nil {
-		return a.nodes, nil
-	}
-	return feature.Nodes(ctx, a.Bus)
 }
 
 // read returns what the cluster has, without the nodes.
@@ -45,17 +49,19 @@ func (a Applier) read(ctx context.Context, r Request) (s state, err error) {
 	if taken(r.Name, s) != "" { // An invalid name must not become part of a subject.
 		return s, nil
 	}
-	if s.sources, err = bus.RawOf(a.Bus).Sources(ctx); err != nil {
+	versions := store.NewVersions(bus.RawOf(a.Bus))
+	var h store.History
+	var last map[events.Check]bus.Committed
+	var reading errgroup.Group
+	reading.Go(func() (err error) { s.sources, err = bus.RawOf(a.Bus).Sources(ctx); return err })
+	reading.Go(func() (err error) { h, err = versions.Get(ctx, r.Name); return err })
+	reading.Go(func() (err error) { last, err = a.Bus.LastOutages(ctx); return err })
+	if err := reading.Wait(); err != nil {
 		return s, err
 	}
 	var published events.Source
 	if i := slices.IndexFunc(s.sources, func(c events.Contribution) bool { return c.Node == r.Name }); i >= 0 {
 		s.stored, published = &s.sources[i], s.sources[i].Source
-	}
-	versions := store.NewVersions(bus.RawOf(a.Bus))
-	h, err := versions.Get(ctx, r.Name)
-	if err != nil {
-		return s, err
 	}
 	s.history, s.unsettled = h.Settled(published), h.Newest().Pending
 	s.files, err = versions.Files(ctx, s.history, s.history.Newest().Number, a.ring())
@@ -63,7 +69,6 @@ func (a Applier) read(ctx context.Context, r Request) (s state, err error) {
 		return s, err
 	}
 	s.files = slices.DeleteFunc(s.files, func(f files.File) bool { return f.Mode.IsDir() })
-	last, err := a.Bus.LastOutages(ctx)
 	s.outages = slices.Collect(maps.Keys(last))
-	return s, err
+	return s, nil
 }
