@@ -184,7 +184,7 @@ channels:
         enum: [began, grew, ended]
         description: What happened. New values may be added; ignore those that you don't know.
       kind:
-        enum: [blind, node, majority, disk, reach, certificate]
+        enum: [blind, node, majority, disk, reach, certificate, link, copy]
         description: The kind of problem.
       about:
         description: The node that has the problem; "all" if it isn't about one node.
@@ -515,7 +515,7 @@ components:
         A problem of dmonitor itself. blind: too few nodes can run some checks. node: a node is gone. majority: there is
         none, so nothing can be committed. disk: a node's disk is almost full, or can't be written.
         reach: some recipients can't be notified.
-      enum: [blind, node, majority, disk, reach, certificate]
+      enum: [blind, node, majority, disk, reach, certificate, link, copy]
     TroubleEvent:
       type: string
       description: What happened to a trouble.

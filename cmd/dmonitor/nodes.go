@@ -36,7 +36,8 @@ func (c nodesListCmd) Run(a *app) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
-	unwell := v.Trouble != "" || len(v.Disagree) > 0 || slices.ContainsFunc(v.Nodes, func(r view.Node) bool { return !r.Up })
+	unanswered := len(v.Links.Hidden) > 0 || slices.ContainsFunc(v.Nodes, func(r view.Node) bool { return !r.Up })
+	unwell := v.Trouble != "" || len(v.Disagree) > 0 || unanswered
 	if c.JSON {
 		return printJSON(a.stdout, v, exitIf(unwell))
 	}
@@ -61,6 +62,9 @@ func printNodeList(w io.Writer, v *view.Nodes) {
 		if r.Untrusted != "" {
 			fmt.Fprintf(w, "\n  %s: %s\n", cmp.Or(r.Node, r.Address), r.Untrusted)
 		}
+	}
+	if cut := v.Links.Sentence(); cut != "" {
+		fmt.Fprintln(w, "\n  LINK  "+cut+": check port 2929 between them")
 	}
 	if v.Trouble != "" {
 		fmt.Fprintln(w, "\n  TROUBLE  "+v.Trouble)

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -21,6 +22,7 @@ type Nodes struct {
 	Retired  []string `json:"retired"`  // nodes that are gone, but whose configuration still counts
 	Trouble  string   `json:"trouble,omitempty"`
 
+	Links   copies.Links `json:"-"`
 	members []bus.Member // those that answered
 }
 
@@ -36,6 +38,7 @@ type Node struct {
 	Schedules  bool   `json:"schedules"` // it is the scheduler
 
 	GoneSince time.Time `json:"gone_since,omitzero"` // only of a remote prober that is gone
+	CutFrom   []string  `json:"cut_from,omitempty"`  // the running nodes that it can't reach
 
 	remembered bool   // no node answers at this address; the name is that of the last one that did
 	Untrusted  string `json:"-"` // why it and a member can't connect: their cluster keys differ
@@ -99,7 +102,7 @@ func (v *Nodes) knows(node string) bool {
 
 // MergeNodes merges what members and probers report about themselves.
 func MergeNodes(members []bus.Member, present []events.Presence, holder string) Nodes {
-	v := Nodes{Nodes: []Node{}, Disagree: []string{}, Retired: []string{}, members: members}
+	v := Nodes{Nodes: []Node{}, Disagree: []string{}, Retired: []string{}, Links: copies.LinksOf(members), members: members}
 	row := func(node, address string) *Node {
 		for i, r := range v.Nodes {
 			if node != "" && r.Node == node || node == "" && r.Address == address {
@@ -131,7 +134,13 @@ func MergeNodes(members []bus.Member, present []events.Presence, holder string) 
 		r := row(p.Node, "")
 		r.Up, r.RunsChecks, r.remembered, r.Site, r.Version = true, true, false, p.Site, p.Version
 	}
+	for _, name := range v.Links.Hidden {
+		r := row(name, "")
+		r.Up = r.Untrusted == "" // Otherwise the cluster key is the cause, and the remedy.
+		r.remembered = false
+	}
 	for i := range v.Nodes {
+		v.Nodes[i].CutFrom = v.Links.CutFrom(v.Nodes[i].Node)
 		v.Nodes[i].Schedules = holder != "" && v.Nodes[i].Node == holder
 	}
 	v.sort()

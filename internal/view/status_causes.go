@@ -16,7 +16,7 @@ import (
 // for each node, check and notification.
 func (s *Status) ByCause(now time.Time) []Finding {
 	return findAll(now,
-		s.findUnheard, s.troublesOnce, s.problemsOnce, s.awayOnce, s.findCopies, s.blindOnce, s.findWaiting, s.failedOnce, s.findUnread,
+		s.findUnheard, s.troublesOnce, s.problemsOnce, s.awayOnce, s.findCuts, s.findCopies, s.blindOnce, s.findWaiting, s.failedOnce, s.findUnread,
 		s.findMissingRecipients, s.findScheduler, s.findOverload, s.unfitOnce, s.findOldSecrets, s.findDifferences,
 	)
 }
@@ -47,6 +47,7 @@ func (s *Status) troublesOnce(time.Time) (found []Finding) {
 	for _, t := range s.Troubles {
 		switch {
 		case t.Kind == events.TroubleMajority && s.Trouble != "":
+		case t.Kind == events.TroubleLink && len(s.Members.Links.Cuts) > 0:
 		case t.Kind == events.TroubleBlind && len(s.Blind) > 0:
 		case slices.ContainsFunc(causes, func(c alike.Cause) bool { return c.Repeats(t) }):
 		default:

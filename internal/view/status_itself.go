@@ -41,7 +41,7 @@ type Finding struct {
 // CheckItself lists the problems of dmonitor itself, the urgent ones first.
 func (s *Status) CheckItself(now time.Time) {
 	s.Itself = findAll(now,
-		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCopies, s.findBlind, s.findWaiting, s.findFailed, s.findUnread,
+		s.findUnheard, s.findTroubles, s.findProblems, s.findAway, s.findCuts, s.findCopies, s.findBlind, s.findWaiting, s.findFailed, s.findUnread,
 		s.findMissingRecipients, s.findScheduler, s.findOverload, s.findUnfit, s.findOldSecrets, s.findDifferences,
 	)
 	s.Well = len(s.Itself) == 0 || s.Itself[0].Later
@@ -115,6 +115,26 @@ func (s *Status) findAway(time.Time) (found []Finding) {
 		found = append(found, f)
 	}
 	return found
+}
+
+// findCuts names the running nodes that can't reach each other. That is urgent once the operators were notified, or if this status lacks
+// the answer of one of them.
+func (s *Status) findCuts(time.Time) []Finding {
+	links := s.Members.Links
+	if len(links.Cuts) == 0 {
+		return nil
+	}
+	key := events.TroubleKey{Kind: events.TroubleLink}
+	f := Finding{What: "LINK", Text: links.Sentence(), Remedy: key.Remedy(events.RoleMember), Later: true}
+	if i := slices.IndexFunc(s.Troubles, func(t events.Trouble) bool { return t.TroubleKey == key }); i >= 0 {
+		f.Text += ", since " + Moment(s.Troubles[i].Began)
+		f.Later = false
+	}
+	if len(links.Hidden) > 0 {
+		f.Text += "; to see the problems of " + strings.Join(links.Hidden, ", ") + ", too, ask another node"
+		f.Later = false
+	}
+	return []Finding{f}
 }
 
 func (s *Status) findBlind(time.Time) (found []Finding) {
@@ -253,7 +273,7 @@ func (s *Status) findDifferences(time.Time) (found []Finding) {
 	}
 	versions := map[string][]string{}
 	for _, r := range s.Members.Nodes {
-		if r.Up {
+		if r.Member || r.RunsChecks { // It has answered.
 			versions[cmp.Or(r.Version, "?")] = append(versions[cmp.Or(r.Version, "?")], r.Node)
 		}
 	}

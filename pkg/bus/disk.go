@@ -55,8 +55,9 @@ type diskWatch struct {
 
 // diskReport is the part of a member's report about disks: its own, and those of members that don't keep up.
 type diskReport struct {
-	Disk   *events.Problem   `json:"disk,omitempty"`   // what is wrong with its own disk; nil if nothing is
-	Behind map[string]string `json:"behind,omitempty"` // members that don't keep up, each with a log that this one leads
+	Disk *events.Problem `json:"disk,omitempty"` // what is wrong with its own disk; nil if nothing is
+	// Behind is embed.Server.Behind. Release 1.0.0 takes the key "behind" for a broken disk, and sends it for any copy that lacks an entry.
+	Behind map[string]string `json:"stays_behind,omitempty"`
 }
 
 func (r diskReport) diskFails() bool { return r.Disk != nil && r.Disk.Urgent }

@@ -134,6 +134,7 @@ func (m *member) maintainMembers() {
 			continue
 		}
 		k.said = time.Time{}
+		m.yieldIfCut(reports, &k)
 		if m.srv.TakenOut() && listing(m.o.Node, reports) {
 			m.srv.Fail(ErrListedAgain)
 			return
@@ -190,6 +191,7 @@ type maintenance struct {
 	said   time.Time            // when it was logged that this one is no member
 	agreed string               // the connections when the members were last asked and nothing was left to do; empty: something was
 	asked  time.Time            // when that was
+	better string               // see betterConnected
 }
 
 // lookDue reports whether the streams should be checked again. They get too few copies or other settings only when a member comes or goes.

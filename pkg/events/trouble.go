@@ -24,14 +24,16 @@ const (
 	TroubleBlind    TroubleKind = "blind"    // too few sites can run some checks
 	TroubleNode     TroubleKind = "node"     // a node is down
 	TroubleMajority TroubleKind = "majority" // the members have no majority: nothing can be committed
-	TroubleDisk     TroubleKind = "disk"     // the disk of a node is almost full, or the node doesn't store what the other nodes store
+	TroubleDisk     TroubleKind = "disk"     // the disk of a node is almost full, or fails
 	TroubleReach    TroubleKind = "reach"    // some recipients can't be notified
 	// TroubleCertificate: a certificate of https: auto can't be ordered or renewed. It is also the kind of the nodes' problems about that.
 	TroubleCertificate TroubleKind = "certificate"
+	TroubleLink        TroubleKind = "link" // some nodes run, but can't reach each other
+	TroubleCopy        TroubleKind = "copy" // a node's copy of a log stays behind, although the node reports no fault of its disk
 )
 
 // TroubleKinds lists every kind.
-var TroubleKinds = []TroubleKind{TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate}
+var TroubleKinds = []TroubleKind{TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate, TroubleLink, TroubleCopy}
 
 // hasNode reports whether a trouble of this kind is about one node.
 func (k TroubleKind) hasNode() bool { return k == TroubleNode || k == TroubleDisk }

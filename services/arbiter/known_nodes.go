@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -34,7 +35,14 @@ func (a *Arbiter) watchMembers(ctx context.Context) {
 			continue // There is no connection, and the bus logs that.
 		}
 		short = a.reportCopies(members, short, time.Now())
-		in := trouble.Members{Here: map[string]string{}, Former: map[string]time.Time{}, Disks: disks(members)}
+		links := copies.LinksOf(members)
+		in := trouble.Members{
+			Here: map[string]string{}, Former: map[string]time.Time{}, Disks: disks(members),
+			Hidden: links.Hidden, Behind: copies.Behind(members),
+		}
+		if len(links.Cuts) > 0 {
+			in.Cut = "the nodes " + links.Sentence()
+		}
 		for _, m := range members {
 			in.Here[m.Name] = ""
 			maps.Copy(in.Former, m.Former)
@@ -53,18 +61,12 @@ func (a *Arbiter) watchMembers(ctx context.Context) {
 	}
 }
 
-// disks returns the problems of the members' disks. Members report their own. The leader of a log reports members that don't keep
-// up with it.
+// disks returns the problems of the members' disks. Each member tests its own, and nobody else can know.
 func disks(members []bus.Member) map[string]trouble.Disk {
 	out := map[string]trouble.Disk{}
 	for _, m := range members {
-		for name, log := range m.Behind {
-			out[name] = trouble.Disk{Urgent: true, Why: "it doesn't store what the other nodes store (" + log + "): if one more node fails, nothing can be stored"}
-		}
-	}
-	for _, m := range members {
 		if m.Disk != nil {
-			out[m.Name] = trouble.Disk{Urgent: m.Disk.Urgent || out[m.Name].Urgent, Why: m.Disk.Text}
+			out[m.Name] = trouble.Disk{Urgent: m.Disk.Urgent, Why: m.Disk.Text}
 		}
 	}
 	return out

@@ -5,6 +5,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The known nodes are read as they were written. A file that can't be read is an error; a missing one means that there are
@@ -29,5 +32,17 @@ func TestNodesAreRemembered(t *testing.T) {
 		if got, err := readNodes(data); (err == nil) != want || len(got) != 0 {
 			t.Errorf("%s: %v, %v", text, got, err)
 		}
+	}
+}
+
+func TestACopyThatIsBehindIsNoBrokenDisk(t *testing.T) {
+	t.Parallel()
+	got := disks([]bus.Member{
+		{Name: "fra", Behind: map[string]string{"tokyo": events.StreamOutages, "nyc": events.StreamOutages}},
+		{Name: "tokyo"},
+		{Name: "nyc", Disk: &events.Problem{Urgent: true, Text: "it hangs"}},
+	})
+	if len(got) != 1 || !got["nyc"].Urgent {
+		t.Errorf("%+v, want only the disk of nyc", got)
 	}
 }

@@ -68,8 +68,8 @@ func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 // describe sets what every page says about the cluster.
 func (f *frame) describe(b *board.Board, o board.Overview) {
 	f.State, f.Summary, f.Causes, f.Open, f.NodesUp = o.State, o.Summary, o.Causes(), len(o.Open), o.NodesUp
-	for _, n := range b.Present(f.Now) {
-		f.Nodes.Cells = append(f.Nodes.Cells, cell{n.Node, events.OK})
+	for _, name := range b.NodesUp(f.Now) {
+		f.Nodes.Cells = append(f.Nodes.Cells, cell{name, events.OK})
 	}
 	for _, name := range o.Absent {
 		f.Nodes.Cells = append(f.Nodes.Cells, cell{name, events.Fail})

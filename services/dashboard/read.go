@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -190,7 +191,11 @@ func (w *watcher) askNodes(ctx context.Context, asked chan struct{}) {
 		})
 		both.Go(func() {
 			if all, err := w.bus.AskMembers(ctx); err == nil {
-				w.update(func(b *board.Board) bool { b.Members(membership(all)); return false })
+				w.update(func(b *board.Board) bool {
+					b.Members(membership(all))
+					b.Hidden(copies.LinksOf(all).Hidden)
+					return false
+				})
 			}
 		})
 		both.Wait()

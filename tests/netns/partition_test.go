@@ -3,6 +3,8 @@
 package netns
 
 import (
+	"html"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -111,5 +113,35 @@ func TestOneWayCut(t *testing.T) {
 			s.missedAtMost(2*i+j, pair[:])
 		}
 		s.wantExactly(i+1, i+1, nodes...)
+	}
+}
+
+// Two nodes can't reach each other, and the third reaches both. The mail, the commands and the page say that, and none calls a node gone.
+func TestTwoNodesApart(t *testing.T) {
+	s := newStage(t, settings{})
+	s.faults(cut(one, two)...)
+	rig.Until(t, "the operators are notified", func() bool { return len(s.inbox.Mails()) > 0 })
+	if subject := s.inbox.Mails()[0].Subject; !strings.HasPrefix(subject, "LINK: ") {
+		t.Fatalf("the mail is %q", subject)
+	}
+	apart := one + " and " + two + " can't reach each other"
+	untrue := regexp.MustCompile(`AWAY|TROUBLE|VERSIONS|absent|gone|2 of 3 nodes|of 2`)
+	for name, n := range s.nodes {
+		status, _ := n.dmonitor("status")
+		list, _ := n.dmonitor("nodes")
+		page := html.UnescapeString(n.run("", "curl", "-fsS", "http://127.0.0.1:8080/nodes"))
+		for _, text := range []string{status, list, page} {
+			if !strings.Contains(text, apart) || untrue.MatchString(text) {
+				t.Errorf("%s says %q in:\n%s", name, untrue.FindString(text), text)
+			}
+		}
+	}
+	s.heal()
+	rig.Until(t, "the operators hear of the end", func() bool { return len(s.inbox.Mails()) > 1 })
+	s.awaitWhole()
+	for _, m := range s.inbox.Mails() {
+		if !strings.HasPrefix(m.Subject, "LINK") {
+			t.Errorf("another mail: %q", m.Subject)
+		}
 	}
 }

@@ -51,6 +51,10 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeReach(t, over)
 	case events.TroubleCertificate:
 		s = describeCertificate(t, over)
+	case events.TroubleLink:
+		s = describeLink(t, over)
+	case events.TroubleCopy:
+		s = describeCopy(t, over)
 	default:
 		s.Title = "TROUBLE " + events.Cut(line(t.TroubleKey.String()), maxSubject/2) + " (dmonitor)"
 		s.Sentences = []string{"A newer version of dmonitor reports a problem that this version does not know."}
@@ -192,6 +196,40 @@ func describeDisk(t events.Trouble, ended bool) sheet {
 				{"Do", "free space under the data folder (DMONITOR_DATA), or give the node a larger disk"},
 			},
 		}
+	}
+}
+
+func describeLink(t events.Trouble, ended bool) sheet {
+	if ended {
+		return sheet{
+			Title:     "LINKS between the running nodes are OK again (dmonitor)",
+			Sentences: []string{fmt.Sprintf("All nodes that are up reach each other, as of %s.", stamp(t.Time))},
+		}
+	}
+	return sheet{
+		Title:     "LINK: some nodes can't reach each other (dmonitor)",
+		Sentences: []string{fmt.Sprintf("Some nodes are up, but have had no connection to each other since %s.", stamp(t.Began))},
+		Facts: []fact{
+			{"Means", "checks and notifications go on; if a node fails that still reaches both sides, the majority may be lost"},
+			{"Do", t.Remedy(events.RoleUnknown)},
+		},
+	}
+}
+
+func describeCopy(t events.Trouble, ended bool) sheet {
+	if ended {
+		return sheet{
+			Title:     "COPIES on the running nodes are OK again (dmonitor)",
+			Sentences: []string{fmt.Sprintf("No copy is behind on a node that is up and can store, as of %s.", stamp(t.Time))},
+		}
+	}
+	return sheet{
+		Title:     "COPY of the data stays behind (dmonitor)",
+		Sentences: []string{fmt.Sprintf("A node has lacked some of what the other nodes have stored since %s.", stamp(t.Began))},
+		Facts: []fact{
+			{"Means", "checks and notifications go on; if another node fails, nothing may be committed until this copy has caught up"},
+			{"Do", t.Remedy(events.RoleUnknown)},
+		},
 	}
 }
 

@@ -73,6 +73,8 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	noMail := troubleOf(reach, events.Grew, 2, "node fra reports: The mail server refuses the login")
 	noMail.Recipients = []string{"mail", "slack/ops"}
 	certificate := events.TroubleKey{Kind: events.TroubleCertificate}
+	link := events.TroubleKey{Kind: events.TroubleLink}
+	behind := events.TroubleKey{Kind: events.TroubleCopy}
 	removedProber := removed
 	removedProber.Prober = true
 	return map[string]func() (events.Notice, Options){
@@ -82,6 +84,10 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-blind-ended":     plain(troubleOf(events.TroubleKey{Kind: events.TroubleBlind}, events.Ended, 3, "all checks can be judged"), nil),
 		"trouble-blind-injection": plain(inject, nil),
 		"trouble-node":            plain(troubleOf(fra, events.Began, 1, "fra has been silent for 5 s"), nil),
+		"trouble-link":            plain(troubleOf(link, events.Began, 1, "the nodes fra and nyc can't reach each other"), nil),
+		"trouble-link-ended":      plain(troubleOf(link, events.Ended, 2, "all nodes that are up reach each other"), nil),
+		"trouble-copy":            plain(troubleOf(behind, events.Began, 1, "the copy of OUTAGES on fra is behind"), nil),
+		"trouble-copy-ended":      plain(troubleOf(behind, events.Ended, 2, "no copy is behind"), nil),
 		"trouble-prober":          plain(prober, nil),
 		"trouble-node-removed":    plain(removed, nil),
 		"trouble-prober-removed":  plain(removedProber, nil),

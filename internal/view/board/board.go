@@ -32,6 +32,7 @@ type Board struct {
 	problems []Problem
 	role     func(node string) events.Role // on the bus
 	silent   []string                      // nodes in nodes.txt that do not answer
+	hidden   []string                      // see Hidden
 	names    map[string]string             // one copy of each name of a node
 	listed   []listedHost                  // see hosts
 

@@ -21,6 +21,18 @@ type Node struct {
 	Plugins   []string          `json:"plugins"`
 	Withheld  []events.Withheld `json:"withheld"` // installed plugins that would not work
 	Missing   []string          `json:"missing"`  // plugins of its checks that are not installed
+
+	Hidden bool `json:"-"` // it runs, but only other nodes reach it
+}
+
+// Hidden sets the nodes that run, but which only other nodes reach. They aren't absent, although their messages are missing here.
+func (b *Board) Hidden(nodes []string) { b.hidden = nodes }
+
+// NodesUp returns the names of the nodes that are up, including the hidden ones, sorted.
+func (b *Board) NodesUp(now time.Time) []string {
+	all := slices.AppendSeq(slices.Clone(b.hidden), maps.Keys(b.up(now)))
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // Nodes lists all nodes, sorted.
@@ -37,6 +49,15 @@ func (b *Board) Nodes(now time.Time) []Node {
 		if _, present := all[k.Node]; !present && k.Kind == events.TroubleNode && t.Event != events.Ended {
 			all[k.Node] = Node{Node: k.Node, LastSeen: t.Began, Plugins: []string{}, Withheld: []events.Withheld{}, Missing: []string{}}
 		}
+	}
+	for _, name := range b.hidden {
+		n, known := all[name]
+		if !known {
+			n = Node{Node: name, Plugins: []string{}, Withheld: []events.Withheld{}, Missing: []string{}}
+		}
+		n.Up = true
+		n.Hidden = true
+		all[name] = n
 	}
 	return slices.Collect(func(yield func(Node) bool) {
 		for _, name := range slices.Sorted(maps.Keys(all)) {

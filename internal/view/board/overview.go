@@ -188,6 +188,9 @@ func sign(s State, warn bool) string {
 	return string(s)
 }
 
+// NoLeaderHere is what a node knows that can't commit, and doesn't reach all nodes that run. The others may have a majority.
+const NoLeaderHere = "this node can't commit anything now: it reaches only some of the running nodes, and not their leader"
+
 // Majority sets why nothing can be committed; nil: there is a majority. It reports whether that is news.
 func (b *Board) Majority(why error, at time.Time) (news bool) {
 	was := b.cut
@@ -196,6 +199,9 @@ func (b *Board) Majority(why error, at time.Time) (news bool) {
 		b.cut = &events.Trouble{
 			TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: at, Began: at,
 			Reason: "there is no majority, so nothing can be committed: " + why.Error(),
+		}
+		if len(b.hidden) > 0 {
+			b.cut.Reason = NoLeaderHere
 		}
 		if was != nil {
 			b.cut.Began = was.Began
@@ -244,6 +250,9 @@ func (b *Board) InForce(now time.Time) []events.Silence {
 // unless it is known to be retired.
 func (b *Board) absent(now time.Time) (up int, absent []string) {
 	nodesUp, missing := b.up(now), map[string]bool{}
+	for _, name := range b.hidden {
+		nodesUp[name] = true
+	}
 	for name := range b.nodes {
 		if t, ok := b.troubles[events.TroubleKey{Kind: events.TroubleNode, Node: name}]; !nodesUp[name] && (!ok || !t.Retired) {
 			missing[name] = true

@@ -29,7 +29,7 @@ type Count struct {
 	Have int `json:"have"`
 	Want int `json:"want"`
 
-	cuts          []string // see nodes.cuts
+	links         Links
 	short         []string // the streams that lack more copies than those on nodes that are down
 	cause, remedy string
 	stuck         bool // waiting doesn't help
@@ -69,8 +69,8 @@ func Of(members []bus.Member) *Count {
 			c.short = append(c.short, name)
 		}
 	}
-	c.cuts = n.cuts()
-	c.MayFail = max(0, c.MayFail-len(c.cuts))
+	c.links = n.links
+	c.MayFail = max(0, c.MayFail-len(c.links.Cuts)) // Two such nodes make no majority together.
 	if len(c.short) > 0 {
 		c.cause, c.remedy, c.stuck = n.why()
 	}
@@ -104,8 +104,11 @@ func (c *Count) Sentence() string {
 		who = events.Count(c.MayFail, "node")
 	}
 	text := fmt.Sprintf("%s may fail (copies of the data: %d of %d)", who, c.Have, c.Want)
-	if len(c.cuts) > 0 {
-		text += "; " + c.cuts[0] + " can't reach each other: open port 2929 between them"
+	if cut := c.links.Sentence(); cut != "" {
+		text += "; " + cut + ": open port 2929 between them"
+	}
+	if len(c.links.late) > 0 {
+		text += "; no answer came in time from " + strings.Join(c.links.late, ", ")
 	}
 	return text
 }

@@ -67,6 +67,9 @@ func TestCount(t *testing.T) {
 		{"a copy is not complete", with(cluster("abc", "abc", "cab", 3), func(m []bus.Member) {
 			m[2].Holders["OUTAGES"] = embed.Holders{Want: 3, On: []string{"c", "a", "b"}, Leads: true, Lacking: []string{"a"}}
 		}), 0, 2, "2 of 3 copies"},
+		{"a copy stays behind", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
+			m[0].Behind = map[string]string{"c": "OUTAGES"}
+		}), 0, 2, "the copy of OUTAGES on c is behind"},
 		{"an emptied node has no copy yet", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
 			m[2].Holders["OUTAGES"] = embed.Holders{Want: 3}
 		}), 0, 2, "2 of 3 copies"},

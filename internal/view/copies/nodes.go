@@ -7,16 +7,18 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // nodes sorts the nodes by what they can do for the copies.
 type nodes struct {
-	up      []bus.Member      // that answer, without those that the others have removed
+	up      []bus.Member      // that answer or are hidden, without those that the others have removed
 	names   map[string]string // by address
 	storing int               // how many of up store
 	failing []string          // the rest of up: their disks fail
 	unsaid  []string          // those of up that don't report copies
 	silent  []string          // in a list, and not up: by name, or else by address
+	links   Links
 }
 
 func nodesOf(members []bus.Member) nodes {
@@ -36,6 +38,11 @@ func nodesOf(members []bus.Member) nodes {
 		}
 	}
 	n.names, _ = bus.Listed(n.up)
+	n.links = n.findLinks()
+	for _, name := range n.links.Hidden { // The leaders of the streams know of its copies.
+		n.up = append(n.up, bus.Member{Name: name})
+		n.storing++
+	}
 	for addr, name := range n.names {
 		if n.member(name) == nil {
 			n.silent = append(n.silent, cmp.Or(name, addr))
@@ -64,20 +71,23 @@ func (n *nodes) member(name string) *bus.Member {
 	return nil
 }
 
-// cuts returns the pairs of nodes that are up, and of which neither reaches the other. They make no majority together.
-func (n *nodes) cuts() (pairs []string) {
-	misses := func(m bus.Member, other string) bool {
-		return slices.ContainsFunc(m.Listed, func(l embed.Listed) bool { return l.Name == "" && n.names[l.Addr] == other })
-	}
-	for i, a := range n.up {
-		for _, b := range n.up[i+1:] {
-			if misses(a, b.Name) && misses(b, a.Name) {
-				pairs = append(pairs, min(a.Name, b.Name)+" and "+max(a.Name, b.Name))
+// Behind says whose copies stay behind although their disks work. It is empty if none does.
+func Behind(members []bus.Member) string {
+	n := nodesOf(members)
+	return n.behind()
+}
+
+func (n *nodes) behind() string {
+	var all []string
+	for _, leader := range n.up {
+		for name, stream := range leader.Behind {
+			if n.member(name) != nil && !slices.Contains(n.failing, name) {
+				all = append(all, "the copy of "+stream+" on "+name+" is behind")
 			}
 		}
 	}
-	slices.Sort(pairs)
-	return pairs
+	slices.Sort(all)
+	return strings.Join(all, "; ")
 }
 
 // count returns how many copies of a stream are complete and on nodes that are up, and how many are on other nodes.
@@ -87,6 +97,7 @@ func (n *nodes) count(stream string, h embed.Holders) (have, down int) {
 		case m == nil:
 			down++
 		case slices.Contains(n.failing, name), slices.Contains(h.Lacking, name):
+		case slices.ContainsFunc(n.up, func(leader bus.Member) bool { return leader.Behind[name] == stream }):
 		case m.Holders == nil || len(m.Holders[stream].On) > 0:
 			have++
 		}
@@ -103,6 +114,9 @@ func (n *nodes) why() (cause, remedy string, stuck bool) {
 		return "copies are added when all nodes in nodes.txt are up, and there is no answer from " + strings.Join(n.silent, ", "),
 			"start dmonitor there and open port 2929, or remove the line from nodes.txt on every node", false
 	}
+	if cut := n.links.Sentence(); cut != "" {
+		return cut, events.TroubleKey{Kind: events.TroubleLink}.Remedy(events.RoleMember), false
+	}
 	for _, m := range n.up {
 		if !slices.Equal(n.list(m), n.list(n.up[0])) {
 			return "nodes.txt differs between " + n.up[0].Name + " and " + m.Name, "copy the same nodes.txt to every node", false
@@ -118,6 +132,9 @@ func (n *nodes) why() (cause, remedy string, stuck bool) {
 				return m.Name + " can't reach its own address, " + l.Addr + ", and its release needs that", "upgrade " + m.Name, false
 			}
 		}
+	}
+	if behind := n.behind(); behind != "" {
+		return behind, events.TroubleKey{Kind: events.TroubleCopy}.Remedy(events.RoleMember), false
 	}
 	return "the nodes are copying the data", "wait; if it lasts, the logs of the nodes say why", false
 }

@@ -3,6 +3,7 @@ package embed
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 )
@@ -56,6 +57,9 @@ type Holders struct {
 	Leads   bool     `json:"leads,omitempty"`   // this member leads the stream
 	Lacking []string `json:"lacking,omitempty"` // those of On whose copy is not complete; only the leader knows them
 }
+
+// heardWithin is how recently a member must have confirmed what a log's leader sent it. Members do so every second.
+const heardWithin = 10 * time.Second
 
 // farBehind is how many entries a copy may lack and still count as complete. A distant copy of a busy log always lacks a few.
 const farBehind = 1000

@@ -57,6 +57,7 @@ type Server struct {
 	gate       *gate
 	crossing   *crossing
 	keyChecks  *throttle   // see probePlain
+	lags       lags        // see Behind
 	routes     *routeKeys  // nil: alone, or without a cluster key
 	clientTLS  *tls.Config // nil: without a cluster key
 	old        atomic.Pointer[Old]

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -156,33 +155,4 @@ func (s *Server) HandOver() {
 			}
 		}
 	}
-}
-
-// heardWithin is how recently a member must have confirmed what a log's leader sent it. Members do so every second.
-const heardWithin = 10 * time.Second
-
-// Behind returns the members that are connected but don't keep up with the logs that this one leads, each with the name of such
-// a log. That includes a member whose store has failed and, for a moment, one that is catching up after a start.
-func (s *Server) Behind() map[string]string {
-	if !s.Clustered() {
-		return nil
-	}
-	z, err := s.ns.Jsz(&server.JSzOptions{Account: server.DEFAULT_GLOBAL_ACCOUNT, Streams: true})
-	if err != nil {
-		return nil // It stores nothing itself, or is stopping.
-	}
-	out, here := map[string]string{}, s.Here()
-	for _, a := range z.AccountDetails {
-		for _, d := range a.Streams {
-			if d.Cluster == nil || d.Cluster.Leader != s.o.Name {
-				continue
-			}
-			for _, r := range d.Cluster.Replicas {
-				if slices.Contains(here, r.Name) && (!r.Current || r.Active > heardWithin) {
-					out[r.Name] = d.Name
-				}
-			}
-		}
-	}
-	return out
 }

@@ -1,5 +1,6 @@
 // Package trouble decides when the operators are notified about problems of dmonitor itself: checks are blind, a node is down,
-// nothing can be committed, or a disk fails or soon will. Like package round it is a state machine without a clock, a network
+// nothing can be committed, a disk fails or soon will, nodes can't reach each other, or a copy stays behind.
+// Like package round it is a state machine without a clock, a network
 // or a log of its own: observations and the time go in through Apply, decisions come out.
 //
 // Guarantees:
@@ -17,6 +18,7 @@
 //     them (see Presumed). A node in an open trouble is down until it reports, or until it was removed: no member lists its
 //     address any more, or the log says so (Trouble.Retired).
 //   - A node is up if it reports so itself. If it only runs a member of the bus, it is up while the member answers (Members).
+//   - A node isn't reported as down by an arbiter that can't reach it while another member can. That is one trouble about the link.
 //   - Two arbiters that permanently disagree don't begin and end a trouble in turns. An arbiter that is contradicted by an ended
 //     event waits, longer each time.
 //

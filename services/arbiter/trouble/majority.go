@@ -118,7 +118,7 @@ func (s *State) dropPublished(t *events.Trouble, now time.Time) {
 func (s *State) nodesDown() []string {
 	var names []string
 	for name, n := range s.nodes {
-		if n.down {
+		if n.down && !n.hidden {
 			names = append(names, name)
 		}
 	}

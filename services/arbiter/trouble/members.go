@@ -23,6 +23,10 @@ type Members struct {
 	// name.
 	Former map[string]time.Time
 	Disks  map[string]Disk // problems of the disks of these members, by name
+
+	Hidden []string // members that don't answer, but are connected to one that does
+	Cut    string   // which running members can't reach each other, for people; empty: none
+	Behind string   // whose copies are behind, likewise
 }
 
 // Expected has the nodes that were known before this arbiter started, with their addresses as in Members. Those that don't report
@@ -59,6 +63,8 @@ func (s *State) members(in Members, now time.Time) {
 		return
 	}
 	s.setDisks(in, now)
+	s.cut.set(in.Cut, now)
+	s.behind.set(in.Behind, now)
 	for name, addr := range in.Here {
 		if n := s.nodes[name]; n == nil || !n.prober {
 			s.present(name, now)
@@ -73,6 +79,7 @@ func (s *State) members(in Members, now time.Time) {
 		if !here && !n.prober && !n.down && now.Sub(n.lastSeen) > events.PresenceTimeout {
 			s.nodeDown(name, false, now)
 		}
+		n.hide(name, in.Hidden, now)
 		switch {
 		case n.addr == "" || here || slices.Contains(in.Listed, n.addr):
 			n.retired = time.Time{}

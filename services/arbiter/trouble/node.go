@@ -1,6 +1,7 @@
 package trouble
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -15,6 +16,7 @@ type node struct {
 	down      bool
 	stopped   bool
 	neverSeen bool // it has never reported to this arbiter
+	hidden    bool // its messages may be missing only because of a cut; see hide
 
 	prober  bool      // it runs plugins, and reports itself that it is up
 	member  bool      // it has answered as a member
@@ -36,6 +38,20 @@ func (s *State) present(name string, now time.Time) {
 		n.down, n.since = false, now
 	}
 	n.lastSeen, n.neverSeen, n.retired, n.forgotten, n.renamed = now, false, time.Time{}, false, false
+}
+
+// hide notes whether a cut explains the silence of a node. A hidden member is up, and any remote prober may be connected to it. The
+// arbiters that reach all members still report a prober that is down.
+func (n *node) hide(name string, members []string, now time.Time) {
+	runs := slices.Contains(members, name)
+	remote := !n.member && n.addr == ""
+	n.hidden = runs || remote && len(members) > 0
+	if n.hidden {
+		n.missed = now
+	}
+	if runs {
+		n.lastSeen = now
+	}
 }
 
 // setForgotten follows an event of the log about a removed node. An operator may have removed it.
@@ -69,7 +85,7 @@ func (s *State) dueNode(m *keyState) (time.Time, events.TroubleEvent, bool) {
 		if n.stopped {
 			grace = s.rules.Goodbye
 		}
-		return moment.Later(moment.Later(n.lastSeen, n.missed), s.graceFrom).Add(grace), events.Began, true
+		return moment.Later(moment.Later(n.lastSeen, n.missed), s.graceFrom).Add(grace), events.Began, !n.hidden
 	case m.open() != nil && !n.down && n.lastSeen.After(m.learned): // Otherwise it may be about to be reported down here, too.
 		return moment.Later(n.since, m.learned).Add(s.rules.Back), events.Ended, true
 	}

@@ -11,6 +11,7 @@ type Rules struct {
 	Blind    time.Duration // a check is blind, or none is any more; package round has already waited for two intervals
 	Node     time.Duration // a node doesn't report
 	Goodbye  time.Duration // a node has stopped with a goodbye, as for a restart or an upgrade
+	Copy     time.Duration // a copy of a log is behind, as it is on a new node for some minutes
 	Back     time.Duration // a node is up again, or there is a majority again
 	Majority time.Duration // there is no majority
 	Again    time.Duration // between two events about blind checks, and after a contradicted event
@@ -18,10 +19,10 @@ type Rules struct {
 	Retry    time.Duration // after a proposal that could not be written
 }
 
-// RulesFor returns all rules for one grace: 1 times for blind, 2 for nodes, 1.5 for the majority, 20 for goodbyes.
+// RulesFor returns all rules for one grace: 1 times for blind, 2 for nodes, 1.5 for the majority, 20 for goodbyes and copies.
 func RulesFor(grace time.Duration) Rules {
 	return Rules{
-		Blind: grace, Node: 2 * grace, Goodbye: 20 * grace, Back: grace / 3, Majority: grace * 3 / 2,
+		Blind: grace, Node: 2 * grace, Goodbye: 20 * grace, Copy: 20 * grace, Back: grace / 3, Majority: grace * 3 / 2,
 		Again: 20 * grace, Publish: min(5*time.Second, grace), Retry: min(5*time.Second, grace),
 	}
 }

@@ -46,6 +46,8 @@ type State struct {
 	checks   blindChecks
 	majority majority
 	reach    reach
+	cut      condition
+	behind   condition
 
 	certificates certificates
 }
@@ -67,7 +69,9 @@ type keyState struct {
 func New(by string, r Rules) *State {
 	s := &State{by: by, rules: r, keys: map[events.TroubleKey]*keyState{}, nodes: map[string]*node{}, disks: map[string]*disk{}}
 	s.checks.blind, s.checks.presumed = map[events.Check]*blindCheck{}, map[events.Check]bool{}
-	for _, kind := range []events.TroubleKind{events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate} {
+	for _, kind := range []events.TroubleKind{
+		events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate, events.TroubleLink, events.TroubleCopy,
+	} {
 		s.keyState(events.TroubleKey{Kind: kind})
 	}
 	return s
@@ -192,6 +196,10 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 		at, event, ok = s.dueReach(m)
 	case events.TroubleCertificate:
 		at, event, ok = s.dueCertificates(m)
+	case events.TroubleLink:
+		at, event, ok = s.dueCondition(m, s.cut, s.rules.Node, s.rules.Back)
+	case events.TroubleCopy: // After an election, the new leader needs a while to notice such a copy.
+		at, event, ok = s.dueCondition(m, s.behind, s.rules.Copy, s.rules.Node)
 	}
 	if event == events.Began {
 		at = moment.Later(at, m.quietUntil)
@@ -229,6 +237,10 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 		s.describeReach(t, m.open())
 	case events.TroubleCertificate:
 		s.describeCertificates(t)
+	case events.TroubleLink:
+		s.describeCondition(t, s.cut, "all nodes that are up reach each other")
+	case events.TroubleCopy:
+		s.describeCondition(t, s.behind, "no copy is behind on a node that is up and can store")
 	case events.TroubleMajority:
 		t.Reason = "there is a majority again, after " + lasted(t, t.Time)
 	}

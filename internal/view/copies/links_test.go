@@ -1,0 +1,44 @@
+package copies
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+)
+
+// answering returns reports from a cluster of a, b and c. "ab" stands for a, which reaches b. Older members have only their lists.
+func answering(older string, reports ...string) (all []bus.Member) {
+	for _, reached := range reports {
+		m := cluster("abc", reached, "abc", 3)[0]
+		if !strings.Contains(older, m.Name) {
+			m.Reaches = strings.Split(reached, "")
+		}
+		all = append(all, m)
+	}
+	return all
+}
+
+func TestLinks(t *testing.T) {
+	const cut = "b and c can't reach each other"
+	for _, c := range []struct {
+		name, reports string
+		hidden        []string
+		sentence      string
+	}{
+		{"all is well", "abc bac cab", nil, "1 node may fail (copies of the data: 3 of 3)"},
+		{"c is down", "ab ba", nil, "no node may fail (copies of the data: 2 of 3)"},
+		{"c is late", "abc bac", nil, "2 of 3); no answer came in time from c"},
+		{"a cut, seen from the third node", "abc ba ca", nil, "3 of 3); " + cut + ": open port 2929 between them"},
+		{"a cut, seen from one end", "abc ba", []string{"c"}, "3 of 3); " + cut + ": open port 2929 between them"},
+	} {
+		for _, older := range []string{"", "a", "b", "abc"} {
+			members := answering(older, strings.Fields(c.reports)...)
+			hidden := LinksOf(members).Hidden
+			if got := Of(members).Sentence(); !strings.HasSuffix(got, c.sentence) || !slices.Equal(hidden, c.hidden) {
+				t.Errorf("%s, older nodes %q: %q, hidden: %v", c.name, older, got, hidden)
+			}
+		}
+	}
+}
