@@ -44,6 +44,8 @@ type diskWatch struct {
 	handing atomic.Bool   // leadership is being handed over
 	handed  time.Time     // when that last began; only watchDisk uses it
 
+	anyHung atomic.Pointer[time.Time] // when a member last said that its disk hangs; nil: never
+
 	mu     sync.Mutex // guards the rest
 	state  diskState
 	seen   diskSeen // the latest check, without the fields that depend on the time
@@ -121,7 +123,7 @@ func (m *member) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.Pub
 	try, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	defer context.AfterFunc(m.disk.generation(), func() { end(errReopened) })()
-	ack, err := m.js.PublishMsg(try, msg, opts...)
+	ack, err := m.publish(try, msg, opts)
 	if err != nil && errors.Is(context.Cause(try), errReopened) {
 		return nil, errReopened
 	}
@@ -162,12 +164,14 @@ func (d *diskWatch) nextGeneration() {
 // watchDisk checks the data folder until the bus is closed, reports problems, and opens the stores again when the folder can be
 // written.
 func (m *member) watchDisk() {
+	m.hearHanging()
 	for suspect := false; ; {
 		now := time.Now()
 		m.disk.mu.Lock()
 		before := m.disk.state.fault
 		m.disk.mu.Unlock()
 		seen := m.seeDisk(now, suspect)
+		m.announceHanging(seen)
 		m.disk.mu.Lock()
 		reopen := m.disk.state.see(seen, now)
 		fault, problems := m.disk.state.fault, m.disk.state.problems()
@@ -200,16 +204,6 @@ func (m *member) watchDisk() {
 			_ = sleep(m.closing, readyTry) // Many such signals cause one check.
 		case <-time.After(ticker.Until(pause)):
 		}
-	}
-}
-
-// letOthersLead hands leadership to other members. It doesn't wait for that, because the disk may hang.
-func (m *member) letOthersLead() {
-	if m.disk.handing.CompareAndSwap(false, true) {
-		go func() {
-			defer m.disk.handing.Store(false)
-			m.srv.HandOver()
-		}()
 	}
 }
 
@@ -298,3 +292,5 @@ func (m *member) diskFault() error {
 	}
 	return nil
 }
+
+func (client) diskFault() error { return nil }

@@ -26,6 +26,7 @@ type membership interface {
 	here() []string // the other members that this one is connected to
 	isFar(other string) bool
 	alone() bool
+	diskFault() error
 	complete() bool // this is a member, and is connected to all others
 	growing() *past
 	direct(ctx context.Context, stream string, req directReq) directAnswers

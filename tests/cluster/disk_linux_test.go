@@ -6,12 +6,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/demo/inbox"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -55,11 +58,7 @@ func testDisks(t *testing.T, f diskFault, failing, nodes int) {
 	s.WaitResults(t, results, nodes)
 	rig.Until(t, "all nodes are ready", func() bool { return allReady(s.Nodes) })
 
-	switch {
-	case failing != 1 || nodes != 3:
-	case f.name == "hanging": // A hanging leader holds up the others until it is stopped: see docs/operations/operating.md.
-		makeLead(t, s.Nodes[2], "node-3")
-	default:
+	if failing == 1 && nodes == 3 {
 		makeLead(t, s.Nodes[0], "node-1")
 	}
 	for _, d := range disks {
@@ -96,6 +95,44 @@ func testDisks(t *testing.T, f diskFault, failing, nodes int) {
 	for _, n := range s.Nodes {
 		n.Stop()
 	}
+}
+
+// The disk of the node that leads everything hangs. People get all notifications meanwhile, also an escalation, for which mailers ask the
+// leaders, and the recoveries of a host's checks, which wait for each other as records.
+func TestLeadersDiskHangs(t *testing.T) {
+	t.Parallel()
+	s := rig.SetStage(t, 3, interval, grace)
+	first := s.Nodes[0]
+	rig.Write(t, filepath.Join(first.Etc(), "hosts.d/127.0.0.1/web"), fmt.Sprintf("interval: %s\ntimeout: %[1]s\nurl: http://%s/\n", interval, s.Host.HTTPAddr()))
+	rig.Write(t, filepath.Join(first.Etc(), "alert.d/boss@example.com"), "after: 1m\n")
+	disk := rig.NewDiskThatHangs(t, first)
+	for _, n := range s.Nodes {
+		n.Start()
+	}
+	rig.WaitClients(t, s.Nodes)
+	rig.Until(t, "all nodes are ready", func() bool { return allReady(s.Nodes) })
+	makeLead(t, first, "node-1")
+	await := func(subject string) {
+		t.Helper()
+		for _, to := range []string{"ops@example.com", "boss@example.com"} {
+			rig.Until(t, to+" gets "+subject, func() bool {
+				return slices.ContainsFunc(s.Inbox.Mails(), func(m inbox.Mail) bool {
+					return slices.Contains(m.To, to) && strings.HasPrefix(m.Subject, subject)
+				})
+			})
+		}
+	}
+
+	disk.Hang()
+	s.Host.Down()
+	await("DOWN")
+	s.Up(t)
+	await("UP")
+	if n := mailsAbout(s, "NO MAJORITY"); n > 0 {
+		t.Errorf("%d mails say that there is no majority", n)
+	}
+	disk.Go()
+	rig.Until(t, "all nodes are well again", func() bool { return allReady(s.Nodes) })
 }
 
 // makeLead makes a node the leader of all logs and their readers.
