@@ -17,9 +17,15 @@ import (
 // slots limit the calls on the bus that are under way. Each kind has its own, so that in a storm no renewal waits behind searches.
 type slots struct{ queue, store, settle, find chan struct{} }
 
+// Between continents a call takes half a second, however many are under way. But on a slow disk, each write waits for those before it.
+const (
+	writesAtOnce = 64
+	findsAtOnce  = 128
+)
+
 func newSlots() slots {
-	some := func() chan struct{} { return make(chan struct{}, 32) }
-	return slots{some(), some(), some(), some()}
+	writes := func() chan struct{} { return make(chan struct{}, writesAtOnce) }
+	return slots{queue: writes(), store: writes(), settle: writes(), find: make(chan struct{}, findsAtOnce)}
 }
 
 // carryOut does what an effect says, or starts a worker that does. Only the loop calls it. It decides nothing.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -72,22 +74,65 @@ func (m *Mailer) find(ctx context.Context, a outbox.Find, r *outbox.Result) (err
 	case a.Trouble.Kind != "":
 		err = m.findTrouble(ctx, a, r)
 	}
-	for _, id := range a.Notices {
-		if err != nil {
-			break
-		}
-		var f bus.Found
-		f, err = m.bus.FindNotice(ctx, id)
-		found := outbox.Found{Place: f.Queued, Delivery: f.Delivered}
-		if f.Record != nil {
-			found.Record, found.Seq = &f.Record.Waiting, f.Record.Seq
-		}
-		if f.Queued > 0 {
-			found.Notice = f.Notice
-		}
-		r.Found = append(r.Found, found)
+	if err != nil {
+		return err
 	}
+	r.Found, err = findNotices(ctx, m.bus, a.Notices) // Only now: a remark is stored after its notices.
 	return err
+}
+
+// leaders know where notices are.
+type leaders interface {
+	FindNotice(ctx context.Context, id string) (bus.Found, error)
+	FindDelivery(ctx context.Context, id string) (*events.Delivery, error)
+}
+
+// searchesAtOnce is how many notices of one Find are searched side by side. Most have fewer.
+const searchesAtOnce = 4
+
+// findNotices searches for notices side by side. If it returns the delivery of one, it also returns those of later ones in the list that were
+// stored before it.
+func findNotices(ctx context.Context, from leaders, ids []string) ([]outbox.Found, error) {
+	all := make([]outbox.Found, len(ids))
+	group, searching := errgroup.WithContext(ctx)
+	group.SetLimit(searchesAtOnce)
+	for i, id := range ids {
+		group.Go(func() error {
+			f, err := from.FindNotice(searching, id)
+			all[i] = ofFound(f)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	// Suppose another mailer has just sent WAS DOWN. It records the end, and then the beginning. If the question about the end was the
+	// faster one, the end seems to be owed still.
+	followsDelivery := false
+	for i, id := range ids {
+		if all[i].Delivery != nil {
+			followsDelivery = true
+		} else if followsDelivery {
+			d, err := from.FindDelivery(ctx, id)
+			if err != nil {
+				return nil, err
+			}
+			all[i].Delivery = d
+		}
+	}
+	return all, nil
+}
+
+func ofFound(f bus.Found) outbox.Found {
+	found := outbox.Found{Place: f.Queued, Delivery: f.Delivered}
+	if f.Record != nil {
+		found.Record = &f.Record.Waiting
+		found.Seq = f.Record.Seq
+	}
+	if f.Queued > 0 {
+		found.Notice = f.Notice
+	}
+	return found
 }
 
 func (m *Mailer) findCheck(ctx context.Context, a outbox.Find, r *outbox.Result) error {

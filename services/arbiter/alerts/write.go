@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// writers is how many jobs are done at the same time.
-	writers = 16
+	// writers is how many jobs are done at the same time. An alert takes two, and between continents each takes half a second.
+	writers = 64
 	// writeWait bounds one job. A log that elects its leader never answers, so waiting longer would only delay the next attempt.
 	writeWait = 3 * time.Second
 )

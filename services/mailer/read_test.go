@@ -1,0 +1,49 @@
+package mailer
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// overtaking is a bus that answers about an end first. Then another mailer records WAS DOWN, and then it answers about the beginning.
+type overtaking struct {
+	*bus.Bus
+	beginning, end events.Notice
+	recorded       chan struct{}
+}
+
+func (o overtaking) FindNotice(ctx context.Context, id string) (bus.Found, error) {
+	if id == o.beginning.ID {
+		select {
+		case <-o.recorded:
+		case <-ctx.Done():
+		}
+		return o.Bus.FindNotice(ctx, id)
+	}
+	defer close(o.recorded)
+	f, err := o.Bus.FindNotice(ctx, id)
+	return f, errors.Join(err, o.PutDelivery(ctx, sentBy("other", o.end)), o.PutDelivery(ctx, sentBy("other", o.beginning)))
+}
+
+// TestNoticesAreSearchedSideBySide: no search waits for another one, and yet an end never seems unsent after its WAS DOWN.
+func TestNoticesAreSearchedSideBySide(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	b := overtaking{
+		Bus: bustest.New(t, 1).Bus(0), recorded: make(chan struct{}),
+		beginning: noticeFor(outageOf(ssh, "r1", events.Opened, now, now), "ops@example.com"),
+		end:       noticeFor(outageOf(ssh, "r1", events.Closed, now, now), "ops@example.com"),
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	found, err := findNotices(ctx, b, []string{b.beginning.ID, b.end.ID})
+	if err != nil || found[0].Delivery == nil || found[1].Delivery == nil {
+		t.Errorf("found %+v, %v; want both deliveries", found, err)
+	}
+}
