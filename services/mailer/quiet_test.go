@@ -293,6 +293,8 @@ func TestWithheld(t *testing.T) {
 	if all := remarks(t, b); pending(t, b) > 0 || len(in.All()) > 0 || len(all) != 1 || all[0].Cause != events.BySilence {
 		t.Errorf("%d queued, %d mails, remarked %+v", pending(t, b), len(in.All()), all)
 	}
+	// The mailer may hear its remark, and finish the event, before the log's reply makes it count.
+	testkit.Eventually(t, "they are counted", func() bool { return metric(t, registry, "dmonitor_notices_suppressed_total") > 0 })
 	if n := metric(t, registry, "dmonitor_notices_suppressed_total"); n != 2 {
 		t.Errorf("%v notices counted, want 2", n)
 	}
