@@ -13,6 +13,9 @@ import (
 
 // Every node writes each pull to its disk, and pulls for notices are short. So a process makes none while the queue is empty. It hears a
 // notice when somebody sends it to the queue, and pulls again before the queue has stored it.
+//
+// From another continent that pull may come too late, and a mailer that is worse placed gets the notice. So in a cluster a process also
+// pulls briefly when a round begins.
 const (
 	// restAfter is how long a process goes on pulling after it has heard a notice, which may be stored only after an election.
 	restAfter = 20 * time.Second
@@ -24,6 +27,7 @@ const (
 type rest struct {
 	b     *Bus
 	heard atomic.Pointer[time.Time] // when there was last a reason to pull
+	round atomic.Bool               // a round has begun since the last pull
 	wake  chan struct{}             // has room for one
 }
 
@@ -31,20 +35,37 @@ type rest struct {
 func (r *rest) listen() (stop func(), err error) {
 	r.wake = make(chan struct{}, 1)
 	r.end()
-	s, err := r.b.subscribe(events.AllNotices, func(*nats.Msg) error {
-		r.end()
-		return nil
-	})
+	unsubscribe, err := subscribeAll(
+		func() (*Subscription, error) { return r.b.subscribe(events.AllNotices, r.hearNotice) },
+		func() (*Subscription, error) { return r.b.subscribe(events.AllConfirm, r.hearRound) },
+	)
 	if err != nil {
 		return nil, err
 	}
 	forget := r.b.onReconnect(func(missed) { r.end() })
-	return func() { forget(); s.Stop() }, nil
+	return func() { forget(); unsubscribe() }, nil
+}
+
+func (r *rest) hearNotice(*nats.Msg) error {
+	r.end()
+	return nil
+}
+
+func (r *rest) hearRound(*nats.Msg) error {
+	if !r.b.membership.alone() {
+		r.round.Store(true)
+		r.wakeUp()
+	}
+	return nil
 }
 
 // end makes the process pull for a while.
 func (r *rest) end() {
 	r.heard.Store(new(time.Now()))
+	r.wakeUp()
+}
+
+func (r *rest) wakeUp() {
 	select {
 	case r.wake <- struct{}{}:
 	default:
@@ -58,7 +79,7 @@ func (r *rest) wait(ctx context.Context) {
 		case <-r.wake:
 		default:
 		}
-		if time.Since(*r.heard.Load()) < restAfter {
+		if r.round.Swap(false) || time.Since(*r.heard.Load()) < restAfter {
 			return
 		}
 		// The question may take long, and no notice must wait for it.

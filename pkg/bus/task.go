@@ -30,20 +30,38 @@ type Task struct {
 	bus       *Bus
 }
 
-// turn decides which process gets the next notice. A process that has just put one back comes last, until it is done with one.
-// Otherwise the notice would come back to the same process again and again: a pull lasts as long as the usual delay, so when the
-// delay ends, the oldest pull is from the process that put the notice back.
-type turn struct{ last atomic.Bool }
+// turn decides which process gets the next notice. A process that has just put one back comes last, until it is done with one
+// or lastFor is over. Otherwise the notice would come back to the same process again and again: a pull lasts as long as the usual delay,
+// so when the delay ends, the oldest pull is from the process that put the notice back.
+type turn struct {
+	rank      func() int
+	diskFault func() error
+	putBack   atomic.Pointer[time.Time] // nil: it has been done with a notice since
+}
+
+const (
+	lastRank = 9         // the server's limit
+	lastFor  = time.Hour // longer than any delay of a notice
+)
+
+func (t *turn) goLast() { t.putBack.Store(new(time.Now())) }
+
+// order returns the priority of a pull. The server serves the lowest first.
+func (t *turn) order(now time.Time) uint8 {
+	if at := t.putBack.Load(); at != nil && now.Sub(*at) < lastFor {
+		return lastRank
+	}
+	if t.diskFault() != nil { // It has to read everything from other members.
+		return lastRank - 1
+	}
+	return uint8(min(max(t.rank(), 0), lastRank-1))
+}
 
 // senders is the group of all pulls for notices. The server requires a group if pulls have priorities.
 const senders = "senders"
 
 func (t *turn) options() []jetstream.FetchOpt {
-	order := uint8(0)
-	if t.last.Load() {
-		order = 1
-	}
-	return []jetstream.FetchOpt{jetstream.FetchPriorityGroup(senders), jetstream.FetchPrioritized(order)}
+	return []jetstream.FetchOpt{jetstream.FetchPriorityGroup(senders), jetstream.FetchPrioritized(t.order(time.Now()))}
 }
 
 // stepBack is how much later than requested a notice comes back, at least; it may be up to twice that. By then, this process
@@ -54,7 +72,7 @@ const stepBack = time.Second
 // if ctx has no deadline: if a notice was sent and stays in the queue, it is sent again.
 func (t *Task) Done(ctx context.Context) error {
 	t.settled.Store(true)
-	t.turn.last.Store(false)
+	t.turn.putBack.Store(nil)
 	if err := acknowledge(ctx, t.msg); err != nil {
 		return fmt.Errorf("take notice %s out of the queue: %w", t.ID, err)
 	}
@@ -62,14 +80,16 @@ func (t *Task) Done(ctx context.Context) error {
 }
 
 // Postpone stores a record of the notice, and then removes it from the queue. If this process dies in between, the notice comes
-// again, and FindNotice reports the record. This mailer gets the next notice after all others. If Postpone returns an error,
-// there is no record, and the notice is still a task of this process.
+// again, and FindNotice reports the record. Unless the notice only waits for its time, this mailer gets the next one after all
+// others. If Postpone returns an error, there is no record, and the notice is still a task of this process.
 func (t *Task) Postpone(ctx context.Context, w events.Waiting) error {
 	if err := t.bus.PutWaiting(ctx, w); err != nil {
 		return err
 	}
 	t.settled.Store(true)
-	t.turn.last.Store(true)
+	if w.For != events.ForTime {
+		t.turn.goLast()
+	}
 	if err := acknowledge(ctx, t.msg); err != nil {
 		t.bus.log.Warn().Err(err).Msgf("notice %s waits, but is still in the queue", t.ID)
 	}
@@ -89,7 +109,7 @@ func (t *Task) Retry(delay time.Duration) error {
 	if !t.Held() {
 		return nil
 	}
-	t.turn.last.Store(true)
+	t.turn.goLast()
 	if delay > 0 {
 		delay += stepBack + rand.N(stepBack)
 	}
@@ -113,7 +133,13 @@ const pullMost = 100
 // goes to one of all processes that call it. handle ends the task with Done, Postpone or Retry; otherwise the notice comes again
 // after a growing delay. ConsumeNotices blocks until ctx ends and the last handle has returned; handle's context ends with it.
 func (b *Bus) ConsumeNotices(ctx context.Context, parallel int, handle func(context.Context, *Task)) error {
-	h := slots{free: make(chan struct{}, max(parallel, 1))}
+	return b.ConsumeNoticesInOrder(ctx, parallel, func() int { return 0 }, handle)
+}
+
+// ConsumeNoticesInOrder is ConsumeNotices for processes of which some are better placed than others. Of those that are ready for a notice, one
+// with the lowest rank gets it. Ranks go from 0 to 8, and higher ones count as 8. A new rank takes effect within five seconds.
+func (b *Bus) ConsumeNoticesInOrder(ctx context.Context, parallel int, rank func() int, handle func(context.Context, *Task)) error {
+	h := slots{free: make(chan struct{}, max(parallel, 1)), turn: turn{rank: rank, diskFault: b.membership.diskFault}}
 	idle := rest{b: b}
 	stop, err := idle.listen()
 	if err != nil {
@@ -196,7 +222,7 @@ func (b *Bus) handTask(ctx context.Context, msg jetstream.Msg, meta *jetstream.M
 	n, err := events.Decode[events.Notice](msg.Subject(), msg.Data())
 	switch {
 	case fromNewerVersion(err):
-		turn.last.Store(true) // Others first: one of them may be able to send it.
+		turn.goLast() // Others first: one of them may be able to send it.
 		b.leaveToNewer(ctx, msg, meta, err)
 		return
 	case err != nil:

@@ -30,6 +30,15 @@
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
 //   - Notifications and ends that are a day late are given up.
 //
+// # Round trips
+//
+// Between the first FAIL and a mail, nobody asks a leader anything. What remains depends on the step before it:
+//
+//   - The FAIL travels to a second node, which runs the check.
+//   - Three commits follow: the event, its notice, and the handing out of that notice, which is the permit to send it. Each takes the
+//     leader's round trip to its nearest majority. The messages also travel to that leader and back, twice at most.
+//   - The conversation with the mail server takes five to ten round trips. So the mailer that is nearest to it gets the notice (rank).
+//
 // # Storms
 //
 // A storm begins with the fourth host or alert in quick succession. It is over when nothing has come during a pause, and for 10 s after it.

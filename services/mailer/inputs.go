@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
@@ -123,8 +124,13 @@ func (m *Mailer) handTrouble(ctx context.Context, t bus.CommittedTrouble) error 
 }
 
 // hand returns nil when all that an event calls for is stored. After an error the bus delivers the event again.
+//
+// If the leader of the configuration is silent, people are notified by the configuration that this node knows. The event stays unfinished
+// all the same, so whoever was added a moment ago gets it when a leader answers.
 func (m *Mailer) hand(ctx context.Context, e outbox.Event) error {
+	silence := time.AfterFunc(m.timing.Courtesy, func() { m.input(outbox.HeldUp{Event: e}) })
 	catalog, err := m.leadersCatalog(ctx)
+	silence.Stop()
 	if err != nil {
 		return err
 	}
@@ -168,6 +174,23 @@ type task struct {
 // mostHeld is how many tasks a mailer holds: as many as some services that hang take, and room for the others.
 const mostHeld = 4 * batch.Held
 
+// sameDistance is by how much the round trips of two mailers to their mail servers may differ, and they still share the notices.
+const sameDistance = 50 * time.Millisecond
+
+// rank makes the mailer send that is nearest to its mail server. A mail takes up to ten round trips on that line, and handing the notice to
+// another mailer only half of one.
+func (m *Mailer) rank() int {
+	client := m.mailRoute().client
+	if client == nil {
+		return math.MaxInt
+	}
+	roundTrip, works := client.RoundTrip()
+	if !works {
+		return math.MaxInt
+	}
+	return int(roundTrip / sameDistance)
+}
+
 // takeNotices takes notices from the queue until ctx ends and all that this mailer holds are settled.
 func (m *Mailer) takeNotices(ctx context.Context) error {
 	select { // The mail about an outage mentions the warning before it. Meanwhile, other mailers may take the notices.
@@ -175,7 +198,7 @@ func (m *Mailer) takeNotices(ctx context.Context) error {
 	case <-ctx.Done():
 	case <-time.After(m.timing.Courtesy):
 	}
-	return m.bus.ConsumeNotices(ctx, mostHeld, func(_ context.Context, got *bus.Task) {
+	return m.bus.ConsumeNoticesInOrder(ctx, mostHeld, m.rank, func(_ context.Context, got *bus.Task) {
 		t := &task{got, make(chan struct{})}
 		in := outbox.Task{Notice: t.Notice, Attempt: t.Attempt, Queued: t.Queued, Place: t.Place()}
 		if isChannel(t.Recipient) {

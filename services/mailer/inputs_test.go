@@ -3,13 +3,16 @@ package mailer
 import (
 	"context"
 	"io"
+	"net"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
@@ -73,5 +76,53 @@ func TestOnlyRepeatedWorkWaits(t *testing.T) {
 	defer cancel()
 	if err := m.handOutageFirst(ctx, bus.Committed{Outage: begun}); err == nil {
 		t.Error("an event was handled at once, although another mailer is queueing its notices")
+	}
+}
+
+// TestSilentConfigurationHoldsNothingBack: if nobody says what the newest configuration is, people are notified by the one that is known.
+func TestSilentConfigurationHoldsNothingBack(t *testing.T) {
+	t.Parallel()
+	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
+	addRecipients(t, b, "ops@example.com")
+	slow := quick()
+	slow.Stuck = time.Hour // No mailer steps in.
+	m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+	testkit.Eventually(t, "the configuration is known", func() bool { return len(m.recipients()) > 0 })
+	if err := b.JetStream().DeleteStream(t.Context(), "KV_"+events.BucketConfig); err != nil {
+		t.Fatal(err)
+	}
+	now := time.Now()
+	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+	in.Wait(t, 1)
+}
+
+// farConn is a connection on which all that is written is late.
+type farConn struct{ net.Conn }
+
+func (c farConn) Write(p []byte) (int, error) {
+	time.Sleep(3 * sameDistance)
+	return c.Conn.Write(p)
+}
+
+// TestRankFollowsTheMailServer: a mailer lets others go first if its mail server is far away, and all of them if it fails.
+func TestRankFollowsTheMailServer(t *testing.T) {
+	t.Parallel()
+	in := (&smtptest.Inbox{}).Serve(t)
+	rankAfterAMail := func(dial func(context.Context, string, string) (net.Conn, error)) int {
+		post := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) { o.Dial = dial })
+		m := newMailer(nil, Options{Node: "mailer-1", From: "dmonitor@example.com"}, post, quick())
+		if got := m.rank(); got != 0 {
+			t.Errorf("rank %d before the first connection", got)
+		}
+		_, _ = post.Send(t.Context(), smtp.Message{From: "<dmonitor@example.com>", To: "<ops@example.com>", Data: []byte("\r\n")})
+		return m.rank()
+	}
+	far := rankAfterAMail(func(ctx context.Context, network, _ string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, network, in.Addr)
+		return farConn{conn}, err
+	})
+	failing := rankAfterAMail(func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed })
+	if far < 3 || failing <= far {
+		t.Errorf("rank %d far away, and %d without a server", far, failing)
 	}
 }

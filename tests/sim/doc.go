@@ -11,6 +11,8 @@
 //     again, and plain messages are lost (bus.go). TestContract compares the stores with those of a real bus.
 //   - Mail servers and services are away or slow, refuse messages, and lose their replies (server.go).
 //   - Hosts fail, alone and behind parents, and flap (host.go). People silence, acknowledge and edit the configuration (people.go, team.go).
+//   - From seed 40,000,001 on, a mailer goes by the configuration that it knows if the leader is silent (mailer.go). For every four other
+//     stories, one of these is played, too.
 //   - From seed 50,000,001 on, the rota has people with their own steps, who swap turns and are away (crew.go, crew_judge.go). For every four
 //     other stories, one of these is played, too.
 //   - From seed 60,000,001 on, these people miss their calls, so that fallbacks go through the rota and begin again (sleepers.go,

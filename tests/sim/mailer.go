@@ -119,10 +119,26 @@ func (n *node) takeTask(h *hold, j job[events.Notice]) {
 	})
 }
 
+// heldUpSeeds is the first of the ten million seeds in whose stories mailers get outbox.HeldUp. In the others it would change every
+// later chance, and the stories that failed once would no longer show their faults.
+const heldUpSeeds = 40_000_000
+
+func hasHeldUp(seed uint64) bool { return seed >= heldUpSeeds && seed < heldUpSeeds+crews }
+
 // takeEvent hands an event to the mailer, with the configuration that the leader has.
 func (n *node) takeEvent(h *hold, j job[outbox.Event]) {
 	var t *team
+	waits := true
+	if n.w.heldUp {
+		n.later(outbox.DefaultTiming.Courtesy, func() {
+			if waits {
+				n.w.count("events that were held up")
+				n.step(outbox.HeldUp{Event: j.message})
+			}
+		})
+	}
 	n.call(n.w.bus.config, callWait, func() { t = n.w.team(n.w.now) }, func(answered bool) {
+		waits = false
 		if !answered {
 			h.giveBack(time.Second)
 			return

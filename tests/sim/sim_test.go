@@ -368,6 +368,9 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 // for each one more with wrong clocks, for each one more with a storm, and for each one more whose storm loses its majority.
 const crewEvery, sleepersEvery, clocksEvery, stormEvery, strandedEvery = 4, 6, 4, 10, 20
 
+// heldUpEvery is the same for stories in which mailers don't wait for the leader of the configuration.
+const heldUpEvery = 4
+
 // No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
@@ -414,8 +417,11 @@ func TestStories(t *testing.T) {
 		all.Go(func() {
 			for s, ok := take(); ok; s, ok = take() {
 				play(s)
-				if hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) || hasStorm(s) {
+				if hasHeldUp(s) || hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) || hasStorm(s) {
 					continue
+				}
+				if s%heldUpEvery == 0 {
+					play(heldUpSeeds + s/heldUpEvery%crews)
 				}
 				if s%crewEvery == 0 {
 					play(crewSeeds + s/crewEvery%crews)
@@ -453,7 +459,7 @@ var mustHappen = []string{
 	"messages by turn", "excused doubles", "reported problems",
 	"swaps", "absences", "later steps", "steps after a failure", "people who stand in",
 	"missed calls that reach another person", "repeated rounds", "last rounds", "steps of a clock", "pauses in a storm",
-	"storms without a majority",
+	"storms without a majority", "events that were held up",
 	stateDown, stateStillDown, stateWasDown, stateFlapping, stateSteady, stateAcknowledged, "UP", "REMOVED", "TROUBLE", "OVER", "WARNING",
 }
 

@@ -91,6 +91,8 @@ func (w *World) traceInput(n *node, in outbox.Input) {
 		w.logf("  %s < Task %d: %s, attempt %d", n.name, in.ID, noticeWords(&in.Notice), in.Attempt)
 	case outbox.Handed:
 		w.logf("  %s < Handed %d: %s", n.name, in.ID, factOf(in.Event).id)
+	case outbox.HeldUp:
+		w.logf("  %s < HeldUp: %s", n.name, factOf(in.Event).id)
 	case outbox.Result:
 		w.logf("  %s < #%d %s %s", n.name, in.ID, []string{"unknown", "done", "refused"}[in.Outcome], in.Error)
 	}

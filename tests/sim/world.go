@@ -38,6 +38,7 @@ type World struct {
 
 	real     bool // the real arbiters and schedulers decide, not the script
 	detailed bool // messages have their whole text
+	heldUp   bool // see heldUpSeeds
 	jitter   float64
 	flapping int // see quiet.New
 	format   int // of outages; 0: the safety net doesn't apply
@@ -101,7 +102,7 @@ type seen struct {
 func New(seed uint64) *World {
 	w := &World{
 		rng: rand.New(rand.NewPCG(seed, 0x646d6f6e69746f72)), now: start, end: start.Add(faulty + epilogue),
-		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, roundPause: usualRoundPause, patience: patience,
+		real: seed%20 == 6 || seed%20 == 11, detailed: seed%8 == 0, heldUp: hasHeldUp(seed), roundPause: usualRoundPause, patience: patience,
 		runs: map[string]run{}, saw: map[seen][]run{}, agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
 	}
 	w.net.w = w

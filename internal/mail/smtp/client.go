@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
@@ -81,6 +82,8 @@ type Client struct {
 	problems Reporter
 	words    func(events.Problem) string // see Reword
 	probes   sync.WaitGroup
+
+	roundTrip atomic.Int64 // a time.Duration
 }
 
 // New makes a client. Errors name the setting that is wrong, and the remedy.
@@ -107,6 +110,14 @@ func New(o Options) (*Client, error) {
 
 // String describes the server for the log, without its password.
 func (c *Client) String() string { return c.server.String() }
+
+// RoundTrip returns how long the server took to answer EHLO in the latest connection; 0 before the first one. works is false while the
+// server is known to accept no mail.
+func (c *Client) RoundTrip() (took time.Duration, works bool) {
+	c.health.mu.Lock()
+	defer c.health.mu.Unlock()
+	return time.Duration(c.roundTrip.Load()), c.health.server == nil
+}
 
 // Send sends one mail and returns the server's reply. It may be called for any number of mails at once; those for which there
 // is no connection wait.

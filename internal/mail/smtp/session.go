@@ -84,9 +84,11 @@ func (s *session) start(c *Client, raw net.Conn, progress func()) *Failure {
 	}
 	name := heloName(c.hostname, raw.LocalAddr())
 	s.setDeadline(s.step)
+	asked := time.Now()
 	if err := s.smtp.hello(name); err != nil {
 		return s.fail(Hello, err)
 	}
+	c.roundTrip.Store(int64(time.Since(asked)))
 	if c.server.implicit || c.server.tls == tlsOff {
 		return nil
 	}

@@ -41,6 +41,9 @@ type Handed struct {
 	Catalog events.Catalog // from its leader
 }
 
+// HeldUp is an event from a consumer that can't be Handed yet, because the leader of the configuration hasn't answered for Timing.Courtesy.
+type HeldUp struct{ Event }
+
 // Remarked is a remark from its log.
 type Remarked struct {
 	events.Remark

@@ -72,6 +72,13 @@ func (h Handed) apply(s *State) {
 	x.topic.takeOn(n, s.now)
 }
 
+func (h HeldUp) apply(s *State) {
+	if h.known() {
+		x, _ := s.learnEvent(h.Event, false)
+		x.topic.takeOn(s.newsOf(x, h.Event), s.now)
+	}
+}
+
 // UnderWay reports whether a mailer has begun to queue the notices of an event, and one of them is about to be sent.
 func (s *State) UnderWay(e Event) bool {
 	id, _ := e.story()
