@@ -19,7 +19,7 @@ const (
 )
 
 // Members returns the names of the other members that this one is connected to, sorted. It returns none for a standalone member
-// and for a process that embeds none. It takes about 2.5 s to notice a broken link.
+// and for a process that embeds none. It takes about 5.5 s to notice a broken link.
 func (b *Bus) Members() []string { return b.membership.here() }
 
 // watchMembers treats the return of another member as a reconnection. This process stays connected to its own server

@@ -71,8 +71,7 @@ var ErrNoKey = embed.ErrNoKey
 // embeds reports whether this process is a member.
 func (o Options) embeds() bool { return o.URL == "" }
 
-// Connection settings. If a server doesn't answer two pings of a second each, the client tries the next one at once. Package
-// embed does the same between members.
+// Connection settings. If a server doesn't answer two pings of a second each, the client tries the next one at once.
 const (
 	connectWait   = 2 * time.Second
 	pingInterval  = time.Second

@@ -19,7 +19,7 @@ import (
 )
 
 // How long a handshake may take, in seconds; and how long after a change of keys a route may still appear whose handshake was
-// before it: the server drops a route that doesn't introduce itself within three pings.
+// before it: the server drops a route that doesn't introduce itself within six pings.
 const (
 	tlsTimeout = 5
 	lateRoutes = 10 * time.Second

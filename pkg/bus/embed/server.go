@@ -23,13 +23,14 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 )
 
-// Time limits. A silent link is given up after two pings of a second each. That finds a cut in about 2.5 s (measured); the
-// server's defaults take over 20 s.
+// Time limits. A silent client is given up after two pings of a second each; the server's defaults take over 20 s. A member gets five, so
+// a cut is found in about 5.5 s, which is as long as an election takes anyway. In a large outage, pings wait for seconds behind the
+// events on a long line with losses, and closing the connection would lose those events.
 const (
 	pingInterval = time.Second
 	maxPings     = 2
-	routeWrite   = 2 * time.Second
-	clientWrite  = 10 * time.Second // Longer: a process that stands still for a moment must not lose the connection to its own server.
+	routePings   = 5
+	writeWait    = 10 * time.Second // A process that stands still for a moment must not lose the connection to its own server.
 	startWait    = 10 * time.Second
 	startTry     = 50 * time.Millisecond
 )
@@ -204,7 +205,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 		MaxPayload: int32(o.MaxPayload),
 		JetStream:  true, SyncAlways: true,
 		JetStreamMaxStore: maxStore, JetStreamMaxMemory: maxMemory, JetStreamMaxCatchup: replica.Window,
-		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: clientWrite,
+		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: writeWait,
 	}
 	if !o.clustered() {
 		return conf, nil
@@ -218,7 +219,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 	conf.Cluster = server.ClusterOpts{
 		Name: Cluster, Host: cluster.host, Port: cluster.port,
 		Advertise: o.Advertise, NoAdvertise: true, // clients stay with the member they know
-		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: routeWrite, PoolSize: routePool,
+		PingInterval: pingInterval, MaxPingsOut: routePings, WriteDeadline: writeWait, PoolSize: routePool,
 	}
 	return conf, nil
 }
