@@ -232,7 +232,7 @@ func (b *Bus) WholeCatalog(ctx context.Context) (events.Catalog, error) {
 	if cat := b.sharedCatalog(version, 0); cat != nil {
 		return *cat, nil
 	}
-	newest, err := b.newestContribution(ctx)
+	newest, err := b.newestContribution(ctx, version)
 	if err != nil {
 		return events.Catalog{}, fmt.Errorf("read the configuration: %w", err)
 	}
@@ -243,8 +243,26 @@ func (b *Bus) WholeCatalog(ctx context.Context) (events.Catalog, error) {
 	return events.Merge(read.all), err
 }
 
-// newestContribution asks the bucket's leader for the sequence of the newest contribution; 0 if there is none.
-func (b *Bus) newestContribution(ctx context.Context) (uint64, error) {
+// newestContribution returns the sequence of the newest contribution that the bucket's leader has; 0 if there is none. That is the last
+// sequence of the version, unless somebody has purged it. Only then is the leader asked, because it answers with the whole contribution.
+func (b *Bus) newestContribution(ctx context.Context, version configVersion) (uint64, error) {
+	if version == (configVersion{}) {
+		return b.askNewestContribution(ctx)
+	}
+	b.membership.noteWrite(kvStream+events.BucketConfig, version.Last)
+	if read, _ := b.readConfig(ctx, version, version.Last); read.newest >= version.Last { // The caller reads again, and gets any error.
+		return version.Last, nil
+	}
+	select { // A dozen followers ask at the same moment.
+	case <-ctx.Done():
+		return 0, ctx.Err()
+	case a := <-b.polls.DoChan(fmt.Sprint(version), func() (any, error) { return b.askNewestContribution(b.closing) }):
+		newest, _ := a.Val.(uint64)
+		return newest, a.Err
+	}
+}
+
+func (b *Bus) askNewestContribution(ctx context.Context) (uint64, error) {
 	m, err := b.lastFromLeader(ctx, kvStream+events.BucketConfig, kvKey(events.BucketConfig, ">"))
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return 0, err

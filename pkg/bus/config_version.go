@@ -58,7 +58,7 @@ func (b *Bus) newestCatalog(ctx context.Context, want uint64) (*events.Catalog, 
 	}
 	var newest uint64
 	if unsure == nil {
-		newest, unsure = b.newestContribution(ctx)
+		newest, unsure = b.newestContribution(ctx, version)
 	}
 	if unsure != nil && b.knowsCatalog() {
 		return nil, unsure

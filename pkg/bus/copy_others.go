@@ -45,7 +45,11 @@ func (m *member) readBest(ctx context.Context, p *pace, stream string, req direc
 		return m.askDirect(ctx, m.stores, replica.Address(m.o.Node, stream), req, pageWait)
 	}
 	return func(yield func(*nats.Msg, error) bool) {
-		page, err := m.readElsewhere(ctx, p, stream, req, own.Last)
+		var err error
+		page := m.readBeginning(ctx, stream, req, own.Last)
+		if page == nil {
+			page, err = m.readElsewhere(ctx, p, stream, req, own.Last)
+		}
 		for _, msg := range page {
 			if !yield(msg, nil) {
 				return
@@ -55,6 +59,24 @@ func (m *member) readBest(ctx context.Context, p *pace, stream string, req direc
 			yield(nil, err)
 		}
 	}
+}
+
+// readBeginning returns a page from this member's own copy of a log, although that copy ends early, at the sequence have. The page says
+// that more follows, so only the rest crosses the line. It is nil if the copy has nothing to give.
+func (m *member) readBeginning(ctx context.Context, stream string, req directReq, have uint64) []*nats.Msg {
+	onlyGrows := slices.Contains(agingLogs, stream) // In other streams, an old message may have been replaced.
+	goesOn := req.Batch == pageMsgs                 // as readDirect does
+	if !onlyGrows || !goesOn || have < max(req.Seq, 1) || m.diskFault() != nil {
+		return nil
+	}
+	page, err := collect(m.askDirect(ctx, m.stores, replica.Address(m.o.Node, stream), req, copyWait))
+	if err != nil || len(page) < 2 {
+		return nil
+	}
+	end := page[len(page)-1].Header
+	end.Set(headerPending, "1")
+	end.Del(headerUpTo)
+	return page
 }
 
 // readElsewhere reads a page while this member's own copy, which ends at the sequence have, isn't current. The nearest member with a

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -97,9 +98,40 @@ func TestALaggingCopyIsNotRead(t *testing.T) {
 	openOutages(t, c.Bus(third), 1, 1)
 	eventually(t, "the member hears of the write", func() bool { return bus.KnowsOfWrite(member, events.StreamOutages, 2) })
 	for range 10 {
+		if last, err := member.LastOutages(within(t)); err == nil && len(last) != 2 {
+			t.Fatalf("the member reads the last events of %d checks, want 2", len(last))
+		}
 		if byMember, byClient := countOutages(t, member), countOutages(t, client); byMember != 2 || byClient != 2 {
 			t.Fatalf("the member reads %d outages and its client %d, want 2", byMember, byClient)
 		}
+	}
+}
+
+// A member whose copy lacks the end of a log asks the others only for that end.
+func TestOnlyWhatIsMissingCrossesTheLine(t *testing.T) {
+	t.Parallel()
+	member := bustest.New(t, 3).Bus(0)
+	openOutages(t, member, 0, 3)
+	eventually(t, "one request, for what follows the own copy", func() bool {
+		bus.HearOfWrite(member, events.StreamOutages, 4)
+		read := 0
+		asked := requestsDuring(t, member, replica.IfCurrent("*", events.StreamOutages), func() { read = countOutages(t, member) })
+		return read == 3 && len(asked) == 1 && strings.Contains(string(asked[0].Data), `"seq":4`)
+	})
+}
+
+// The leader would answer with the whole configuration, once for each of a dozen followers.
+func TestTheConfigurationIsNotFetchedFromTheLeader(t *testing.T) {
+	t.Parallel()
+	member := bustest.New(t, 1).Bus(0)
+	must(t, member.PutContribution(within(t), contribution("n0", "www.example.com")))
+	asked := requestsDuring(t, member, events.JetStreamAPI+"STREAM.MSG.GET.KV_CONFIG", func() {
+		if all, err := bus.RawOf(member).Sources(within(t)); err != nil || len(all) != 1 {
+			t.Errorf("%d sources (%v), want 1", len(all), err)
+		}
+	})
+	if len(asked) > 0 {
+		t.Errorf("the leader was asked for %s", asked[0].Data)
 	}
 }
 

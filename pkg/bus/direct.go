@@ -187,11 +187,14 @@ func next(ctx context.Context, in *replyInbox, wait time.Duration) (*nats.Msg, e
 	return in.next(ctx)
 }
 
+// headerUpTo is the header with the last sequence that a read of last messages has looked at.
+const headerUpTo = "Nats-UpTo-Sequence"
+
 // endOfPage reads the message that ends a page.
 func (b *Bus) endOfPage(msg *nats.Msg, status string, req *directReq) (more bool, err error) {
 	switch status {
 	case "204": // end of batch
-		if up := msg.Header.Get("Nats-UpTo-Sequence"); up != "" && req.UpTo == 0 {
+		if up := msg.Header.Get(headerUpTo); up != "" && req.UpTo == 0 {
 			// Later pages end at the same message.
 			if req.UpTo, err = strconv.ParseUint(up, 10, 64); err != nil {
 				return false, err

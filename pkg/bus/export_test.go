@@ -119,7 +119,7 @@ type Restarted struct {
 // Restart returns such a process.
 func Restart(data string) *Restarted {
 	r := &Restarted{}
-	b := &Bus{memory: memory{folder: data}, config: configCopy{turn: make(chan struct{}, 1)}}
+	b := &Bus{closing: context.Background(), memory: memory{folder: data}, config: configCopy{turn: make(chan struct{}, 1)}}
 	b.memory.open()
 	r.f = follower{b: b, handle: func(c events.Catalog) { r.InForce = &c }}
 	return r
@@ -169,6 +169,9 @@ func KnowsOfWrite(b *Bus, stream string, seq uint64) bool {
 	defer c.mu.Unlock()
 	return c.written[stream].seq >= seq
 }
+
+// HearOfWrite makes a member believe that.
+func HearOfWrite(b *Bus, stream string, seq uint64) { b.membership.noteWrite(stream, seq) }
 
 // Reload makes a member's server take new options, as a change of the nodes or of the key does.
 func Reload(b *Bus) error {

@@ -18,7 +18,7 @@ func (r Raw) Sources(ctx context.Context) ([]events.Contribution, error) {
 	version, err := r.b.configVersion(ctx)
 	var newest uint64
 	if err == nil {
-		newest, err = r.b.newestContribution(ctx)
+		newest, err = r.b.newestContribution(ctx, version)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration: %w", err)

@@ -11,7 +11,7 @@ import (
 
 // A member that comes back gets what it lacks in two ways. Whatever is still in a stream's Raft log, usually the last two minutes, comes
 // in bursts of 2 MB. That has no setting, and breaks a long line with losses. The rest comes from the stream itself, replica.Window at a
-// time. So while a member is away, the leaders keep their Raft logs short.
+// time. So while a connection is missing, the members keep their Raft logs short. Any of them may lead a moment later.
 
 // compactEvery is less than a member that is far away needs to start and connect.
 const compactEvery = time.Second
@@ -25,7 +25,7 @@ func (s *Server) keepRaftLogsShort() {
 		case <-s.crossing.stopped:
 			return
 		case <-tick.C:
-			if s.ns.NumRemotes()+1 < len(s.Nodes()) {
+			if s.ns.NumRoutes() < (len(s.Nodes())-1)*(routePool+1) {
 				s.compactRaftLogs()
 			}
 		}
@@ -39,8 +39,7 @@ func (s *Server) compactRaftLogs() {
 		return
 	}
 	for _, d := range s.ownStreams() {
-		g := (*groups)[account][d.RaftGroup]
-		if g.Leader == g.ID && g.WAL.Bytes > replica.Window/2 {
+		if (*groups)[account][d.RaftGroup].WAL.Bytes > replica.Window/2 {
 			_ = s.ns.JetStreamSnapshotStream(account, d.Name) // It fails while the server makes a snapshot itself.
 		}
 	}
