@@ -129,7 +129,7 @@ func TestTwoNodesApart(t *testing.T) {
 	for name, n := range s.nodes {
 		status, _ := n.dmonitor("status")
 		list, _ := n.dmonitor("nodes")
-		page := html.UnescapeString(n.run("", "curl", "-fsS", "http://127.0.0.1:8080/nodes"))
+		page := html.UnescapeString(n.Run("", "curl", "-fsS", "http://127.0.0.1:8080/nodes"))
 		for _, text := range []string{status, list, page} {
 			if !strings.Contains(text, apart) || untrue.MatchString(text) {
 				t.Errorf("%s says %q in:\n%s", name, untrue.FindString(text), text)
