@@ -21,7 +21,7 @@ type absence struct {
 	from, to time.Time
 }
 
-// noticedWithin is how long after an absence the nodes may still find that its connections are dead: three pings, and the next look.
+// noticedWithin is how long after an absence the nodes may still find that its connections have ended.
 const noticedWithin = 5 * time.Second
 
 // without records that a node is absent while f runs.
