@@ -18,6 +18,12 @@
 // subscription delivers one message at a time, in the order in which each publisher sent them. ConsumeOutages is in order, too,
 // but if an event couldn't be handled, it comes again after later ones.
 //
+// # Which copy is read
+//
+// A process reads the copy of its own member, if that follows a leader and has each write that the member has heard of. Otherwise the
+// nearest such copy answers (copy_own.go). So while a log has a leader, a read has all that was stored through the same member. Another
+// member's write may be missing for as long as a message needs from there, and so may a deletion.
+//
 // # What may come twice, or be missed
 //
 //   - SubscribeOutages misses what happens while this process is disconnected: read Outages or LastOutages at the start and
@@ -49,8 +55,8 @@
 //
 // If the member that leads a log dies, nothing can be written to that log until the others have elected a new leader: 5 s median,
 // 4 to 9 s measured. Close hands over within 0.1 s. When a member is connected again, there may be another election. Meanwhile
-// calls fail, or time out after 5 s; callers try again. Any member with a copy answers LastOutage, LastOutages, Outages,
-// Deliveries and Contributions, even without a majority. Its copy may lag behind.
+// calls fail, or time out after 5 s; callers try again. LastOutage, LastOutages, Outages, Deliveries and
+// Contributions work even without a majority. Then the longest copy within reach answers, which may lack the last writes.
 //
 // Without a majority of members nothing can be written. Majority reports that, and names the members that are down. Publish and
 // Subscribe continue among the members that reach each other. A member that starts then can't read the logs either, but it has a
