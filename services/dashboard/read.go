@@ -12,8 +12,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// readWait is the time limit for reading one log.
-const readWait = 10 * time.Second
+const (
+	readWait = 10 * time.Second // for what the page can do without, or can go on reading later
+	// logWait is the time for one log. A far node without a copy needs minutes, and would otherwise begin again for ever. A read that
+	// gets no answers fails much sooner by itself.
+	logWait = 5 * time.Minute
+)
 
 // subscribe passes new messages to the board. A result wakes up open pages only if it differs from the node's previous one.
 func (w *watcher) subscribe() (subs []*bus.Subscription, err error) {
@@ -60,7 +64,7 @@ func (w *watcher) read(ctx context.Context) {
 	}
 	lacks := false
 	try := func(what string, read func(context.Context) error) {
-		try, stop := context.WithTimeout(ctx, readWait)
+		try, stop := context.WithTimeout(ctx, logWait)
 		defer stop()
 		if err := read(try); err != nil && ctx.Err() == nil {
 			lacks = true
@@ -84,9 +88,6 @@ func (w *watcher) read(ctx context.Context) {
 			return err
 		}
 		return w.bus.Outages(ctx, since, func(o bus.Committed) error { update(func(b *board.Board) { b.Outage(&o.Outage) }); return nil })
-	})
-	try("the last results", func(ctx context.Context) error {
-		return w.bus.EachLastResult(ctx, func(r bus.Arrived) { update(func(b *board.Board) { b.Result(&r.Result, r.Time) }) })
 	})
 	try("the remarks", func(ctx context.Context) error {
 		return w.bus.Remarks(ctx, oldest, func(r events.Remark) error { update(func(b *board.Board) { b.Remark(r) }); return nil })
@@ -125,10 +126,25 @@ func (w *watcher) read(ctx context.Context) {
 		return err
 	})
 	try("the diagnoses", func(ctx context.Context) error { return w.readDiagnoses(ctx, 0, oldest) })
+	try("the last results", w.readLastResults)
 	if lacks {
 		time.AfterFunc(leaseEvery, func() { poke(w.missed) })
 	}
 	w.readLease(ctx)
+}
+
+// readLastResults passes the last result of each check and node to the board. If they have to come over a slow line, it leaves them to
+// readRecent.
+func (w *watcher) readLastResults(ctx context.Context) error {
+	ctx, stop := context.WithTimeout(ctx, readWait)
+	defer stop()
+	err := w.bus.EachLastResult(ctx, func(r bus.Arrived) {
+		w.update(func(b *board.Board) bool { b.Result(&r.Result, r.Time); return false })
+	})
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
 }
 
 // everyCheck matches all checks in requests for the results of one check. It uses the wildcards of NATS subjects.
@@ -155,7 +171,6 @@ func (w *watcher) readRecent(ctx context.Context, from time.Time) (rest time.Tim
 		return time.Time{}
 	}
 	w.log.Debug().Err(err).Msg("the page lacks some recent results for now")
-	time.AfterFunc(leaseEvery, func() { poke(w.missed) })
 	return from
 }
 

@@ -218,6 +218,9 @@ func (w *watcher) refresh(ctx context.Context) {
 				return
 			}
 			w.readLease(ctx)
+			if !rest.IsZero() {
+				rest = w.readRecent(ctx, rest)
+			}
 		}
 	}
 }
