@@ -2,10 +2,8 @@ package editor
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
@@ -82,7 +80,7 @@ func (e *Editor) run(ctx context.Context, d events.Definition, test string) (Tri
 	default:
 		return Tried{}, refusal.New(refusal.Busy, "too many checks are being tried at once; try again in a moment")
 	}
-	up, err := e.present(ctx)
+	up, err := view.ListenForNodes(ctx, e.o.Bus)
 	if err != nil {
 		return Tried{}, err
 	}
@@ -107,38 +105,9 @@ func (e *Editor) run(ctx context.Context, d events.Definition, test string) (Tri
 	return t, err
 }
 
-// present returns the nodes that are up, sorted. An arbiter knows them. Shortly after a start none answers, and it listens instead.
-func (e *Editor) present(ctx context.Context) ([]events.Presence, error) {
-	if s, err := e.o.Bus.AskStates(ctx, events.StatesRequest{}); err == nil {
-		return s.Present, nil
-	}
-	var mu sync.Mutex
-	seen := map[string]events.Presence{}
-	sub, err := bus.Subscribe(e.o.Bus, events.AllPresence, func(p events.Presence) {
-		mu.Lock()
-		defer mu.Unlock()
-		seen[p.Node] = p
-		if p.Leaving {
-			delete(seen, p.Node)
-		}
-	})
-	if err != nil {
-		return nil, err
-	}
-	defer sub.Stop()
-	select {
-	case <-time.After(events.PresenceInterval * 3 / 2):
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	return slices.SortedFunc(maps.Values(seen), func(a, b events.Presence) int { return strings.Compare(a.Node, b.Node) }), nil
-}
-
 // sites returns the site of each node. A member that is down counts as a site of its own, so that checks can be edited during its absence.
 func (e *Editor) sites(ctx context.Context) (map[string]string, error) {
-	up, err := e.present(ctx)
+	up, err := view.ListenForNodes(ctx, e.o.Bus)
 	if err != nil {
 		return nil, err
 	}
