@@ -15,7 +15,12 @@ func (m *member) yieldIfCut(reports []memberReport, k *maintenance) {
 	if before == "" || k.better == "" || !m.settled.Load() {
 		return
 	}
-	m.letOthersLead()
+	if m.disk.handing.CompareAndSwap(false, true) {
+		go func() { // The disk may hang, too.
+			defer m.disk.handing.Store(false)
+			m.srv.HandOver()
+		}()
+	}
 	if _, leads := m.srv.Peers(); leads {
 		if err := m.handOver(k.better); err != nil {
 			m.log.Debug().Err(err).Msg("trying again")

@@ -12,13 +12,15 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
-	statesWait  = time.Second     // for a sign that an answer comes
-	statesRest  = 5 * time.Second // for each message after that
-	statesBytes = 1 << 20         // of an answer in one message
+	statesWait  = time.Second            // for a sign that an answer comes
+	offerWait   = 100 * time.Millisecond // the same, once a far arbiter has offered its answer
+	statesRest  = 5 * time.Second        // for each message after that
+	statesBytes = 1 << 20                // of an answer in one message
 )
 
 // Headers of the messages that an answer consists of.
@@ -77,13 +79,17 @@ func (b *Bus) AskStates(ctx context.Context, r events.StatesRequest) (*events.St
 		return nil, fmt.Errorf("ask for the states of the checks: %w", err)
 	}
 	s, offered, err := b.firstStates(ctx, b.nearQuestion(events.SubjectStates, question))
-	if offered != "" {
-		s, _, err = b.firstStates(ctx, questionFor(offered, events.SubjectStates, question))
+	if offered == "" {
+		return s, err
+	}
+	if far, _, err := b.firstStates(ctx, questionFor(offered, events.SubjectStates, question)); err == nil {
+		return far, nil
 	}
 	return s, err
 }
 
-// firstStates returns the first complete answer. With ErrNoStates, it returns the first member that has offered one, if any.
+// firstStates returns the first complete answer. It also returns a far member whose offer came earlier, and is worth taking: an
+// arbiter that has just started is slow on purpose, because it lacks the results of rare checks.
 func (b *Bus) firstStates(ctx context.Context, question *nats.Msg) (_ *events.States, offered string, _ error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -96,6 +102,9 @@ func (b *Bus) firstStates(ctx context.Context, question *nats.Msg) (_ *events.St
 		}
 		if by := msg.Header.Get(headerOffer); by != "" {
 			offered = cmp.Or(offered, by)
+			if len(answers) == 0 {
+				late.Reset(offerWait)
+			}
 			continue
 		}
 		node := msg.Header.Get(headerNode)
@@ -112,7 +121,10 @@ func (b *Bus) firstStates(ctx context.Context, question *nats.Msg) (_ *events.St
 			}
 			s.Add(&part)
 		}
-		return s, "", nil
+		if len(answers[node]) > replica.Window {
+			return s, "", nil
+		}
+		return s, offered, nil
 	}
 	return nil, offered, ErrNoStates
 }

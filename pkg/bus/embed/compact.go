@@ -38,8 +38,10 @@ func (s *Server) compactRaftLogs() {
 	if groups == nil || s.WriteError() != nil {
 		return
 	}
+	readable := s.Readable()
 	for _, d := range s.ownStreams() {
-		if (*groups)[account][d.RaftGroup].WAL.Bytes > replica.Window/2 {
+		long := (*groups)[account][d.RaftGroup].WAL.Bytes > replica.Window/2
+		if long && readable[d.Name].Current { // The server makes no snapshot of a copy that it still recovers, and neither may we.
 			_ = s.ns.JetStreamSnapshotStream(account, d.Name) // It fails while the server makes a snapshot itself.
 		}
 	}
