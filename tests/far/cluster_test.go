@@ -76,6 +76,7 @@ func startCluster(t testing.TB, program string, env ...string) *cluster {
 	for _, n := range c.nodes {
 		awaitWell(t, n)
 	}
+	rig.FillResults(t, c.nodes[0])
 	c.idle = min(c.lines.Rate(window), c.lines.Rate(window), c.lines.Rate(window))
 	t.Logf("idle: %.0f kB/s", c.idle/1000)
 	return c

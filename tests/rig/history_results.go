@@ -1,0 +1,37 @@
+package rig
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// FillResults gives a running cluster as many recent results as it keeps; with 200 checks, that takes a real one a quarter of an hour.
+// They are in memory, so GiveHistory can't store them, and a node gets all of them again after each start. Call it while the nodes are near.
+func FillResults(t testing.TB, n *Node) {
+	t.Helper()
+	nc, err := nats.Connect(n.Addr+":4222", Login(t)...)
+	must(t, err)
+	defer nc.Close()
+	js, err := jetstream.New(nc)
+	must(t, err)
+	Until(t, "the stream of results is full", func() bool {
+		for i := range 100 {
+			r := events.Result{
+				ID: "earlier", Node: n.Name, Site: n.Name, Check: events.Check{Host: fmt.Sprintf("removed-%d.example.com", i%10), Test: "http"},
+				Status: events.OK, Output: "OK", Detail: strings.Repeat("x", 500), Started: time.Now(),
+			}
+			data, err := events.Encode(&r)
+			must(t, err)
+			must(t, nc.Publish(r.Subject(), data))
+		}
+		s, err := js.Stream(t.Context(), events.StreamResults)
+		return err == nil && float64(s.CachedInfo().State.Bytes) > 0.95*float64(s.CachedInfo().Config.MaxBytes)
+	})
+}
