@@ -100,7 +100,7 @@ func TestInterfacesOfATeam(t *testing.T) {
 	t.Parallel()
 	eachFormatSince(t, format5, func(t *testing.T, commit string) {
 		// The questions change things, so each release gets a team of today for itself.
-		teamsAnswerAlike(t, busyTeam(t, releasedBinary(t, commit)), busyTeam(t, ""), commandLines5, requests5)
+		teamsAnswerAlike(t, busyTeam(t, rig.ReleasedBinary(t, commit)), busyTeam(t, ""), commandLines5, requests5)
 	})
 }
 

@@ -24,7 +24,7 @@ func TestInterfacesOnTheCommandLine(t *testing.T) {
 	t.Parallel()
 	today := rig.Binary(t)
 	eachFormat(t, func(t *testing.T, commit string) {
-		old, flags := releasedBinary(t, commit), 0
+		old, flags := rig.ReleasedBinary(t, commit), 0
 		commands := []string{""}
 		for i := 0; i < len(commands); i++ {
 			args := append(strings.Fields(commands[i]), "--help") // So no command runs, whatever follows.

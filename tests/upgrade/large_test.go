@@ -23,7 +23,7 @@ var merged = regexp.MustCompile(`"checks":(\d+).*using the merged configuration`
 func TestLargeConfigurationNextToTheLastRelease(t *testing.T) {
 	t.Parallel()
 	const name, hosts = "live.example", 700
-	s := newStageOf(t, releasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", name)
+	s := newStageOf(t, rig.ReleasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", name)
 	s.replace(0, "")
 	s.down(name, 1)
 

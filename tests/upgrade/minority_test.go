@@ -16,7 +16,7 @@ import (
 // when the event is committed, nobody is notified again.
 func TestVersionsWithoutMajority(t *testing.T) {
 	t.Parallel()
-	t.Run("today's beside the last release", func(t *testing.T) { t.Parallel(); withoutMajority(t, releasedBinary(t, lastRelease), "") })
+	t.Run("today's beside the last release", func(t *testing.T) { t.Parallel(); withoutMajority(t, rig.ReleasedBinary(t, lastRelease), "") })
 	t.Run("a newer one beside today's", func(t *testing.T) { t.Parallel(); withoutMajority(t, "", newer(t)) })
 }
 

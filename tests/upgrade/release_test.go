@@ -4,14 +4,8 @@ package upgrade
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"runtime"
-	"sync"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -60,39 +54,8 @@ func eachFormatSince(t *testing.T, first string, test func(t *testing.T, commit 
 func TestBuildFormats(t *testing.T) {
 	rig.Binary(t)
 	for commit := range formats {
-		releasedBinary(t, commit)
+		rig.ReleasedBinary(t, commit)
 	}
-}
-
-// building lets one test build at a time, so that the others find the result.
-var building sync.Mutex
-
-// releasedBinary returns the path of a commit's program. It is built from the repository's history, unless an earlier run has done that.
-func releasedBinary(t *testing.T, commit string) string {
-	t.Helper()
-	binary, err := filepath.Abs(filepath.Join(root, ".cache", "releases", commit+"-"+runtime.Version()+"-"+runtime.GOARCH, "dmonitor"))
-	must(t, err)
-	building.Lock()
-	defer building.Unlock()
-	if _, err := os.Stat(binary); err == nil {
-		return binary
-	}
-	must(t, os.MkdirAll(filepath.Dir(binary), 0o755))
-	partial := fmt.Sprintf("%s.%d", binary, os.Getpid()) // Another process must not find half a program.
-	must(t, testkit.Build(partial, filepath.Join(releasedTree(t, commit), "cmd", "dmonitor"), "."))
-	must(t, os.Rename(partial, binary))
-	return binary
-}
-
-// releasedTree returns a temporary folder with the files of a commit.
-func releasedTree(t *testing.T, commit string) string {
-	t.Helper()
-	tree := t.TempDir()
-	archive := exec.Command("sh", "-c", `git -C "$1" archive "$2" | tar -x -C "$3"`, "sh", root, commit, tree)
-	if out, err := archive.CombinedOutput(); err != nil {
-		t.Fatalf("take %s out of the history: %v\n%s", commit, err, out)
-	}
-	return tree
 }
 
 func must(t *testing.T, err error) {

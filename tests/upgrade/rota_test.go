@@ -16,7 +16,7 @@ import (
 func TestRotaNextToTheLastRelease(t *testing.T) {
 	t.Parallel()
 	const name, ann = "web.example", "ann@example.com"
-	s := newStageOf(t, releasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", name)
+	s := newStageOf(t, rig.ReleasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", name)
 	s.replace(1, "")
 	rig.Write(t, filepath.Join(s.nodes[1].Etc(), "oncall.d/ops"), "daily from 2026-01-01 00:00 UTC  "+ann+"\n")
 	rig.Write(t, filepath.Join(s.nodes[1].Etc(), "alert.d/rota/ops"), "operator: false\n")

@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 // Today's source has all that a released format promised in its own: the exported names in pkg/ with their types, the names of JSON
@@ -24,7 +26,7 @@ func TestInterfacesInSource(t *testing.T) {
 	t.Parallel()
 	today := promises(t, root)
 	eachFormat(t, func(t *testing.T, commit string) {
-		old := promises(t, releasedTree(t, commit))
+		old := promises(t, rig.ReleasedTree(t, commit))
 		for _, kind := range []string{"name ", "field ", "metric ", "variable ", "route "} {
 			if !slices.ContainsFunc(slices.Collect(maps.Keys(old)), func(p string) bool { return strings.HasPrefix(p, kind) }) {
 				t.Errorf("found no %sin the release", kind)

@@ -17,7 +17,7 @@ import (
 // message.
 func TestWaitingNoticesSurviveTheUpgrade(t *testing.T) {
 	t.Parallel()
-	s := newStageOf(t, releasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", "over.example", "old.example", "mixed.example", "new.example")
+	s := newStageOf(t, rig.ReleasedBinary(t, lastRelease), 3, "DMONITOR_GRACE=1h", "over.example", "old.example", "mixed.example", "new.example")
 	var away atomic.Bool
 	away.Store(true)
 	var refused atomic.Int32
