@@ -69,10 +69,11 @@ func startCluster(t testing.TB, program string, env ...string) *cluster {
 		n.LogFile = filepath.Join(rig.Root(t), ".cache", "far", t.Name(), n.Name+".log")
 	}
 	c.lines = rig.Far(t, c.nodes)
-	c.lines.Near()
 	for _, n := range c.nodes {
 		n.Start()
 	}
+	rig.WaitClients(t, c.nodes) // They have measured their distance.
+	c.lines.Near()
 	for _, n := range c.nodes {
 		awaitWell(t, n)
 	}

@@ -122,8 +122,13 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 		if err := cluster.free(); err != nil {
 			return err
 		}
-		if err := s.nameIsFree(ctx); err != nil {
+		var others distance
+		if err := s.nameIsFree(others.measure(ctx)); err != nil {
 			return err
+		}
+		if trip := others.farthest(); trip >= compressFrom {
+			s.log.Info().Msgf("another node is %v away, so this node's connections to other nodes are compressed", trip.Round(time.Millisecond))
+			conf.Cluster.Compression.Mode = server.CompressionS2Fast
 		}
 		s.o.warnStranger(ctx, cluster)
 	}
