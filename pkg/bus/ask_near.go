@@ -1,9 +1,9 @@
 package bus
 
 import (
-	"time"
-
 	"github.com/nats-io/nats.go"
+
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 )
 
 // All arbiters answer a command's question, and the first answer counts. In a large outage each answer has hundreds of kilobytes, and
@@ -15,10 +15,7 @@ const (
 	headerOnly    = "Dmonitor-Only"     // in a second question: the member that has offered
 )
 
-// farFrom is the round trip from which a line with losses carries less than a large answer in a second.
-const farFrom = 30 * time.Millisecond
-
-func (m *member) isFar(other string) bool { return m.srv.RoundTrips()[other] >= farFrom }
+func (m *member) isFar(other string) bool { return m.srv.RoundTrips()[other] >= replica.LongLine }
 func (client) isFar(string) bool          { return false }
 
 // nearQuestion returns a question that only near arbiters answer.

@@ -10,7 +10,8 @@
 //
 // Publish is not durable: a message reaches only the processes that are connected at that moment. While this process is
 // disconnected, Publish fails, and nothing is sent later. Results are also stored in memory for a day, up to a number of bytes.
-// Some may be missing there, and all are lost if most members restart at the same time.
+// Some may be missing there, and all are lost if most members restart at the same time. A member that starts far away leaves only
+// the newest (results_trim.go).
 //
 // # What is ordered
 //

@@ -132,6 +132,7 @@ func (m *member) join(ctx context.Context) error {
 	m.background(m.watchQuietLease)
 	if !m.alone() {
 		m.background(m.watchMembers)
+		m.background(m.trimResults)
 		stored := recallNames(m.o.Data, m.srv.Nodes())
 		m.mu.Lock()
 		m.memberList.names, m.learnt = stored, make(chan struct{}, 1)

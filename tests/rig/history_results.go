@@ -13,7 +13,7 @@ import (
 )
 
 // FillResults gives a running cluster as many recent results as it keeps; with 200 checks, that takes a real one a quarter of an hour.
-// They are in memory, so GiveHistory can't store them, and a node gets all of them again after each start. Call it while the nodes are near.
+// They are in memory, so GiveHistory can't store them. Call it while the nodes are near.
 func FillResults(t testing.TB, n *Node) {
 	t.Helper()
 	nc, err := nats.Connect(n.Addr+":4222", Login(t)...)

@@ -13,9 +13,6 @@ import (
 // doubles an idle node's own memory, and can't be switched on without closing the connections. So a member decides when it starts, by how
 // long it takes to reach the others. One end of a connection is enough: the other one follows, also in older releases.
 
-// compressFrom is the round trip from which members compress. Below it, a line with 1 % loss carries over 200 kB a second.
-const compressFrom = 80 * time.Millisecond
-
 // distance measures round trips by the connections that are made anyway.
 type distance struct {
 	mu      sync.Mutex

@@ -38,7 +38,7 @@ func (s *Server) ownStreams() []server.StreamDetail {
 	return z.AccountDetails[0].Streams
 }
 
-// RoundTrips returns the members that are connected to this one, each with the time that a ping takes.
+// RoundTrips returns the members that are connected to this one, each with the time that a ping takes; 0 until the first one is back.
 func (s *Server) RoundTrips() map[string]time.Duration {
 	z, err := s.ns.Routez(nil)
 	if err != nil {
@@ -46,11 +46,9 @@ func (s *Server) RoundTrips() map[string]time.Duration {
 	}
 	trips := map[string]time.Duration{}
 	for _, r := range z.Routes {
-		trip, err := time.ParseDuration(r.RTT)
-		if err != nil { // The connection is new.
-			trip = time.Hour
-		}
-		trips[r.RemoteName] = min(cmp.Or(trips[r.RemoteName], trip), trip)
+		trip, _ := time.ParseDuration(r.RTT) // It is empty at first.
+		before := trips[r.RemoteName]
+		trips[r.RemoteName] = min(cmp.Or(before, trip), cmp.Or(trip, before))
 	}
 	return trips
 }

@@ -126,7 +126,7 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 		if err := s.nameIsFree(others.measure(ctx)); err != nil {
 			return err
 		}
-		if trip := others.farthest(); trip >= compressFrom {
+		if trip := others.farthest(); trip >= replica.LongLine {
 			s.log.Info().Msgf("another node is %v away, so this node's connections to other nodes are compressed", trip.Round(time.Millisecond))
 			conf.Cluster.Compression.Mode = server.CompressionS2Fast
 		}

@@ -22,6 +22,9 @@ func Stored(stream string) string { return prefix + "stored." + stream }
 // close the connection. With a round trip of 250 ms and 1 % loss, TCP carries about 70 kB a second, and at times half of that.
 const Window = 32 << 10
 
+// LongLine is the round trip from which bytes are scarce. Below it, a line with 1 % loss carries over 200 kB a second.
+const LongLine = 80 * time.Millisecond
+
 // Limits for the pages that a node reads from the copies of others.
 const (
 	PagesAtOnce  = 4
