@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -59,10 +58,6 @@ func (t *turn) order(now time.Time) uint8 {
 
 // senders is the group of all pulls for notices. The server requires a group if pulls have priorities.
 const senders = "senders"
-
-func (t *turn) options() []jetstream.FetchOpt {
-	return []jetstream.FetchOpt{jetstream.FetchPriorityGroup(senders), jetstream.FetchPrioritized(t.order(time.Now()))}
-}
 
 // stepBack is how much later than requested a notice comes back, at least; it may be up to twice that. By then, this process
 // has no pulls left that it made with the usual priority.
@@ -146,9 +141,9 @@ func (b *Bus) ConsumeNoticesInOrder(ctx context.Context, parallel int, rank func
 		return err
 	}
 	defer stop()
-	err = b.keepPulling(ctx, consumerOf(events.StreamNotices, events.ConsumerSend), func(ctx context.Context, cons jetstream.Consumer) error {
+	err = b.keepPulling(ctx, consumerOf(events.StreamNotices, events.ConsumerSend), func(ctx context.Context, _ jetstream.Consumer) error {
 		idle.wait(ctx)
-		return b.pullNotices(ctx, cons, &h, handle)
+		return b.pullNotices(ctx, &h, handle)
 	})
 	h.busy.Wait()
 	return err
@@ -180,7 +175,7 @@ func (h *slots) reserve(ctx context.Context, most int) int {
 
 // pullNotices requests a notice for each free slot, and handles them as they arrive. It is no error if fewer arrive within
 // pullWait.
-func (b *Bus) pullNotices(ctx context.Context, cons jetstream.Consumer, h *slots, handle func(context.Context, *Task)) error {
+func (b *Bus) pullNotices(ctx context.Context, h *slots, handle func(context.Context, *Task)) error {
 	n := h.reserve(ctx, min(cap(h.free), pullMost))
 	defer func() {
 		for range n {
@@ -190,16 +185,19 @@ func (b *Bus) pullNotices(ctx context.Context, cons jetstream.Consumer, h *slots
 	if n == 0 {
 		return nil // ctx has ended
 	}
-	options := append(h.turn.options(), jetstream.FetchContext(patiently(ctx, pullWait)))
-	if !b.membership.alone() {
-		options = append(options, jetstream.FetchHeartbeat(heartbeat))
-	}
-	asked := time.Now()
-	got, err := cons.Fetch(n, options...)
+	pull, err := b.askForNotices(n, h.turn.order(time.Now()))
 	if err != nil {
 		return err
 	}
-	for msg := range got.Messages() {
+	defer h.busy.Go(func() { pull.finish(ctx) })
+	for n > 0 {
+		msg, err := pull.next(ctx)
+		if errors.Is(err, errPullOver) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
 		meta, err := msg.Metadata()
 		if err != nil {
 			return err
@@ -207,13 +205,10 @@ func (b *Bus) pullNotices(ctx context.Context, cons jetstream.Consumer, h *slots
 		n-- // This slot is busy from now on.
 		h.busy.Go(func() {
 			defer func() { <-h.free }()
-			own := newOwnership(asked)
+			own := newOwnership(pull.asked)
 			defer own.keepExtending(msg, extendNoticeFor)()
 			b.handTask(ctx, msg, meta, own, &h.turn, handle)
 		})
-	}
-	if err := got.Error(); err != nil && !errors.Is(err, nats.ErrTimeout) && ctx.Err() == nil {
-		return err
 	}
 	return nil
 }
