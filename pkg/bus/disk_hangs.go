@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 
@@ -15,15 +16,13 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Suppose the disk of nyc hangs. Left alone, its server would stop notifications in three ways:
+// Suppose the disk of nyc hangs. Left alone, its server would hold back notifications in four ways:
 //
 //   - It goes on leading the logs to which nobody writes, such as the configuration, and soon answers no question about them (letOthersLead).
 //   - The others elect new leaders for the rest, but nyc can't note that. So it refuses writes by what its old copy has, and is faster than
 //     the real leader, which stores them (publishInDoubt).
 //   - Likewise it answers questions that are meant for the leader (stopAnswering).
-//
-// One way remains. If nyc led the queue's consumer, it may end a pull a moment before the real leader does. A notice that is handed out in
-// that moment reaches nobody, and comes again after ackWait.
+//   - And it ends pulls for notices, while the real leader may still have one on its way (noticePull).
 
 // subjectHangs is where a member says every few seconds that its disk hangs. It has no body, and only nodes have the right to it.
 const subjectHangs = "_dmonitor.hangs"
@@ -111,12 +110,22 @@ func (m *member) publishInDoubt(ctx context.Context, msg *nats.Msg, opts []jetst
 	if code, _ := refusal(first); code == 0 {
 		return ack, first
 	}
-	ctx, stop := context.WithTimeout(ctx, secondReplyWait)
+	ctx, stop := context.WithTimeout(ctx, waitAfterRefusal(msg.Subject))
 	defer stop()
 	if ack, err := nextAck(ctx, in); err == nil {
 		return ack, nil
 	}
 	return nil, first
+}
+
+// waitAfterRefusal returns how long a write waits for a second reply, which never comes if its log has only one leader. Most refusals are
+// true, because all nodes propose each event. But a mailer claims hundreds of waiting notices at once, which takes seconds on a slow line.
+// If it believed a false refusal, nobody would send them until the claims have run out.
+func waitAfterRefusal(subject string) time.Duration {
+	if strings.HasPrefix(subject, events.RecordSubject(events.RecordWaiting, "")) {
+		return callWait
+	}
+	return secondReplyWait
 }
 
 // nextAck returns the next reply to a write.
