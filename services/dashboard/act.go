@@ -69,7 +69,7 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 		tried = triedData{Check: *o.Check, Silent: slices.Clone(o.Nodes)}
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(events.MaxTimeout + time.Minute)) // if that isn't supported, the server's deadline applies
 	}
-	done, err := d.bus.Do(detached(r), o, func(a events.Result) {
+	done, err := d.carryOut(r, o, func(a events.Result) {
 		tried.Answers = append(tried.Answers, a)
 		tried.Silent = slices.DeleteFunc(tried.Silent, func(n string) bool { return n == a.Node })
 	})
@@ -84,6 +84,15 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 	default:
 		d.goBack(w, r, who.Name, strings.Join(append([]string{d.describe(o, done)}, customers...), " "))
 	}
+}
+
+// carryOut carries out an order, so that the next page shows its result.
+func (d *Dashboard) carryOut(r *http.Request, o events.Order, answer func(events.Result)) (bus.Done, error) {
+	done, err := d.bus.Do(detached(r), o, answer)
+	if err == nil {
+		d.watch.done(done)
+	}
+	return done, err
 }
 
 // mayOrder reports whether an order is within the person's hosts. Otherwise it answers the request.
@@ -141,7 +150,7 @@ func (d *Dashboard) acknowledgeHost(w http.ResponseWriter, r *http.Request, name
 	by, err := desk.Each(checks, func(c events.Check) (*events.Remark, error) {
 		one := o
 		one.Check = &c
-		done, err := d.bus.Do(detached(r), one, nil)
+		done, err := d.carryOut(r, one, nil)
 		return done.Remark, err
 	})
 	if err != nil {
@@ -163,7 +172,7 @@ func (d *Dashboard) unacknowledgeHost(w http.ResponseWriter, r *http.Request, na
 		return
 	}
 	done, err := desk.Each(open, func(s board.Span) (bus.Done, error) {
-		return d.bus.Do(detached(r), events.Order{By: name, Kind: events.OrderUnacknowledge, Check: &s.Check}, nil)
+		return d.carryOut(r, events.Order{By: name, Kind: events.OrderUnacknowledge, Check: &s.Check}, nil)
 	})
 	if err != nil {
 		d.failWith(w, r, err)

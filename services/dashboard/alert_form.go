@@ -66,6 +66,7 @@ func (d *Dashboard) raise(w http.ResponseWriter, r *http.Request, who access.Per
 		return
 	}
 	if !raised.Waits { // Otherwise it has no page yet.
+		d.watch.readAlerts(r.Context())
 		r.PostForm.Set("back", "/check/"+raised.Check.String())
 	}
 	d.goBack(w, r, who.Name, raised.Text())
@@ -79,6 +80,7 @@ func (d *Dashboard) closeAlert(w http.ResponseWriter, r *http.Request, who acces
 		d.fail(w, r, code, text)
 		return
 	}
+	d.watch.readAlerts(r.Context())
 	d.goBack(w, r, who.Name, alertdesk.Summary(closed))
 }
 

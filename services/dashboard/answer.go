@@ -151,6 +151,7 @@ func (d *Dashboard) answeredOutage(r *http.Request, catalog events.Catalog, a ke
 	data = answerData{Outage: is.Outage, As: given.By, By: is.By}
 	switch {
 	case err == nil && r.Method == http.MethodPost:
+		d.watch.done(bus.Done{Remark: is.By})
 		d.log.Info().Msgf("%s is acknowledged by %s, through the link in a notification", is.Check, is.By.By)
 		return http.StatusOK, data
 	case err == nil:
@@ -193,6 +194,9 @@ func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, dat
 	}
 	if open == 0 {
 		return http.StatusGone, data
+	}
+	for i := range all {
+		d.watch.done(bus.Done{Remark: all[i].By})
 	}
 	d.log.Info().Msgf("%s acknowledged %s, through the link in a notification", a.By, events.Count(acknowledged, "outage"))
 	return http.StatusOK, data

@@ -161,7 +161,7 @@ func (d incidentsData) released() apiIncidents { return apiIncidents{d.Pages, d.
 // apiPublic is what everybody may see: no nodes, no plugin output, no addresses.
 type apiPublic struct {
 	Time    time.Time     `json:"time"`
-	Limited bool          `json:"limited"` // dmonitor has an urgent problem of its own
+	Limited bool          `json:"limited"` // dmonitor has an urgent problem of its own, or hasn't read the outages
 	Checks  []publicCheck `json:"checks"`
 }
 

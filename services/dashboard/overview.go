@@ -25,7 +25,8 @@ type overviewData struct {
 	Listed     []board.SharedWarning
 	OnCall     []oncall.Present
 	Recipients int
-	Senders    int // of alerts
+	Senders    int  // of alerts
+	unread     bool // open outages may be missing
 }
 
 // Title returns the title of the browser's tab.
@@ -55,6 +56,7 @@ func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
 	o := overviewData{Overview: b.Overview(at), List: checkList{List: b.List(s, at)}, OnCall: oncall.OnCall(b.Known(), at), Recipients: len(b.Known().Recipients)}
 	o.Cards, o.Senders = b.Cards(o.Overview, mostCards), len(b.Known().Inbound)
 	o.Listed = o.SharedWarnings()
+	o.unread = b.Unread()
 	return o
 }
 
@@ -77,6 +79,8 @@ func (o overviewData) Headline(ready bool) headline {
 	switch {
 	case len(o.Open) > 0:
 		return o.outages()
+	case o.unread:
+		return headline{"Outages are unknown", ": this node has not read them yet"}
 	case !ready:
 		return headline{News: "Loading"}
 	case o.List.All.Checks == 0 && len(o.Warnings)+o.Senders == 0:

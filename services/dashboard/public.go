@@ -91,7 +91,7 @@ func (d *Dashboard) status(r *http.Request) (apiPublic, error) {
 		for _, c := range shown {
 			details[c] = b.Detail(c, at)
 		}
-		made.Limited = len(b.Urgent()) > 0
+		made.Limited = len(b.Urgent()) > 0 || b.Unread()
 	})
 	turned := slices.ContainsFunc(shown, func(c events.Check) bool { // an outage began or ended since its history was read
 		old := p.past[c].Outages

@@ -55,6 +55,26 @@ func (w *watcher) subscribe() (subs []*bus.Subscription, err error) {
 	return subs, err
 }
 
+// done passes the result of an order to the board. Between far nodes, the next request may come before the subscriptions have it.
+func (w *watcher) done(done bus.Done) {
+	if done.Remark != nil {
+		w.update(func(b *board.Board) bool { b.Remark(*done.Remark); return true })
+	}
+	if done.Silence != nil {
+		w.update(func(b *board.Board) bool { b.Silence(*done.Silence); return true })
+	}
+}
+
+// readAlerts does the same for alerts that were just raised or closed.
+func (w *watcher) readAlerts(ctx context.Context) {
+	ctx, stop := context.WithTimeout(ctx, readWait/5)
+	defer stop()
+	_ = w.bus.Outages(ctx, w.now().Add(-time.Minute), func(o bus.Committed) error { // If it fails, the subscription brings them.
+		w.update(func(b *board.Board) bool { b.Outage(&o.Outage); return true })
+		return nil
+	})
+}
+
 // read passes to the board what the logs contain about the last day, and about older outages that are still open. If a log can't be
 // read, the page shows the rest, and read tries again later.
 func (w *watcher) read(ctx context.Context) {
@@ -87,6 +107,7 @@ func (w *watcher) read(ctx context.Context) {
 		if err != nil {
 			return err
 		}
+		w.update((*board.Board).OutagesRead)
 		return w.bus.Outages(ctx, since, func(o bus.Committed) error { update(func(b *board.Board) { b.Outage(&o.Outage) }); return nil })
 	})
 	try("the remarks", func(ctx context.Context) error {

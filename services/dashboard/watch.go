@@ -83,10 +83,10 @@ func (w *watcher) withBoard(ctx context.Context, f func(*board.Board)) (ready bo
 	defer w.mu.Unlock()
 	b := w.board
 	if b == nil {
-		b = board.New()
+		b = board.NewUnread()
 	}
 	f(b)
-	return ready
+	return ready && !b.Unread()
 }
 
 // changed returns the time of the last important change, and a channel that is closed at the next. It counts as use of the page, so the
@@ -153,7 +153,7 @@ func (w *watcher) follow(ctx context.Context) error {
 	defer busy.Wait()
 	defer stop()
 	w.mu.Lock()
-	w.board = board.New()
+	w.board = board.NewUnread()
 	for _, h := range w.nodes {
 		w.board.Presence(h)
 	}

@@ -18,6 +18,7 @@ func TestReadStaysRead(t *testing.T) {
 	if w.withBoard(t.Context(), func(*board.Board) {}) {
 		t.Fatal("nothing has been read yet")
 	}
+	w.board = board.New()
 	close(w.full)
 	for i := range 100 {
 		if !w.withBoard(t.Context(), func(*board.Board) {}) {

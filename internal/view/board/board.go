@@ -35,6 +35,7 @@ type Board struct {
 	hidden   []string                      // see Hidden
 	names    map[string]string             // one copy of each name of a node
 	listed   []listedHost                  // see hosts
+	unread   bool                          // see NewUnread
 
 	// A command gets these from a node, instead of thousands of definitions and results.
 	others         map[events.CheckState]int
@@ -71,6 +72,23 @@ func New() *Board {
 		names: map[string]string{}, role: func(string) events.Role { return events.RoleUnknown },
 	}
 }
+
+// NewUnread returns an empty board that says that the outages are unknown, until OutagesRead is called.
+func NewUnread() *Board {
+	b := New()
+	b.unread = true
+	return b
+}
+
+// OutagesRead records that all open outages were added. It reports whether that is news.
+func (b *Board) OutagesRead() (news bool) {
+	news = b.unread
+	b.unread = false
+	return news
+}
+
+// Unread reports whether open outages may be missing.
+func (b *Board) Unread() bool { return b.unread }
 
 // Catalog sets the configured checks. It deletes the results of checks that were removed.
 func (b *Board) Catalog(c events.Catalog) {

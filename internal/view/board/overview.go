@@ -152,6 +152,10 @@ func (b *Board) count(o *Overview, now time.Time) {
 	if len(o.Troubles) > 0 || o.Blind > 0 || o.NodesUp < o.Nodes || o.NodesUp == 0 || urgent > 0 {
 		o.State = Trouble
 	}
+	if b.unread {
+		o.State = Trouble
+		o.Summary = "outages unknown; " + o.Summary
+	}
 	if len(o.Open) > 0 {
 		o.State = Down
 	}
