@@ -28,6 +28,8 @@ const (
 	// sideWait is the time limit for what an alert can do without, so that one is raised without a majority, too.
 	sideWait = 3 * time.Second
 	askAgain = 20 * time.Millisecond
+	// askArbiterAgain is longer, because an answer may describe thousands of checks.
+	askArbiterAgain = 100 * time.Millisecond
 )
 
 // Desk is the way to people's alerts. Everybody who has the cluster key may make one.
@@ -165,20 +167,44 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 	return slices.CompactFunc(open, func(a, b Closed) bool { return a.Check == b.Check }), nil
 }
 
-// shows waits a moment until the history has all these alerts open, or none, so that the next command or page shows that. It reports
-// whether it has.
+// shows waits a moment until the history and an arbiter have all these alerts open, or none, so that the next command shows that. It
+// reports whether the history has.
 func (d *Desk) shows(ctx context.Context, open bool, checks ...events.Check) bool {
 	ctx, stop := context.WithTimeout(ctx, sideWait)
 	defer stop()
 	for _, c := range checks {
-		for ctx.Err() == nil && d.isOpenHere(ctx, c) != open {
-			select {
-			case <-ctx.Done():
-			case <-time.After(askAgain):
-			}
+		waitWhile(ctx, askAgain, func() bool { return d.isOpenHere(ctx, c) != open })
+	}
+	stored := ctx.Err() == nil
+	waitWhile(ctx, askArbiterAgain, func() bool { return d.arbiterLags(ctx, open, checks) })
+	return stored
+}
+
+func waitWhile(ctx context.Context, every time.Duration, holds func() bool) {
+	for ctx.Err() == nil && holds() {
+		select {
+		case <-ctx.Done():
+		case <-time.After(every):
 		}
 	}
-	return ctx.Err() == nil
+}
+
+// arbiterLags reports whether the arbiter that answers commands has one of these alerts in the other state. If none answers, commands read
+// the history.
+func (d *Desk) arbiterLags(ctx context.Context, open bool, checks []events.Check) bool {
+	request := events.StatesRequest{Unusual: true, Blind: 1}
+	if len(checks) == 1 {
+		request = events.StatesRequest{Pattern: checks[0].String()}
+	}
+	states, err := d.bus.AskStates(ctx, request)
+	if err != nil {
+		return false
+	}
+	down := map[events.Check]bool{}
+	for i := range states.Described {
+		down[states.Described[i].Check] = states.Described[i].Outage != nil
+	}
+	return slices.ContainsFunc(checks, func(c events.Check) bool { return down[c] != open })
 }
 
 // isOpenHere is isOpen for the nearest copy of the history, which is the one that the next command reads.

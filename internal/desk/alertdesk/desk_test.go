@@ -2,6 +2,7 @@ package alertdesk
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -38,5 +39,27 @@ func TestClosingWaitsForEachAlert(t *testing.T) {
 	err = New(b, "fra", time.Now, zerolog.Nop()).close(ctx, "ann", []Closed{{Check: first}, {Check: last}}, "*", "")
 	if ctx.Err() == nil {
 		t.Errorf("the desk returned %v while an alert was open", err)
+	}
+}
+
+// The command status asks an arbiter, which may hear of the end later than the nearest copy does.
+func TestClosingWaitsForTheArbiter(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	open := events.DescribedCheck{Outage: &events.Outage{}}
+	open.Check = alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"})
+	var asked atomic.Int32
+	_, err := b.AnswerStates(func(_ events.StatesRequest, send func(*events.States, bool) error) error {
+		s := events.States{Node: "fra"}
+		if asked.Add(1) < 3 {
+			s.Described = []events.DescribedCheck{open}
+		}
+		return send(&s, false)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !New(b, "fra", time.Now, zerolog.Nop()).shows(t.Context(), false, open.Check) || asked.Load() != 3 {
+		t.Errorf("the desk returned after %d answers; the third is the first without the alert", asked.Load())
 	}
 }
