@@ -42,6 +42,7 @@ func (g Gap) apply(s *State) {
 	if g.Complete { // The question after the Gap may have been lost, because connections are made one after the other.
 		s.ask(everything)
 		s.readLogs()
+		s.recheckQueue()
 		return
 	}
 	s.resume()

@@ -204,7 +204,23 @@ func TestCommittedButNotRead(t *testing.T) {
 	w.wantSettled()
 }
 
-// If it is lost after the notices were queued, those are notified by turn whose notices no mailer has taken.
+// A node that was cut off may have nothing to queue when it is back.
+func TestQueueProblemEndsWithTheCut(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	slow := w.hold(before, func(a Action) bool { w.noMajority = w.noMajority || sendTo(ann)(a); return sendTo(ann)(a) }).once()
+	w.down(www)
+	w.wait(40 * second)
+	slow.end()
+	w.tell(Gap{})
+	w.tell(Gap{Complete: true})
+	w.wait(10 * second)
+	w.expect(w.problems[QueueProblem], "it isn't reported while there is no majority")
+	w.noMajority = false
+	w.wait(10 * second)
+	w.expect(!w.problems[QueueProblem], "it is still reported")
+}
+
+// If the majority is lost after the notices were queued, those are notified by turn whose notices no mailer has taken.
 func TestQueuedButNotTaken(t *testing.T) {
 	w := newWorld(t, 2, to(ann), to(bob))
 	slow := w.hold(before, func(a Action) bool { w.noMajority = w.noMajority || sendTo(ann)(a); return sendTo(ann)(a) }).once()
