@@ -17,6 +17,9 @@ import (
 // direct answers a direct read of a command, or of a service that runs on its own. The member that it is connected to chooses the copy.
 func (c client) direct(ctx context.Context, stream string, req directReq) directAnswers {
 	const wait = 2 * pageWait // The member may have to ask others.
+	if c.kind == events.CredentialOperator { // Her machine may be far from the node, and its pings wait behind a page, too.
+		req.MaxBytes = min(req.MaxBytes, 2*replica.Window)
+	}
 	usual := c.askDirect(ctx, c.stores, c.api()+"DIRECT.GET."+stream, req, wait)
 	node := c.stores.ConnectedServerName()
 	if c.kind == events.CredentialOperator || node == "" { // For an operator, the usual subject leads to replica.Best.

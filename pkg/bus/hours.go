@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -48,11 +49,19 @@ func (b *Bus) AnswerHours(hours func(events.Check) (all []events.Summary, late b
 			reply = func() error { return b.offer(msg) }
 		}
 		if late && msg.Header.Get(headerOnly) == "" {
-			time.AfterFunc(lateAnswer, func() { _ = reply() }) // fails only if the connection is closed
+			time.AfterFunc(b.headStart(), func() { _ = reply() }) // fails only if the connection is closed
 			return nil
 		}
 		return reply()
 	})
+}
+
+// headStart returns how long this arbiter waits, so that one which knows an hour better is first, also from far away.
+func (b *Bus) headStart() time.Duration {
+	if slices.ContainsFunc(b.membership.here(), b.membership.isFar) {
+		return 3 * lateAnswer
+	}
+	return lateAnswer
 }
 
 // How many checks HoursNow asks about at the same time, and how many of the answers may come from far away. Each has about 1 kB.
