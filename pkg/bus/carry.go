@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // restoreTry is how long the copies of a restored stream may stay incomplete without growing. Some need 6 s to begin.
@@ -16,6 +18,20 @@ const restoreTry = time.Minute
 
 // carried reports whether a stream is part of the history. Streams in memory and the leases are not.
 func carried(s jetstream.StreamConfig) bool { return !isCache(s) && s.Name != markerBucket }
+
+// urgentFirst returns the streams in the order in which they are carried over. Far apart that takes minutes. With the silences and the
+// configuration, all nodes can check and notify meanwhile, as they do without a majority.
+func urgentFirst(all []jetstream.StreamConfig) []jetstream.StreamConfig {
+	var urgent, rest []jetstream.StreamConfig
+	for _, s := range all {
+		if s.Name == events.StreamRemarks || s.Name == kvStream+events.BucketConfig {
+			urgent = append(urgent, s)
+		} else {
+			rest = append(rest, s)
+		}
+	}
+	return append(urgent, rest...)
+}
 
 // another returns an existing stream that would be carried over and isn't from this node; "" if there is none. Such a stream
 // means that another member has created the streams, and their content must not be touched. The streams of an interrupted

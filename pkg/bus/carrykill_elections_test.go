@@ -38,7 +38,7 @@ func TestKilledWhileCarryingOver(t *testing.T) {
 	}
 	t.Parallel()
 	for _, at := range []string{
-		"Starting restore for stream '$G > OUTAGES'", "carried over stream OUTAGES", "carried over stream KV_CONFIG",
+		"Starting restore for stream '$G > OUTAGES'", "carried over stream OUTAGES", "carried over stream AUDIT",
 		"the history of this node is in the cluster now",
 	} {
 		t.Run(at, func(t *testing.T) {
@@ -111,6 +111,9 @@ func TestKilledBeforeSettingAside(t *testing.T) {
 	eventually(t, "it has what came later", func() bool { return len(history(t, c.Bus(0))) == len(want) })
 	if log := c.Log(); strings.Contains(log, "is not used") || strings.Count(log, "carried over stream OUTAGES") != 1 {
 		t.Error("the history was taken for another one, or carried over again")
+	}
+	if before, _, _ := strings.Cut(c.Log(), "carried over stream OUTAGES"); !strings.Contains(before, "carried over stream KV_CONFIG") {
+		t.Error("the configuration had to wait for the history, so new nodes could check nothing meanwhile")
 	}
 	if got := folders(t, data[0], "bus-single"); len(got) != 1 || !strings.HasPrefix(got[0], "bus-single.carried-") {
 		t.Errorf("the carried folder is %q", got)

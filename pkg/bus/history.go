@@ -187,7 +187,7 @@ func (m *member) setUp(ctx context.Context, h *history) error {
 		if err != nil {
 			return fmt.Errorf("carry over the history: %w", err)
 		}
-		for _, want := range streams {
+		for _, want := range urgentFirst(streams) {
 			if carried(want) {
 				if err := m.carry(ctx, p, h.ID, want); err != nil {
 					return fmt.Errorf("carry over the history: %w", err)

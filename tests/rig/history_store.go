@@ -76,7 +76,7 @@ func AwaitHistory(t testing.TB, data string) {
 }
 
 // HistoryLogs are the logs that have the invented history.
-var HistoryLogs = []string{events.StreamOutages, events.StreamDeliveries, events.StreamRemarks, events.StreamHistory}
+var HistoryLogs = []string{events.StreamRemarks, events.StreamOutages, events.StreamDeliveries, events.StreamHistory}
 
 // streamsFolder has the copies of a member, in its data folder.
 const streamsFolder = "bus-cluster/jetstream/$G/streams"
