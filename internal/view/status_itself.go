@@ -188,6 +188,7 @@ func (s *Status) findUnread(time.Time) []Finding {
 	return []Finding{{
 		What: "TROUBLE", Text: "can't read whether the notifications of the last day were sent: " + s.unread.Error(),
 		Remedy: "try again, or run dmonitor status on another node",
+		Later:  s.AddingCopies, // Until it has its copies, a node reads over a busy line.
 	}}
 }
 

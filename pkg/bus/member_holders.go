@@ -11,7 +11,7 @@ import (
 const askHolders = "holders"
 
 // holdersWait is how long a report waits for the stores. A member whose disk begins to hang must still answer.
-const holdersWait = 250 * time.Millisecond
+const holdersWait = 750 * time.Millisecond
 
 type holders = map[string]embed.Holders
 

@@ -10,6 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 )
 
+var errAdding = errors.New("the nodes are still adding copies")
+
 // copies returns an error unless the copies of the data are complete wherever they are reported. It asks each node that is up,
 // because one of an older release reports none.
 func (s *Setup) copies(ctx context.Context, p *plan.Plan, up []string) error {
@@ -33,7 +35,11 @@ func (s *Setup) copies(ctx context.Context, p *plan.Plan, up []string) error {
 			continue
 		}
 		s.mayFail = (&copies.Count{MayFail: c.MayFail, Have: c.Have, Want: c.Want}).Sentence()
-		if !c.Complete(len(up), len(p.List)) {
+		switch {
+		case c.Complete(len(up), len(p.List)):
+		case c.Adding:
+			return fmt.Errorf("%s says that %s; %w", p.Nodes[i].Name, s.mayFail, errAdding)
+		default:
 			return fmt.Errorf("%s says that %s; dmonitor status there says why", p.Nodes[i].Name, s.mayFail)
 		}
 	}

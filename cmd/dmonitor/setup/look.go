@@ -253,9 +253,13 @@ func readView(a answer) *plan.View {
 func readCopies(a answer) (*plan.Copies, error) {
 	var status struct {
 		Copies *plan.Copies `json:"copies"`
+		Adding bool         `json:"adding_copies"`
 	}
 	if json.Unmarshal([]byte(a["copies"]), &status) != nil {
 		return nil, errors.New("dmonitor status gives no answer; run it there to see why")
+	}
+	if status.Copies != nil {
+		status.Copies.Adding = status.Adding
 	}
 	return status.Copies, nil
 }

@@ -16,6 +16,8 @@ import (
 const (
 	// patience is how long the cluster may take to follow a step.
 	patience = 3 * time.Minute
+	// copyPatience is how long copies may grow. A long history crosses a slow line in many minutes.
+	copyPatience = 30 * time.Minute
 	// settle is how long a node must stay well after a restart.
 	settle = 10 * time.Second
 	// remind is how often a long step shows that it goes on.
@@ -40,10 +42,12 @@ func (s *Setup) showing(what string, do func() error) error {
 // await asks until the answer has been nil for some time. It returns the last other answer if patience runs out.
 func await(ctx context.Context, stays time.Duration, is func() error) error {
 	var since time.Time
-	for end := time.Now().Add(patience); ; {
+	for began := time.Now(); ; {
 		switch err := is(); {
-		case err != nil && time.Now().After(end):
-			return fmt.Errorf("after %s: %w", events.Span(patience), err)
+		case errors.Is(err, errAdding) && time.Since(began) < copyPatience:
+			since = time.Time{}
+		case err != nil && time.Since(began) > patience:
+			return fmt.Errorf("after %s: %w", events.Span(time.Since(began).Truncate(time.Minute)), err)
 		case err != nil:
 			since = time.Time{}
 		case since.IsZero():

@@ -18,7 +18,7 @@ import (
 // Kind is the kind of the problem that arbiters report while copies are missing.
 const Kind = "copies"
 
-// Patience is how long adding copies may take. That is time enough to edit nodes.txt on one node after the other.
+// Patience is how long adding copies may take while none grows. That is time enough to edit nodes.txt on one node after the other.
 const Patience = 2 * time.Minute
 
 // Count describes the copies of all streams.
@@ -33,14 +33,17 @@ type Count struct {
 	short         []string // the streams that lack more copies than those on nodes that are down
 	cause, remedy string
 	stuck         bool // waiting doesn't help
+	grows         bool // a copy is being filled, and makes progress
 }
 
 // Of counts the copies. It returns nil if no node reports them: all are of an older release.
 func Of(members []bus.Member) *Count {
 	n := nodesOf(members)
 	streams := map[string]embed.Holders{}
+	grows := false
 	for _, m := range n.up {
 		for name, h := range m.Holders {
+			grows = grows || h.Filling && !h.Stalled
 			known := streams[name]
 			h.Want = max(h.Want, known.Want)
 			if !h.Leads && (known.Leads || len(known.On) >= len(h.On)) {
@@ -52,7 +55,7 @@ func Of(members []bus.Member) *Count {
 	if len(streams) == 0 {
 		return nil
 	}
-	c := &Count{MayFail: spare(n.storing, n.storing+len(n.failing)+len(n.silent))}
+	c := &Count{MayFail: spare(n.storing, n.storing+len(n.failing)+len(n.silent)), grows: grows}
 	for _, name := range slices.Sorted(maps.Keys(streams)) {
 		h := streams[name]
 		if len(h.On) == 0 { // Only nodes that don't say so can have it.
@@ -91,7 +94,7 @@ func (c *Count) Problem(since, now time.Time) (p *events.Problem, adding bool) {
 		what = events.Count(len(c.short), "stream")
 	}
 	have := fmt.Sprintf("%d of %d copies of %s are complete", c.Have, c.Want, what)
-	if !c.stuck && now.Sub(since) < Patience {
+	if !c.stuck && (c.grows || now.Sub(since) < Patience) {
 		return &events.Problem{Kind: Kind, Since: since, Text: "adding copies: " + have + "; " + c.cause, Remedy: c.remedy}, true
 	}
 	return &events.Problem{Kind: Kind, Since: since, Text: "too few copies: " + have + "; " + c.cause, Remedy: c.remedy}, false

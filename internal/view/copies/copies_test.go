@@ -33,6 +33,13 @@ func cluster(listed, up, on string, want int) (all []bus.Member) {
 
 func with(all []bus.Member, change func([]bus.Member)) []bus.Member { change(all); return all }
 
+// filling returns three nodes. The leader takes all copies for complete, but the third node knows better.
+func filling(stalled bool) []bus.Member {
+	return with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
+		m[2].Holders["OUTAGES"] = embed.Holders{Want: 3, On: []string{"c", "a", "b"}, Filling: true, Stalled: stalled}
+	})
+}
+
 func TestCount(t *testing.T) {
 	for _, c := range []struct {
 		name          string
@@ -67,6 +74,7 @@ func TestCount(t *testing.T) {
 		{"a copy is not complete", with(cluster("abc", "abc", "cab", 3), func(m []bus.Member) {
 			m[2].Holders["OUTAGES"] = embed.Holders{Want: 3, On: []string{"c", "a", "b"}, Leads: true, Lacking: []string{"a"}}
 		}), 0, 2, "2 of 3 copies"},
+		{"a copy is being filled", filling(false), 0, 2, "the nodes are copying"},
 		{"a copy stays behind", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
 			m[0].Behind = map[string]string{"c": "OUTAGES"}
 		}), 0, 2, "the copy of OUTAGES on c is behind"},
@@ -97,7 +105,7 @@ func TestUnknown(t *testing.T) {
 	}
 }
 
-// Missing copies count as being added only for a short time, and only if waiting can help.
+// Missing copies count as being added only for a short time or while they grow, and only if waiting can help.
 func TestAdding(t *testing.T) {
 	since := time.Unix(0, 0)
 	joined := Of(cluster("abc", "abc", "ab", 3))
@@ -106,7 +114,10 @@ func TestAdding(t *testing.T) {
 		count *Count
 		after time.Duration
 		want  bool
-	}{{joined, Patience - time.Second, true}, {joined, Patience, false}, {broken, 0, false}} {
+	}{
+		{joined, Patience - time.Second, true}, {joined, Patience, false}, {broken, 0, false},
+		{Of(filling(false)), time.Hour, true}, {Of(filling(true)), Patience, false},
+	} {
 		if p, adding := c.count.Problem(since, since.Add(c.after)); adding != c.want || strings.HasPrefix(p.Text, "adding") != c.want || p.Urgent {
 			t.Errorf("after %v: %+v, adding: %v", c.after, p, adding)
 		}

@@ -96,7 +96,7 @@ func (n *nodes) count(stream string, h embed.Holders) (have, down int) {
 		switch m := n.member(name); {
 		case m == nil:
 			down++
-		case slices.Contains(n.failing, name), slices.Contains(h.Lacking, name):
+		case slices.Contains(n.failing, name), slices.Contains(h.Lacking, name), m.Holders[stream].Filling:
 		case slices.ContainsFunc(n.up, func(leader bus.Member) bool { return leader.Behind[name] == stream }):
 		case m.Holders == nil || len(m.Holders[stream].On) > 0:
 			have++

@@ -25,6 +25,22 @@ type lag struct {
 type lags struct {
 	mu     sync.Mutex
 	oldest map[follower]lag
+
+	filling map[string]uint64 // see Server.filling
+	grown   time.Time         // when that last changed
+}
+
+// stalledAfter is longer than the server waits before it asks again for the rest of a copy.
+const stalledAfter = time.Minute
+
+// stalled reports whether none of this member's copies that are being filled has grown lately. They share a line, so one may have to wait.
+func (l *lags) stalled(filling map[string]uint64, now time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !maps.Equal(filling, l.filling) {
+		l.filling, l.grown = filling, now
+	}
+	return now.Sub(l.grown) >= stalledAfter
 }
 
 // see takes the present lags, and returns the members that are behind, each with the name of such a log.

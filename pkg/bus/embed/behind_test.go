@@ -30,3 +30,14 @@ func TestBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestStalled(t *testing.T) {
+	var l lags
+	var now time.Time
+	for i, last := range []uint64{0, 5, 9, 9, 9, 10} {
+		now = now.Add(stalledAfter / 2)
+		if got := l.stalled(map[string]uint64{"OUTAGES": last, "HISTORY": 0}, now); got != (i == 4) {
+			t.Errorf("look %d: stalled: %v", i, got)
+		}
+	}
+}

@@ -56,6 +56,8 @@ type Holders struct {
 	On      []string `json:"on,omitempty"`      // the members that have a copy or are getting one; empty: this member has none
 	Leads   bool     `json:"leads,omitempty"`   // this member leads the stream
 	Lacking []string `json:"lacking,omitempty"` // those of On whose copy is not complete; only the leader knows them
+	Filling bool     `json:"filling,omitempty"` // this member's copy on disk is still being filled, which the leader doesn't report
+	Stalled bool     `json:"stalled,omitempty"` // and none of its copies that are being filled has grown for a minute
 }
 
 // heardWithin is how recently a member must have confirmed what a log's leader sent it. Members do so every second.
@@ -67,14 +69,18 @@ const farBehind = 1000
 // Holders returns who has the streams of which this member has a copy, without Want and Cache. On a disk that hangs, it may not return.
 func (s *Server) Holders() map[string]Holders {
 	out := map[string]Holders{}
-	z, err := s.ns.Jsz(&server.JSzOptions{Account: server.DEFAULT_GLOBAL_ACCOUNT, Streams: true})
+	z, err := s.ns.Jsz(&server.JSzOptions{Account: server.DEFAULT_GLOBAL_ACCOUNT, Streams: true, Config: true, RaftGroups: true})
 	if err != nil {
 		return out // It stores nothing, or is stopping.
 	}
+	filling := s.filling(z)
+	stalled := s.lags.stalled(filling, time.Now())
 	for _, a := range z.AccountDetails {
 		for _, d := range a.Streams {
 			c := cmp.Or(d.Cluster, &server.ClusterInfo{})
 			h := Holders{On: []string{s.o.Name}, Leads: c.Leader == s.o.Name}
+			_, h.Filling = filling[d.Name]
+			h.Stalled = h.Filling && stalled
 			for _, r := range c.Replicas {
 				if r.Name == s.o.Name {
 					continue
@@ -88,4 +94,24 @@ func (s *Server) Holders() map[string]Holders {
 		}
 	}
 	return out
+}
+
+// filling returns the last sequence of each of this member's copies on disk that is being filled. Meanwhile Raft confirms new entries
+// without applying them, so the leader takes the copy for current. A copy that only lacks the latest entries is never paused.
+func (s *Server) filling(z *server.JSInfo) map[string]uint64 {
+	account := server.DEFAULT_GLOBAL_ACCOUNT
+	groups := s.ns.Raftz(&server.RaftzOptions{AccountFilter: account})
+	if groups == nil || len(z.AccountDetails) == 0 {
+		return nil
+	}
+	last := map[string]uint64{}
+	for _, d := range z.AccountDetails[0].Streams {
+		g, replicated := (*groups)[account][d.RaftGroup]
+		onDisk := d.Config != nil && d.Config.Storage == server.FileStorage
+		notBegun := g.Applied == 0 && d.State.LastSeq == 0 && g.Leader != ""
+		if replicated && onDisk && (g.Paused || notBegun) {
+			last[d.Name] = d.State.LastSeq
+		}
+	}
+	return last
 }

@@ -128,6 +128,8 @@ type Copies struct {
 	MayFail int `json:"may_fail"`
 	Have    int `json:"have"`
 	Want    int `json:"want"`
+
+	Adding bool `json:"-"` // the missing ones are on their way
 }
 
 // Complete reports whether only the nodes that are down lack their copies, and one more may fail if there are three nodes or more.
