@@ -39,7 +39,7 @@ type Status struct {
 	Well       bool                 `json:"well"`     // dmonitor itself has no urgent problem
 	Itself     []Finding            `json:"itself"`   // its problems
 	Problems   []NodeProblem        `json:"problems"` // reported by the nodes about themselves; Itself has them, too
-	Notes      []string             `json:"notes"`    // hints about this machine, which are no problems
+	Notes      []string             `json:"notes"`    // hints about this machine or this answer, which are no problems
 	OnCall     []oncall.Present     `json:"on_call"`  // in each rota
 
 	FileConflicts []change.Conflict `json:"file_conflicts"` // about all but the definitions of checks

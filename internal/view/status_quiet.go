@@ -81,15 +81,22 @@ func (q *Quiet) addSilences(all []Silence) {
 	}
 }
 
-// addAcknowledgements also adds which outages wait. It leaves both out if it can't read them, since the outages don't depend on them.
-// Without a majority, nothing waits.
+// addAcknowledgements also adds which outages wait. Without a majority, nothing waits.
 func (s *Status) addAcknowledgements(ctx context.Context, b *bus.Bus) {
-	about, _ := remarksSince(ctx, b, s.Down)
+	about, err := remarksSince(ctx, b, s.Down)
+	s.noteUnread("acknowledgements", err)
 	for _, o := range s.Down {
 		if by := events.AcknowledgedBy(o.Outage, about[o.Outage]); by != nil {
 			s.Acknowledged = append(s.Acknowledged, *by)
 		} else if r := cover.Waiting(o.Outage, about[o.Outage]); r != nil && s.Trouble != NoMajority {
 			s.Waits = append(s.Waits, Wait{Outage: o.Outage, Check: o.Check, Until: r.Until, Reason: r.Reason})
 		}
+	}
+}
+
+// noteUnread says that a part of the status is missing, if err isn't nil. The outages don't depend on that part.
+func (s *Status) noteUnread(what string, err error) {
+	if err != nil {
+		s.Notes = append(s.Notes, "the "+what+" can't be read right now, so none are shown; try again, or ask another node")
 	}
 }

@@ -24,7 +24,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	var q queue
 	var members []bus.Member
 	var silences []Silence
-	var err, troublesErr, membersErr, queueErr, deliveriesErr error
+	var err, troublesErr, membersErr, queueErr, deliveriesErr, silencesErr error
 	var reading sync.WaitGroup
 	reading.Go(func() { f.Known, err = Learn(ctx, b, events.StatesRequest{Unusual: true, Blind: most}) })
 	reading.Go(func() { f.Troubles, troublesErr = openTroubles(ctx, b) })
@@ -36,7 +36,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 			f.Findings = append(f.Findings, one.Finding)
 		}
 	})
-	reading.Go(func() { silences, _ = Silences(ctx, b, now(), false) }) // The outages don't depend on them.
+	reading.Go(func() { silences, silencesErr = Silences(ctx, b, now(), false) })
 	reading.Go(func() { queueErr = q.read(ctx, b) })
 	reading.Go(func() { deliveriesErr = q.readDeliveries(ctx, b, now()) })
 	reading.Wait()
@@ -62,6 +62,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	calls.readAcknowledgements(ctx, b)
 	s.madeUp = calls.madeUp()
 	s.addSilences(silences)
+	s.noteUnread("silences", silencesErr)
 	s.addAcknowledgements(ctx, b)
 	s.addDiagnoses(ctx, b)
 	s.recipients, s.ring = channelRecipients(f.Contributions, f.Catalog), ring

@@ -90,6 +90,8 @@ type Answer struct {
 	short  string   // Answer without what People say; empty: Answer is about one address, or nobody was notified
 }
 
+const deliveriesUnread = "the results of notifications can't be read"
+
 // Explain checks the evidence at each gate, up to the first one that stops the notification.
 func Explain(e Evidence) Answer {
 	e.Deliveries = delivery.Verdicts(e.Deliveries)
@@ -112,6 +114,9 @@ func Explain(e Evidence) Answer {
 		g := Gate{State: Unreached}
 		if ended == nil && (m.happened() || m.Warning != nil || i <= slices.Index(Names, Able)) { // The later gates only make sense if a node reported DOWN.
 			g = judge()
+		}
+		if g.State == Stopped && i >= slices.Index(Names, Wanted) && e.lacks(Deliveries) { // People may have been notified anyway.
+			g = Gate{State: Unclear, Why: deliveriesUnread, Remarks: g.Remarks, Silence: g.Silence, Deliveries: g.Deliveries}
 		}
 		g.Name = Names[i]
 		switch {

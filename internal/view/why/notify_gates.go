@@ -274,7 +274,7 @@ func (m *incident) sent() Gate {
 	case len(parts) > 0:
 		g.State, g.lead = Stopped, "not notified yet"
 	case m.lacks(Deliveries) || m.lacks(Notices):
-		g.State, g.Why = Unclear, "the results of notifications can't be read"
+		g.State, g.Why = Unclear, deliveriesUnread
 	default:
 		g.State, g.Why = Unclear, "the result of the notification is not stored any more: such records are kept for 90 days"
 	}

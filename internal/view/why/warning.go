@@ -87,7 +87,7 @@ func (m *incident) warningSent() Gate {
 	case len(failed) > 0:
 		g.Why = gaveUp(recipients(failed), &failed[len(failed)-1])
 	case m.lacks(Deliveries):
-		g.State, g.Why = Unclear, "the results of notifications can't be read"
+		g.State, g.Why = Unclear, deliveriesUnread
 	case m.rewired() && len(m.Deliveries) > 0:
 		g.State, g.Why = Unclear, "the files were edited after this warning began, and who got it before that isn't stored"
 	default:

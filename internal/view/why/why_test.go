@@ -355,6 +355,13 @@ func TestUnclear(t *testing.T) {
 		},
 		{"the log can't be read", agreed(), func(e *why.Evidence) { e.Now, e.Unread = at(1800), []why.Source{why.Outages} }, "", "unclear: the log of outages can't be read"},
 		{
+			"a silence, and no record of the mail", declared(), func(e *why.Evidence) {
+				e.Silences = []events.Silence{{Pattern: "www.*", From: at(-60), Until: at(3600), By: "ann"}}
+				e.Unread = []why.Source{why.Deliveries}
+			}, "",
+			"unclear: the results of notifications can't be read",
+		},
+		{
 			"no record of the mail", declared(), func(e *why.Evidence) { e.Unread = []why.Source{why.Deliveries} }, "",
 			"unclear: the results of notifications can't be read",
 		},
