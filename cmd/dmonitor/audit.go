@@ -28,11 +28,11 @@ func (c auditCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(a.ctx, logTimeout)
 	defer cancel()
 	all, err := store.NewAudit(b).List(ctx, f)
 	if err != nil {
-		return hintError{fmt.Errorf("%w: %w", errBusGone, err), "has this node had a majority yet? dmonitor status shows that"}
+		return logGone(err)
 	}
 	if c.JSON {
 		return printJSON(a.stdout, all, nil)

@@ -147,6 +147,13 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 
 // logGone returns the error for a command that has reached the bus but can't read the log.
 func logGone(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return hintError{
+			fmt.Errorf("%w: %w", errBusGone, err),
+			"the data didn't arrive in time: the line is slow, the node still gets its copies, or too few nodes are up; " +
+				"try again, or run the command on another node",
+		}
+	}
 	return hintError{
 		fmt.Errorf("%w: %w", errBusGone, err),
 		"are more than half of the nodes in nodes.txt up, with the same cluster.key? A first start needs all of them; " +

@@ -41,7 +41,7 @@ func (c outagesCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(a.ctx, logTimeout)
 	defer cancel()
 	if c.JSON || c.Follow {
 		return c.printEvents(ctx, a, b)
@@ -91,7 +91,7 @@ func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus) error {
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("%w: read the outages: %w", errBusGone, err)
+		return logGone(fmt.Errorf("read the outages: %w", err))
 	}
 	if refreshWhere(ctx, b, history, matches) != nil {
 		fmt.Fprintln(a.stderr, diagnosesUnread)

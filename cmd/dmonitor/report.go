@@ -22,9 +22,6 @@ type reportCmd struct {
 	JSON         bool     `name:"json" help:"Print as JSON."`
 }
 
-// reportTimeout is how long the command reads the logs. Those of 5,000 checks take some seconds.
-const reportTimeout = time.Minute
-
 // Help is shown under the command's flags.
 func (reportCmd) Help() string {
 	return "Silenced and blind time, and time in which no node ran the check, count neither as up nor as down; they are listed separately.\n" +
@@ -44,7 +41,7 @@ func (c reportCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, reportTimeout)
+	ctx, cancel := context.WithTimeout(a.ctx, logTimeout)
 	defer cancel()
 	if c.OnCall {
 		return c.onCall(ctx, a, b, now)
@@ -56,7 +53,7 @@ func (c reportCmd) Run(a *app) error {
 	cat := events.Merge(contributions)
 	ledger, err := monthly.Read(ctx, b, cat, c.Month, now)
 	if err != nil {
-		return fmt.Errorf("%w: read the logs of %s: %w", errBusGone, c.Month, err)
+		return logGone(fmt.Errorf("read the logs of %s: %w", c.Month, err))
 	}
 	r := ledger.Report(cat, func(check events.Check) bool {
 		return len(c.Patterns) == 0 || slices.ContainsFunc(c.Patterns, func(p string) bool { return cat.Groups.Match(p, check) })

@@ -13,6 +13,10 @@ import (
 // askTimeout is how long a command waits for answers from the log.
 const askTimeout = view.Patience
 
+// logTimeout is how long a command may read a long part of the logs, perhaps over a slow line. A read that gets no answers fails by
+// itself within seconds.
+const logTimeout = 15 * time.Minute
+
 type statusCmd struct {
 	JSON bool `name:"json" help:"Print as JSON."`
 }

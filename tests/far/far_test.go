@@ -3,9 +3,12 @@
 package far
 
 import (
+	"context"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -126,12 +129,34 @@ func (l *life) replace(t *testing.T) {
 		n.Start()
 	})
 	began := time.Now()
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	watching.Go(func() { wantAddingCopies(ctx, t, n, had) })
 	l.outage(t)
+	t.Logf("outages took %.1f s", run(t, n, "outages").Seconds())
 	for log, size := range had {
 		// The oldest entries may have expired.
 		rig.Until(t, n.Name+" has its copy of "+log, func() bool { return n.Stored(log) >= size*95/100 })
 	}
 	t.Logf("%s has its copies after %.0f s: %v bytes", n.Name, time.Since(began).Seconds(), had)
+}
+
+// wantAddingCopies asks a node for the status as long as it clearly lacks some of the bytes that its logs had.
+func wantAddingCopies(ctx context.Context, t *testing.T, n *rig.Node, had map[string]int64) {
+	for answers := 0; ctx.Err() == nil; time.Sleep(time.Second) {
+		out, _, _ := n.RunAll("status")
+		if !slices.ContainsFunc(rig.HistoryLogs, func(log string) bool { return n.Stored(log) < had[log]*3/4 }) {
+			t.Logf("status has said %d times that copies are being added", answers)
+			return
+		}
+		if strings.Contains(out, "1 node may fail") || strings.Contains(out, "too few copies") {
+			t.Errorf("%s while %s gets its copies, status says:\n%s", clock(time.Now()), n.Name, out)
+			return
+		}
+		answers += strings.Count(out, "adding copies:")
+	}
 }
 
 // backup makes a backup on the farthest node. A host fails meanwhile.
