@@ -115,8 +115,11 @@ func TestAdding(t *testing.T) {
 		after time.Duration
 		want  bool
 	}{
-		{joined, Patience - time.Second, true}, {joined, Patience, false}, {broken, 0, false},
-		{Of(filling(false)), time.Hour, true}, {Of(filling(true)), Patience, false},
+		{joined, Patience - time.Second, true},
+		{joined, Patience, false},
+		{broken, 0, false},
+		{Of(filling(false)), time.Hour, true},
+		{Of(filling(true)), Patience, false},
 	} {
 		if p, adding := c.count.Problem(since, since.Add(c.after)); adding != c.want || strings.HasPrefix(p.Text, "adding") != c.want || p.Urgent {
 			t.Errorf("after %v: %+v, adding: %v", c.after, p, adding)

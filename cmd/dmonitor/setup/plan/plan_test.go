@@ -229,11 +229,11 @@ func TestCopiesComplete(t *testing.T) {
 		up, all int
 		want    bool
 	}{
-		{"all are there", Copies{1, 3, 3}, 3, 3, true},
-		{"all nodes are up, and one is being added", Copies{1, 4, 5}, 5, 5, false},
-		{"a node that is down can't have its copy", Copies{1, 4, 5}, 4, 5, true},
-		{"of three nodes, one must be free to fail", Copies{0, 2, 3}, 2, 3, false},
-		{"of two, none ever is", Copies{0, 2, 2}, 2, 2, true},
+		{"all are there", Copies{MayFail: 1, Have: 3, Want: 3}, 3, 3, true},
+		{"all nodes are up, and one is being added", Copies{MayFail: 1, Have: 4, Want: 5}, 5, 5, false},
+		{"a node that is down can't have its copy", Copies{MayFail: 1, Have: 4, Want: 5}, 4, 5, true},
+		{"of three nodes, one must be free to fail", Copies{MayFail: 0, Have: 2, Want: 3}, 2, 3, false},
+		{"of two, none ever is", Copies{MayFail: 0, Have: 2, Want: 2}, 2, 2, true},
 	} {
 		if got := c.copies.Complete(c.up, c.all); got != c.want {
 			t.Errorf("%s: got %v", c.rule, got)
