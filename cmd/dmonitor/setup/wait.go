@@ -42,11 +42,13 @@ func (s *Setup) showing(what string, do func() error) error {
 // await asks until the answer has been nil for some time. It returns the last other answer if patience runs out.
 func await(ctx context.Context, stays time.Duration, is func() error) error {
 	var since time.Time
-	for began := time.Now(); ; {
+	began := time.Now()
+	for end := began.Add(patience); ; {
 		switch err := is(); {
 		case errors.Is(err, errAdding) && time.Since(began) < copyPatience:
 			since = time.Time{}
-		case err != nil && time.Since(began) > patience:
+			end = time.Now().Add(patience)
+		case err != nil && time.Now().After(end):
 			return fmt.Errorf("after %s: %w", events.Span(time.Since(began).Truncate(time.Minute)), err)
 		case err != nil:
 			since = time.Time{}
