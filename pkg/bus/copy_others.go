@@ -113,7 +113,8 @@ func (m *member) readElsewhere(ctx context.Context, p *pace, stream string, req 
 }
 
 func nearestFirst(trips map[string]time.Duration) []string {
-	return slices.SortedFunc(maps.Keys(trips), func(a, b string) int { return cmp.Compare(trips[a], trips[b]) })
+	trip := func(member string) time.Duration { return cmp.Or(trips[member], time.Hour) } // One that has just connected comes last.
+	return slices.SortedFunc(maps.Keys(trips), func(a, b string) int { return cmp.Compare(trip(a), trip(b)) })
 }
 
 // readPaced reads a page that may come from another member. It may be shorter than req allows.

@@ -16,7 +16,7 @@ import (
 
 // direct answers a direct read of a command, or of a service that runs on its own. The member that it is connected to chooses the copy.
 func (c client) direct(ctx context.Context, stream string, req directReq) directAnswers {
-	const wait = 2 * pageWait // The member may have to ask others.
+	const wait = 2 * pageWait                // The member may have to ask others.
 	if c.kind == events.CredentialOperator { // Her machine may be far from the node, and its pings wait behind a page, too.
 		req.MaxBytes = min(req.MaxBytes, 2*replica.Window)
 	}

@@ -12,19 +12,15 @@ import (
 
 // The results are in memory, so a member gets all of them after each start. From another continent that takes over a minute. By then an
 // upgrade has restarted the other members, all results are lost, and the server may be unable to stop while it waits for them. So a member
-// that starts far from their leader has the older ones removed.
+// that starts far from their leader has all removed but the last one of each check and node. It lowers the stream's limit for a moment.
 
-const (
-	farResultsBytes = 16 * replica.Window // as many round trips
-	trimResultsFor  = time.Minute         // after that the copy is complete, or there is no majority
-)
+// farResultsBytes is how much a far member can copy in a few seconds.
+const farResultsBytes = 16 * replica.Window
 
 // trimResults runs once, when this member has started.
 func (m *member) trimResults() {
-	for began := time.Now(); time.Since(began) < trimResultsFor; {
-		if sleep(m.closing, readyTry) != nil || m.tryTrimResults() {
-			return
-		}
+	for done := false; !done && sleep(m.closing, readyTry) == nil; {
+		done = m.tryTrimResults()
 	}
 }
 
@@ -37,25 +33,30 @@ func (m *member) tryTrimResults() (done bool) {
 	if err != nil {
 		return false
 	}
-	keep, known := resultsToKeep(m.o.Node, s.CachedInfo(), trips)
-	if keep == 0 {
+	config := s.CachedInfo().Config
+	if config.MaxMsgsPerSubject == 1 { // The last attempt has lowered it, perhaps before a crash.
+		config.MaxMsgsPerSubject = resultsPerNode
+		_, err = m.js.UpdateStream(m.closing, config)
+		return err == nil
+	}
+	if tooMany, known := tooManyResults(m.o.Node, s.CachedInfo(), trips); !tooMany {
 		return known
 	}
-	return s.Purge(m.closing, jetstream.WithPurgeKeep(keep)) == nil
+	config.MaxMsgsPerSubject = 1
+	_, _ = m.js.UpdateStream(m.closing, config) // The next attempt sees whether it has worked.
+	return false
 }
 
-// resultsToKeep returns how many results the member called me can copy in a few seconds; 0 if all may stay. known is false until the
-// stream has a leader whose distance has been measured.
-func resultsToKeep(me string, info *jetstream.StreamInfo, trips map[string]time.Duration) (keep uint64, known bool) {
+// tooManyResults reports whether the member called me would need long to copy the results. known is false until the stream has a leader
+// whose distance has been measured.
+func tooManyResults(me string, info *jetstream.StreamInfo, trips map[string]time.Duration) (tooMany, known bool) {
 	if info.Cluster == nil || info.Cluster.Leader == "" {
-		return 0, false
+		return false, false
 	}
 	getsCopy := slices.ContainsFunc(info.Cluster.Replicas, func(r *jetstream.PeerInfo) bool { return r.Name == me })
 	if !getsCopy || info.State.Bytes <= farResultsBytes {
-		return 0, true
+		return false, true
 	}
-	if trip := trips[info.Cluster.Leader]; trip < replica.LongLine {
-		return 0, trip > 0
-	}
-	return max(info.State.Msgs*farResultsBytes/info.State.Bytes, 1), true
+	trip := trips[info.Cluster.Leader]
+	return trip >= replica.LongLine, trip > 0
 }

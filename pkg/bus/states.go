@@ -18,7 +18,7 @@ import (
 
 const (
 	statesWait  = time.Second            // for a sign that an answer comes
-	offerWait   = 100 * time.Millisecond // the same, once a far arbiter has offered its answer
+	offerWait   = 400 * time.Millisecond // the same, once a far arbiter has offered its answer
 	statesRest  = 5 * time.Second        // for each message after that
 	statesBytes = 1 << 20                // of an answer in one message
 )

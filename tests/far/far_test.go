@@ -93,6 +93,10 @@ func (l *life) restart(t *testing.T) {
 		l.outage(t)
 		awaitReady(t, n)
 	}
+	rig.Until(t, "the older results are gone, and new ones are kept again", func() bool {
+		info, err := rig.Results(t, l.farthest())
+		return err == nil && float64(info.State.Bytes) < 0.5*float64(info.Config.MaxBytes) && info.State.Msgs > info.State.NumSubjects
+	})
 }
 
 // pauseLasts is long enough for the others to take over all that a node leads.

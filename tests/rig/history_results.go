@@ -19,8 +19,6 @@ func FillResults(t testing.TB, n *Node) {
 	nc, err := nats.Connect(n.Addr+":4222", Login(t)...)
 	must(t, err)
 	defer nc.Close()
-	js, err := jetstream.New(nc)
-	must(t, err)
 	Until(t, "the stream of results is full", func() bool {
 		for i := range 100 {
 			r := events.Result{
@@ -31,7 +29,24 @@ func FillResults(t testing.TB, n *Node) {
 			must(t, err)
 			must(t, nc.Publish(r.Subject(), data))
 		}
-		s, err := js.Stream(t.Context(), events.StreamResults)
-		return err == nil && float64(s.CachedInfo().State.Bytes) > 0.95*float64(s.CachedInfo().Config.MaxBytes)
+		info, err := Results(t, n)
+		return err == nil && float64(info.State.Bytes) > 0.95*float64(info.Config.MaxBytes)
 	})
+}
+
+// Results asks a node about the stream of results.
+func Results(t testing.TB, n *Node) (*jetstream.StreamInfo, error) {
+	t.Helper()
+	nc, err := nats.Connect(n.Addr+":4222", Login(t)...)
+	if err != nil {
+		return nil, err
+	}
+	defer nc.Close()
+	js, err := jetstream.New(nc)
+	must(t, err)
+	s, err := js.Stream(t.Context(), events.StreamResults)
+	if err != nil {
+		return nil, err
+	}
+	return s.CachedInfo(), nil
 }
