@@ -119,7 +119,8 @@ func tried() (all []string) {
 	}
 	return append(all, "$JS.API.INFO", "$JS.API.STREAM.NAMES", "$JS.API.SERVER.REMOVE", "$JS.API.META.LEADER.STEPDOWN", "$JS.API.ACCOUNT.PURGE.X",
 		"$KV.CONFIG.n0", "$KV.LEASES.scheduler", "$SYS.REQ.SERVER.PING", "$SYS.REQ.USER.INFO", "$SYS.ACCOUNT.$G.CONNECT", "$NRG.V.x", "$JSC.SYNC.x",
-		"$MQTT.sub.x", "_R_.x", "_GR_.x", "anything", "dmonitor", "_dmonitor.defaults", "_dmonitor.tryout")
+		"$MQTT.sub.x", "_R_.x", "_GR_.x", "anything", "dmonitor", "_dmonitor.defaults", "_dmonitor.tryout", "_dmonitor.hangs",
+		"_dmonitor.copy.stored.OUTAGES", "_dmonitor.copy.n1.own.OUTAGES", "_dmonitor.copy.n1.current.OUTAGES", "_dmonitor.copy.n1.best.OUTAGES")
 }
 
 // patterns returns further subscriptions to try.
@@ -210,6 +211,9 @@ func (s *rightsStage) publishes(t *testing.T, c *key.Creds) {
 	for _, subject := range observer.marked(mark) {
 		if call, ok := strings.CutPrefix(subject, "$JS.API."); ok && c.Kind == events.CredentialOperator {
 			subject = "_dmonitor.api." + call // its name in the operators' account
+		}
+		if stream, ok := strings.CutPrefix(subject, "_dmonitor.copy.n1.best."); ok && c.Kind == events.CredentialOperator {
+			subject = "_dmonitor.api.DIRECT.GET." + stream // the same; her member chooses the copy
 		}
 		if !withinAny(subject, allowed) {
 			t.Errorf("something arrived on %s", subject)
