@@ -42,7 +42,6 @@ func (g Gap) apply(s *State) {
 	if g.Complete { // The question after the Gap may have been lost, because connections are made one after the other.
 		s.ask(everything)
 		s.readLogs()
-		s.recheckQueue()
 		return
 	}
 	s.resume()
@@ -108,6 +107,9 @@ func (s *State) leadersAnswer(probe Result) {
 		s.after(s.Timing.Election, func() { Gap{Complete: true}.apply(s) })
 	}
 	s.lagging = probe.Outcome != Done
+	if !s.lagging && len(s.overdue) == 0 { // Queueing a notice would resolve it too, but other mailers may have queued them all.
+		s.resolve(QueueProblem)
+	}
 }
 
 // whenLed does something when the leaders answer again. One probe finds that out for all that waits.

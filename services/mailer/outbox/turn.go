@@ -34,7 +34,6 @@ type turns struct {
 	handsOut time.Time       // when the queue was last found to work for a turn
 	probing  bool
 	probe    alarm
-	recheck  alarm
 
 	journal
 }
@@ -346,21 +345,6 @@ func (s *State) askForTurns(n *news) time.Time {
 	})
 	s.do(Publish{&u})
 	return s.now.Add(told.Turn)
-}
-
-// recheckQueue resolves QueueProblem after a reconnection, as soon as the bus works and nothing is overdue. Queueing a notice would do that
-// too, but other mailers may have queued them all.
-func (s *State) recheckQueue() {
-	if s.reported[QueueProblem] == nil {
-		return
-	}
-	s.call(Probe{}, func(got Result) {
-		if got.Outcome == Done && len(s.overdue) == 0 {
-			s.resolve(QueueProblem)
-			return
-		}
-		s.set(&s.recheck, s.now.Add(s.Timing.Stuck/10), s.recheckQueue)
-	})
 }
 
 // setOverdue records whether a topic has overdue events. While any has, the bus is probed. If it works, the queue is merely long.

@@ -216,7 +216,7 @@ func TestQueueProblemEndsWithTheCut(t *testing.T) {
 	w.wait(10 * second)
 	w.expect(w.problems[QueueProblem], "it isn't reported while there is no majority")
 	w.noMajority = false
-	w.wait(10 * second)
+	w.wait(30 * second) // until the logs are read again
 	w.expect(!w.problems[QueueProblem], "it is still reported")
 }
 
