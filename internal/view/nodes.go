@@ -66,7 +66,8 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 		v.Trouble = "the scheduler is not known, because the nodes have no leader; are more than half of the nodes in nodes.txt up?"
 	}
 	if configErr != nil {
-		return v, nil // v.Trouble has the reason already
+		v.Trouble = cmp.Or(v.Trouble, "nodes that are gone may be missing from this list: "+configErr.Error())
+		return v, nil
 	}
 	for _, c := range contributions {
 		if !v.knows(c.Node) && c.OfNode() {
