@@ -149,6 +149,20 @@ func (g *gathering) results(ctx context.Context) error {
 	return err
 }
 
+// resultsBegin returns since when the check's results are stored, given the oldest of any check. The start of a far node leaves only the
+// last results, so a rare check may have an older one than this check.
+func (g *gathering) resultsBegin(ctx context.Context, oldest time.Time) time.Time {
+	existed := g.Definition != nil && g.Definition.Edited.Before(g.At)
+	if !existed {
+		return oldest
+	}
+	_ = g.bus.ResultsOf(ctx, g.Check, time.Time{}, func(first bus.Arrived) error { // The next read reports a failure.
+		oldest = first.Time
+		return errEnough
+	})
+	return oldest
+}
+
 func (g *gathering) storedResults(ctx context.Context, reach time.Duration) error {
 	oldest, err := g.bus.OldestResult(ctx)
 	if errors.Is(err, bus.ErrNotFound) {
@@ -157,7 +171,7 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 	if err != nil {
 		return err
 	}
-	g.OldestResult = oldest
+	g.OldestResult = g.resultsBegin(ctx, oldest)
 	return g.bus.ResultsOf(ctx, g.Check, g.At.Add(-reach), func(r bus.Arrived) error {
 		if g.isMisdated(r.Time) {
 			return nil

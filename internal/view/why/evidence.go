@@ -32,7 +32,7 @@ type Evidence struct {
 
 	Results      []events.NodeVote // with the time of their arrival
 	Idle         bool              // there is no other data about that time, and by the history, no node ran the check in that hour
-	OldestResult time.Time         // arrival of the oldest stored result of any check; zero: none is stored
+	OldestResult time.Time         // since when all results of the check are stored; zero: none is stored
 
 	Rounds     []events.Round
 	Outages    []events.Outage // their events; if one was open at At, also its beginning, however long ago
