@@ -41,6 +41,7 @@ type draft struct {
 // host is one that the other tool knows.
 type host struct {
 	where, name string
+	title       string // what the other tool shows instead of its name
 	address     string
 	parents     []string // names in the other tool
 	note        string
@@ -53,7 +54,8 @@ type host struct {
 // check is one that can be converted.
 type check struct {
 	where, name string
-	source      *tree // its settings in the other tool; those that aren't marked become notes
+	titles      []string // what people have called it, and the checks that do the same
+	source      *tree    // its settings in the other tool; those that aren't marked become notes
 	host        *host
 	tests       []string // possible names, the best first; valid or empty
 	plugin      string
@@ -161,6 +163,7 @@ func (d *draft) add(c *check) {
 		}
 		b.to = maps.Clone(c.to)
 		b.muted = c.muted
+		b.titles = c.titles
 		d.checks = append(d.checks, b)
 	}
 	for _, text := range c.differences {

@@ -79,7 +79,7 @@ func (d *draft) writeHost(h *host) {
 	if len(h.parents) > 0 {
 		fmt.Fprintf(&b, "parents:%s\n", listYAML(h.parents))
 	}
-	if n := noteText(h.note); n != "" {
+	if n := d.withTitles(h.note, []string{h.title}, h.id); n != "" {
 		fmt.Fprintf(&b, "note: %s\n", quoteYAML(n))
 	}
 	if events.ValidateRunbook(h.runbook) == nil && h.runbook != "" {
@@ -160,7 +160,7 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	} else if len(c.people) > 0 {
 		fmt.Fprintf(&b, "recipients:%s\n", listYAML(c.people))
 	}
-	if n := noteText(d.public(c.note)); n != "" {
+	if n := d.withTitles(d.public(c.note), c.titles, c.test, c.host.id); n != "" {
 		fmt.Fprintf(&b, "note: %s\n", quoteYAML(n))
 	}
 	return b.String()

@@ -97,7 +97,7 @@ func (g *gatus) newCheck(e *tree) *check {
 	if group := e.str("group"); group != "" {
 		name = group + "/" + name
 	}
-	return &check{where: g.at(e), name: name, source: e, windows: slices.Clone(g.windows)}
+	return &check{where: g.at(e), name: name, titles: []string{name}, source: e, windows: slices.Clone(g.windows)}
 }
 
 func (g *gatus) endpoint(e *tree) {

@@ -96,6 +96,8 @@ func convert(t *testing.T, inputs []txtar.File) (Result, error) {
 		return Icinga(o, name, data)
 	case "gatus":
 		return Gatus(o, name, data)
+	case "healthchecks":
+		return Healthchecks(o, name, data)
 	case "kuma":
 		return KumaBackup(o, name, data)
 	case "uptimerobot":

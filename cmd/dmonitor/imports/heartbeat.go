@@ -126,6 +126,7 @@ func Healthchecks(o Options, file string, data []byte) (Result, error) {
 
 func (d *draft) healthcheck(t *tree) {
 	c := &check{where: d.at(t), name: cmp.Or(t.str("name"), t.str("slug"), "unnamed"), source: t, note: t.str("desc")}
+	c.titles = []string{t.str("name")}
 	if t.str("status") == "paused" {
 		d.off(c, "paused in Healthchecks")
 		return

@@ -55,6 +55,7 @@ func (n *icinga) learn(x *item) {
 	switch x.kind {
 	case "Host":
 		h := n.host(x.name, x.where)
+		h.title = cmp.Or(x.str("display_name"), x.name)
 		h.address, h.note, h.runbook = cmp.Or(x.str("address"), x.str("address6")), x.str("notes"), x.str("notes_url")
 		for _, name := range n.groupsOf(x) {
 			g := n.hostGroup(name)
@@ -180,6 +181,7 @@ func (n *icinga) check(x *item) {
 	if x.kind == "Service" {
 		host, c.source = n.items["Host"][x.str("host_name")], x.tree
 		c.tests = []string{testName(cmp.Or(x.str("name"), x.name[strings.Index(x.name, "!")+1:]))}
+		c.titles = []string{cmp.Or(x.str("display_name"), x.str("name"))}
 		c.note = strings.TrimSpace(x.str("notes") + "\n" + x.str("notes_url"))
 	}
 	name, agent := x.str("check_command"), x.str("command_endpoint")

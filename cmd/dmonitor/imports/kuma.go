@@ -212,6 +212,7 @@ func (k *kuma) withGroups(m *tree) (all []*tree) {
 
 func (k *kuma) monitor(m *tree) {
 	c := &check{where: k.at(m), name: m.str("name"), source: m, note: m.str("description")}
+	c.titles = []string{c.name}
 	chain := k.withGroups(m)
 	paused := slices.ContainsFunc(chain, func(t *tree) bool { return t.get("active").isFalse() })
 	k.harmless(m)

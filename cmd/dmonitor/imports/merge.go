@@ -45,6 +45,7 @@ func (d *draft) mergeChecks() {
 // absorb makes a check stand for another one, too: it notifies the recipients of both, and no later than either did.
 func (c *check) absorb(o *check) {
 	c.also = append(c.also, o.name)
+	c.titles = slices.Concat(c.titles, o.titles)
 	if c.interval != o.interval {
 		c.interval = min(cmp.Or(c.interval, defaultInterval), cmp.Or(o.interval, defaultInterval))
 	}

@@ -115,6 +115,7 @@ func (n *nagios) learn(x *tree) {
 		n.hostObjects[name] = x
 		h := n.host(name, n.at(x))
 		h.address, h.parents, h.note = x.str("address"), list(x.str("parents")), x.str("notes")
+		h.title = cmp.Or(x.str("display_name"), x.str("alias"), name)
 		h.runbook, _ = n.expand(x.str("notes_url"), x, x, nil)
 		h.runbook = strings.ReplaceAll(h.runbook, " ", "%20")
 	case "service", "hostdependency", "servicedependency":
@@ -189,6 +190,7 @@ var checkKeys = strings.Fields(`check_period check_interval normal_check_interva
 
 func (n *nagios) service(x *tree) {
 	c := &check{where: n.at(x), name: objectName(x), tests: []string{testName(x.str("service_description"))}}
+	c.titles = []string{cmp.Or(x.str("display_name"), x.str("service_description"))}
 	host := n.hostObjects[x.str("host_name")]
 	if host == nil {
 		c.source = x

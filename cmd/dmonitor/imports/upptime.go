@@ -73,6 +73,7 @@ func (u *upptime) assignees(t *tree) {
 
 func (u *upptime) site(s *tree) {
 	c := &check{where: u.at(s), name: cmp.Or(s.str("name"), s.str("slug"), shownURL(s.str("url"))), source: s, interval: u.interval}
+	c.titles = []string{s.str("name")}
 	s.ignore("slug", "icon", "verbose", "maxRetries", "location")
 	for _, tag := range s.get("tags").texts() {
 		u.list("tags, which are not converted", tag)

@@ -200,6 +200,7 @@ func robotDuration(c *check, t *tree, unit, shortest time.Duration) time.Duratio
 
 func (r *robot) monitor(m *tree) {
 	c := &check{where: r.at(m), name: cmp.Or(m.str("name"), "monitor")}
+	c.titles = []string{m.str("name")}
 	if s := strings.ToLower(m.str("status")); s == "0" || strings.HasPrefix(s, "paus") {
 		r.off(c, "paused in UptimeRobot")
 		return
