@@ -54,14 +54,6 @@ func (r *reader) channel(channel string, seen map[string]string) {
 		}
 		r.recipient(recipient, seen)
 	}
-	if slices.Contains(r.snapshot.Blank, dir) {
-		example := "ops"
-		if channel == events.PersonChannel {
-			example = "NAME for " + PersonFile("NAME")
-		}
-		// The slash at the end keeps this problem from covering the files: a recipient that was removed is gone.
-		r.report(dir+"/", "has no recipient", fmt.Sprintf("create a file there, such as %s/%s, or remove the folder", dir, example))
-	}
 }
 
 // parseChannelRecipient reads the file of a channel's recipient. Mode is the mode of the file. No problem quotes a secret.

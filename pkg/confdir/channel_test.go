@@ -75,7 +75,7 @@ func TestChannelFolders(t *testing.T) {
 		"alert.d/my slack/ops":      `alert.d/my slack: channel "my slack": ' ' is not allowed; use lower-case letters, digits and - _; want the name of a notification channel, such as alert.d/slack`,
 		"alert.d/slack/more/ops":    `alert.d/slack/more: is a directory; want a regular file here`,
 		"alert.d/ann@example.com/a": `alert.d/ann@example.com: is a directory; want a regular file here`,
-		"alert.d/slack/":            `alert.d/slack/: has no recipient; create a file there, such as alert.d/slack/ops, or remove the folder`,
+		"alert.d/slack/":            "",
 		"alert.d/slack/.empty":      "",
 		"alert.d/.git/config":       "",
 	} {
@@ -111,7 +111,7 @@ func TestModeOfSecrets(t *testing.T) {
 	}
 }
 
-// A recipient that was removed is gone. If a whole folder is suddenly empty, it stays in force, and so do the settings of a bad file.
+// A recipient that was removed is gone, also the last one of its channel. The settings of a bad file stay in force.
 func TestKeepChannels(t *testing.T) {
 	t.Parallel()
 	old, _ := Read(tree(map[string]string{"alert.d/slack/a": "url: b", "alert.d/slack/b": "", "alert.d/ntfy/a": "url: c"}), Defaults{})
@@ -120,10 +120,10 @@ func TestKeepChannels(t *testing.T) {
 		now  fstest.MapFS
 		want string
 	}{
-		"one is removed":             {tree(map[string]string{"alert.d/slack/b": "", "alert.d/ntfy/a": "url: c"}), "ntfy/a slack/b"},
-		"the only one is removed":    {fstest.MapFS{"alert.d/slack/a": {}, "alert.d/slack/b": {}, "alert.d/ntfy": empty}, "slack/a slack/b"},
-		"a folder is suddenly empty": {fstest.MapFS{"alert.d/slack": empty, "alert.d/ntfy/a": {}}, "ntfy/a slack/a slack/b"},
-		"a file is bad":              {tree(map[string]string{"alert.d/slack/a": "ulr: b", "alert.d/ntfy/a": "url: c"}), "ntfy/a slack/a"},
+		"one is removed":          {tree(map[string]string{"alert.d/slack/b": "", "alert.d/ntfy/a": "url: c"}), "ntfy/a slack/b"},
+		"the only one is removed": {fstest.MapFS{"alert.d/slack/a": {}, "alert.d/slack/b": {}, "alert.d/ntfy": empty}, "slack/a slack/b"},
+		"a folder is emptied":     {fstest.MapFS{"alert.d/slack": empty, "alert.d/ntfy/a": {}}, "ntfy/a"},
+		"a file is bad":           {tree(map[string]string{"alert.d/slack/a": "ulr: b", "alert.d/ntfy/a": "url: c"}), "ntfy/a slack/a"},
 	} {
 		fresh, problems := Read(tc.now, Defaults{})
 		kept := Keep(old, fresh, append(problems, Vanished(old, fresh)...))
@@ -134,7 +134,7 @@ func TestKeepChannels(t *testing.T) {
 		if strings.Join(got, " ") != tc.want {
 			t.Errorf("%s: in force are %q, want %s", name, got, tc.want)
 		}
-		if has := kept.Settings["slack/a"].URL == "b"; has != (name == "a file is bad" || name == "a folder is suddenly empty") {
+		if has := kept.Settings["slack/a"].URL == "b"; has != (name == "a file is bad") {
 			t.Errorf("%s: settings %v", name, slices.Collect(maps.Keys(kept.Settings)))
 		}
 	}

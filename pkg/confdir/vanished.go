@@ -14,6 +14,7 @@ import (
 // Vanished reports folders that are suddenly empty, although they had many files: a disk may not be mounted, or a copy may have failed,
 // and that must not end the monitoring. A single host or recipient may have been removed, and a single rota that nothing uses. After such a problem, Keep leaves the old
 // content in force. To remove everything on purpose, people leave any file behind, such as ".empty".
+// The folder of one channel may become empty: a team has stopped using that channel.
 func Vanished(old, fresh Snapshot) (problems Problems) {
 	report := func(dir, what string) {
 		problems = append(problems, Problem{
@@ -63,17 +64,6 @@ func Vanished(old, fresh Snapshot) (problems Problems) {
 	}
 	if slices.Contains(fresh.Blank, OnCallDir) && (len(old.Rotas) > 1 || slices.ContainsFunc(old.Rotas, inUse)) {
 		report(OnCallDir, events.Count(len(old.Rotas), "rota"))
-	}
-	for _, dir := range fresh.Blank {
-		n := 0
-		for _, r := range old.Recipients {
-			if strings.HasPrefix(recipientFile(r.Address), dir+"/") {
-				n++
-			}
-		}
-		if path.Dir(dir) == AlertDir && n > 1 {
-			report(dir, events.Count(n, "recipient"))
-		}
 	}
 	return problems
 }
