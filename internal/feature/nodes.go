@@ -107,3 +107,16 @@ func (s signs) nodes() []Node {
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
 }
+
+// probers returns the names of the remote probers, sorted. One that was known before stays until people forget it, or it becomes a node.
+func (s signs) probers(before []string) []string {
+	isProber := map[string]bool{}
+	for _, name := range before {
+		isProber[name] = !s.troubles[name].Retired
+	}
+	for _, n := range s.nodes() {
+		isProber[n.Name] = n.Prober
+	}
+	maps.DeleteFunc(isProber, func(_ string, is bool) bool { return !is })
+	return slices.Sorted(maps.Keys(isProber))
+}

@@ -27,7 +27,8 @@ type Problems interface {
 	Resolve(key string)
 }
 
-// Watch stores the format of each node for the time when it is down, and reports nodes that lack a feature in use.
+// Watch stores the format of each node for the time when it is down, and the names of the remote probers for a restore. It reports nodes
+// that lack a feature in use.
 type Watch struct {
 	bus      *bus.Bus
 	problems Problems
@@ -160,7 +161,8 @@ func (w *Watch) look(ctx context.Context) (calm bool) {
 			return false
 		}
 	}
-	return calm
+	err = store.NewProbers(bus.RawOf(w.bus)).Change(ctx, s.probers)
+	return calm && err == nil
 }
 
 // withoutNet returns a problem for each node that keeps the safety net switched off, by the node's name.

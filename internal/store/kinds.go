@@ -26,7 +26,7 @@ var kinds = []row{
 	dutyKind.row(), callsKind.row(), repliesKind.row(), shiftsKind.row(), servedKind.row(), prunedKind.row(), drillKind.row(),
 	pageKind.row(), updateKind.row(), maintenanceKind.row(), departureKind.row(), subscribersKind.row(), mailingKind.row(),
 	spentKind.row(), feedKind.row(), certificateKind.row(), expiryKind.row(),
-	formatKind.row(), countedKind.row(),
+	formatKind.row(), probersKind.row(), countedKind.row(),
 
 	// A notification that waits. It stays until it is sent or given up. This share never makes way for another one.
 	{events.RecordWaiting, reckoned(lot{promisedWaiting, 1400})},
@@ -307,6 +307,14 @@ var (
 		life:       untilDeleted[int],
 		unreadable: isAbsent,
 		share:      reckoned(lot{largeNodes, 140}),
+	}
+	// The names of the remote probers, until people forget them.
+	probersKind = kind[[]string]{
+		name:       "probers",
+		encoding:   anyJSON[[]string](),
+		life:       untilDeleted[[]string],
+		unreadable: isAbsent,
+		share:      oneRecord,
 	}
 	// The counted time: see retention.Counter.
 	countedKind = kind[time.Time]{

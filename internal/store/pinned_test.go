@@ -78,6 +78,7 @@ func writeSamples(t *testing.T, b *bus.Bus) {
 		only(versions.Put(ctx, History{Source: "fra", Versions: []Version{{Number: 1, By: "<ann>"}}})),
 		only(versions.Put(ctx, History{Source: "gone"})),
 		versions.putPieces(ctx, map[string][]byte{"p1": []byte("plain.<files>")}),
+		NewProbers(bus.RawOf(b)).Change(ctx, func([]string) []string { return []string{"office"} }),
 	)
 	if err != nil {
 		t.Fatal(err)
@@ -172,6 +173,7 @@ func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 	note("the conflicts")(Conflicts(b).Get(ctx))
 	note("the expiry")(Expiry(b).Get(ctx))
 	note("all formats")(NewFormats(b).All(ctx))
+	note("the remote probers")(NewProbers(raw).All(ctx))
 	note("heard outages")(NewHeardOutages(b).Records(ctx, func(outage string) { note("a heard outage")(outage) }))
 	note("a diagnosis")(NewDiagnoses(b).Get(ctx, sampleCheck, "o1"))
 	note("all diagnoses")(NewDiagnoses(b).After(ctx, 0, time.Time{}, func(cause.Diagnosis, uint64) { t.Error("a diagnosis was read") }))

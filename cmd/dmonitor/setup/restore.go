@@ -53,6 +53,7 @@ func (s *Setup) readBackup(ctx context.Context) error {
 		return plan.Refusal{Why: fmt.Sprintf("--restore %s: %v", s.o.Backup, err), Remedy: "try another copy, or an older backup; nothing was changed"}
 	}
 	b.Keys = ring.IDs()
+	b.Probers = contents.Probers
 	if missing, _ := contents.Needs(b.Keys); len(missing) > 0 {
 		return plan.Refusal{
 			Why: fmt.Sprintf("%s, and %s has only %s; nothing was changed", missing[0], s.o.KeyFile, strings.Join(b.Keys, ", ")),

@@ -99,6 +99,15 @@ func (c Contents) ListAdvice() (todo []string) {
 	return todo
 }
 
+// ProberAdvice names the remote probers. The variable that lets them in is in no backup, and restored nodes don't miss them.
+func (c Contents) ProberAdvice() []string {
+	if len(c.Probers) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("connect the remote probers again (%s): set DMONITOR_CLIENT_LISTEN=:4222 on every node, and see whether dmonitor nodes lists them",
+		strings.Join(c.Probers, ", "))}
+}
+
 // mostNames is how many files one sentence names.
 const mostNames = 10
 

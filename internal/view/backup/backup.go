@@ -25,6 +25,7 @@ type Contents struct {
 	Sources []Source
 	Catalog events.Catalog
 	Lists   map[string]string // the cluster key that the subscribers of each status page need
+	Probers []string          // the remote ones
 }
 
 // Source is one of them.
@@ -52,6 +53,9 @@ func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.L
 			}
 			s.Row = row
 			c.Sources = append(c.Sources, s)
+		}
+		if c.Probers, err = store.NewProbers(raw).All(ctx); err != nil {
+			return err
 		}
 		c.Lists, err = store.ListKeys(ctx, raw)
 		return err

@@ -17,6 +17,7 @@ type Backup struct {
 	Keys      []string          // in the key file, the one in use first
 	Sources   []Source          // in force
 	Files     map[string]Folder // by source
+	Probers   []string          // the remote ones
 	Todo      []string          // what every restore of it leaves to people
 }
 
@@ -166,11 +167,25 @@ func (m *maker) restoreData() {
 		return
 	}
 	m.Todo = append(m.Todo, m.Backup.Todo...)
+	m.nameLeftOutProbers()
 	if p := m.restored(); p != nil {
 		m.note("an earlier run has restored this backup on %s. That isn't repeated, and what the nodes have stored since then stays", p.Name)
 		return
 	}
 	m.add(RestoreData, m.nodes[0], m.Backup.Time)
+}
+
+// nameLeftOutProbers names the remote probers in the backup that the command line lacks. The new nodes neither let them in nor miss them.
+func (m *maker) nameLeftOutProbers() {
+	leftOut := slices.DeleteFunc(slices.Clone(m.Backup.Probers), func(name string) bool {
+		isNamed := slices.ContainsFunc(slices.Concat(m.nodes, m.probers), func(p *Place) bool { return p.Name == name })
+		_, isUp := m.peer(func(q Peer) bool { return q.Name == name && q.Up })
+		return isNamed || isUp
+	})
+	if len(leftOut) > 0 {
+		m.Todo = append(m.Todo, fmt.Sprintf("connect the remote probers that this restore leaves out (%s): run the command again, with --prober USER@HOST for each",
+			strings.Join(leftOut, ", ")))
+	}
 }
 
 // forgetLost forgets the nodes in a backup that don't come back, if another node has their files.

@@ -177,3 +177,19 @@ func TestRestoreGoesOn(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoreNamesProbers(t *testing.T) {
+	t.Parallel()
+	want := Want{Backup: backupOf()}
+	want.Backup.Probers = []string{"home", "office"}
+	probersAfterA := func(all []Machine) {
+		for i := 1; i < len(all); i++ {
+			all[i].Role = Prober
+		}
+	}
+	wantPlans(t, []scene{
+		{rule: "both are left out", line: "a", want: want, steps: anySteps, says: "leaves out (home, office)"},
+		{rule: "one is named", line: "a home", seen: probersAfterA, want: want, steps: anySteps, says: "leaves out (office)"},
+		{rule: "both are named", line: "a home office", seen: probersAfterA, want: want, steps: anySteps, not: "leaves out"},
+	})
+}
