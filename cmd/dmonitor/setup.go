@@ -18,7 +18,8 @@ import (
 )
 
 type setupCmd struct {
-	Nodes         []string `arg:"" name:"node" help:"The machines that should be nodes, as [USER@]HOST[:PORT][=ADDRESS]."`
+	Nodes         []string `arg:"" optional:"" name:"node" help:"The machines that should be nodes, as [USER@]HOST[:PORT][=ADDRESS]."`
+	Here          bool     `help:"Set up this machine as the only node, without ssh."`
 	Notify        []string `placeholder:"ADDRESS" help:"Add this recipient, and send a test mail."`
 	SMTP          string   `name:"smtp" placeholder:"URL" help:"The mail server, as smtp://HOST or smtp://USER@HOST:587, without the password."`
 	PasswordFile  string   `name:"smtp-password-file" placeholder:"FILE" help:"Read its password from this file, or with - from the standard input (default: ask)."`
@@ -48,6 +49,7 @@ func (setupCmd) Help() string {
 		"      ann@nyc.example.com --notify you@example.com \\\n" +
 		"      --smtp smtp://mail.example.com \\\n" +
 		"      --release https://packages.example.com/dmonitor\n\n" +
+		"For only this machine, run \"dmonitor setup --here\". It asks before it begins only if the plan has a warning.\n" +
 		"Without --release or --package, it installs this very program.\n" +
 		"It changes only what is missing, so you can always run it again: with a longer list to add a node, or with an empty machine\n" +
 		"under an old name to replace one. A node that is only missing in the list is never removed.\n" +
@@ -71,7 +73,7 @@ func (c setupCmd) Run(a *app) error {
 
 func (c setupCmd) setup(a *app) (*setup.Setup, error) {
 	o := setup.Options{
-		Nodes: c.Nodes, Probers: c.Prober, Remove: c.Remove, Packages: c.Package, Upgrade: c.Upgrade, Notify: c.Notify, SMTP: c.SMTP,
+		Here: c.Here, Nodes: c.Nodes, Probers: c.Prober, Remove: c.Remove, Packages: c.Package, Upgrade: c.Upgrade, Notify: c.Notify, SMTP: c.SMTP,
 		MailFrom: c.MailFrom, Backup: c.Restore, KeyFile: c.KeyFile, Release: c.Release, ReleaseKey: c.ReleaseKey,
 		OAuth:   plan.OAuth{TokenURL: c.TokenURL, ClientID: c.ClientID, Scope: c.Scope},
 		Environ: a.environ, Progress: func(line string) { fmt.Fprintln(a.stdout, line) },
@@ -188,7 +190,7 @@ func (c setupCmd) confirm(a *app, p *plan.Plan) error {
 		question = "Go on, despite the warning?"
 	}
 	switch {
-	case len(p.Steps) == 0, c.Yes && (!p.Weakened || c.RiskMajority):
+	case len(p.Steps) == 0, c.Here && len(p.Risks()) == 0, c.Yes && (!p.Weakened || c.RiskMajority):
 		return nil
 	case isTerminal(a.stdin) && a.agrees(question):
 		return nil
@@ -249,14 +251,25 @@ func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
 		fmt.Fprintln(a.stdout, getLink)
 	case err != nil:
 		fmt.Fprintf(a.stdout, "%s Here it said:\n%v\n", getLink, err)
+	case tunnel != "" && c.Here:
+		fmt.Fprintf(a.stdout, "This link to the page logs you in once, within an hour:\n  %s\nIf your browser is on another machine, first run there:\n  %s\n", link, tunnel)
 	case tunnel != "":
 		fmt.Fprintf(a.stdout, "To open the page, run\n  %s\nand use this link, which logs you in once, within an hour:\n  %s\n", tunnel, link)
 	default:
 		fmt.Fprintf(a.stdout, "This link to the page logs you in once, within an hour:\n  %s\n", link)
 	}
 	printTodo(a.stdout, p.Todo)
+	if c.Here {
+		fmt.Fprint(a.stdout, nextSteps)
+	}
 	return mail
 }
+
+const nextSteps = `
+Next, as root:
+  dmonitor add https://www.example.com   # check a web page
+  dmonitor notify --add ADDRESS          # be notified: a mail address, or one such as https://ntfy.sh/YOUR-SECRET-TOPIC
+`
 
 func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
 	var rows [][]string
@@ -264,7 +277,11 @@ func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
 		rows = append(rows, []string{m.Name, m.Target, listedAs(m), foundOn(m)})
 	}
 	fmt.Fprintln(w)
-	table(w, []string{"NODE", "SSH", "IN NODES.TXT", "FOUND"}, rows)
+	if first := p.Nodes[0]; first.Here {
+		fmt.Fprintf(w, "This machine is the node %s. Found: %s.\n", first.Name, foundOn(first))
+	} else {
+		table(w, []string{"NODE", "SSH", "IN NODES.TXT", "FOUND"}, rows)
+	}
 	if network.RoundTrip > 0 && len(network.Blocked) == 0 {
 		fmt.Fprintf(w, "The machines reach each other. The longest round trip takes %d ms.\n", max(network.RoundTrip.Milliseconds(), 1))
 	}

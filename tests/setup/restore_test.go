@@ -86,3 +86,22 @@ func TestReplaceAndRestore(t *testing.T) {
 	w.Host.Down()
 	w.awaitMails("DOWN web", 1)
 }
+
+// TestRestoreWithProber: both kinds of restore name the remote prober, and setup's advice brings it back.
+func TestRestoreWithProber(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	tokyo := w.add("tokyo.test", "office.test")[0]
+	node := []string{"--package", todaysPackage(t), "--yes", "root@tokyo.test"}
+	w.setup(0, with(node, "--prober", "root@office.test"))
+	tokyo.want(0, "dmonitor backup -o /backup && DMONITOR_DATA=/tmp/trial dmonitor restore /backup", "remote probers again (office)")
+	run(t, "docker", "cp", tokyo.container+":/backup", w.file("backup"))
+	run(t, "docker", "cp", tokyo.container+":/etc/dmonitor/cluster.key", w.file("cluster.key"))
+	tokyo.replace()
+	restore := with(node, "--restore", "backup", "--key-file", "cluster.key")
+	w.setup(0, restore, "leaves out (office)")
+	if out := w.setup(0, with(restore, "--prober", "root@office.test")); strings.Contains(out, "leaves out") {
+		t.Error("setup still misses the remote prober")
+	}
+	tokyo.wantNodes("office", "tokyo")
+}

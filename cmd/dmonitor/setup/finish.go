@@ -77,7 +77,7 @@ func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, e
 		if m.port != "" {
 			tunnel += "-p " + m.port + " "
 		}
-		tunnel += m.user() + m.host
+		tunnel += m.fromOutside()
 	}
 	return link, tunnel, nil
 }

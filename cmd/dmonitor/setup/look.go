@@ -39,7 +39,7 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 	}
 	var results []*result
 	for _, m := range machines {
-		if socketPath.MatchString(s.dir) {
+		if !m.Here && socketPath.MatchString(s.dir) {
 			m.socket = filepath.Join(s.dir, strconv.Itoa(slices.Index(s.machines, m)))
 		}
 		results = append(results, &result{machine: m})
@@ -62,12 +62,15 @@ func (s *Setup) look(ctx context.Context, machines []*machine) error {
 				try(r)
 			}
 		}
+		if err := cmp.Or(ctx.Err(), r.checkRoot(r.err)); err != nil {
+			return err
+		}
 		if r.err != nil {
 			r.Unreachable, r.Silent = explain(r.err), errors.Is(r.err, errSSH) && !wantsAnswer.MatchString(r.err.Error())
 		} else if err := r.read(r.said, s.o); err != nil {
 			return plan.Refusal{Why: r.Target + ": " + err.Error(), Remedy: "repair or remove the file; nothing was changed"}
 		}
-		if err := cmp.Or(ctx.Err(), r.address(r.actual, r.said.line("resolved") != "")); err != nil {
+		if err := r.address(r.actual, r.said.line("resolved") != ""); err != nil {
 			return err
 		}
 	}

@@ -1,4 +1,5 @@
-// Package setup makes a cluster of machines that ssh reaches. It looks at them, lets package plan decide, and carries that out.
+// Package setup makes a cluster of machines that ssh reaches, or a single node of this machine. It looks at them, lets package plan
+// decide, and carries that out.
 //
 //   - It writes only the files that people write by hand, each at once and with its owner and mode.
 //   - Scripts, their arguments and all secrets travel as the input of ssh. The remote command line has none of them.
@@ -29,6 +30,7 @@ import (
 // Options are the command line.
 type Options struct {
 	Nodes, Probers, Remove []string
+	Here                   bool // this machine is the only node
 	Packages               []string
 	Release, ReleaseKey    string // a folder or an address with packages, and the file of the key that has signed them
 	Upgrade                bool
@@ -60,6 +62,12 @@ type Setup struct {
 // New checks the options, and reads the packages.
 func New(o Options) (*Setup, error) {
 	s := &Setup{o: o, want: plan.Want{Upgrade: o.Upgrade, Release: o.Release != "", Remove: o.Remove, Notify: o.Notify, Nearest: confdir.Nearest}}
+	if err := checkMachines(o); err != nil {
+		return nil, err
+	}
+	if o.Here {
+		s.machines = []*machine{thisMachine(o.Environ)}
+	}
 	var err error
 	if s.want.Mail, err = checkMail(o); err != nil {
 		return nil, err

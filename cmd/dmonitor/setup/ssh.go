@@ -92,6 +92,9 @@ func (m *machine) close() {
 
 // realHost returns the host that the user's configuration of ssh has for this name.
 func (m *machine) realHost(ctx context.Context) string {
+	if m.Here {
+		return m.host
+	}
 	out, _ := m.ssh(ctx, []string{"-G"}).Output() // The login fails for the same reason, and says it.
 	for line := range strings.Lines(string(out)) {
 		if host, ok := strings.CutPrefix(line, "hostname "); ok {
@@ -149,7 +152,7 @@ var (
 func (m *machine) trySudo(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	cmd := m.ssh(ctx, nil, "sudo -k -S --prompt= sh -c :")
+	cmd := m.shell(ctx, "sudo -k -S --prompt= sh -c :")
 	cmd.Stdin = strings.NewReader(m.sudo + "\n")
 	out, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 {
@@ -176,18 +179,20 @@ func (m *machine) send(ctx context.Context, input io.Reader, text string, args .
 		head = m.sudo + "\n" + head
 	}
 	var stdout, stderr bytes.Buffer
-	cmd := m.ssh(ctx, nil, remoteCommand(m.sudo != ""))
+	cmd := m.shell(ctx, remoteCommand(m.sudo != ""))
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = io.MultiReader(strings.NewReader(head), input), &stdout, &stderr
 	err := cmd.Run()
 	said := printable(stderr.String())
-	switch exit, _ := errors.AsType[*exec.ExitError](err); {
+	exit, _ := errors.AsType[*exec.ExitError](err)
+	sshFailed := !m.Here && (exit == nil || exit.ExitCode() == 255)
+	switch {
 	case err == nil, errors.Is(err, exec.ErrWaitDelay): // The shared connection may keep a pipe open.
 		return parseAnswer(stdout.String()), nil
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
-	case exit != nil && exit.ExitCode() == 255 && said == "":
+	case sshFailed && exit != nil && said == "":
 		return nil, fmt.Errorf("%w: the connection to %s was lost", errSSH, m.host)
-	case exit == nil || exit.ExitCode() == 255:
+	case sshFailed:
 		return nil, fmt.Errorf("%w: %s", errSSH, cmp.Or(said, err.Error()))
 	case m.sudo == "" && strings.Contains(said, "sudo") && strings.Contains(strings.ToLower(said), "passw"):
 		return nil, errSudo

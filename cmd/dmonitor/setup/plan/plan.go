@@ -238,6 +238,7 @@ func (m *maker) oneByOne(needs func(*Place) (Do, bool)) {
 		switch up := all - len(down); {
 		case slices.Contains(down, p.Listed): // If it doesn't come back, nothing after it happens.
 			s.Down, down = true, slices.DeleteFunc(down, func(a string) bool { return a == p.Listed })
+		case all == 1 && p.fresh(): // The package has started it, and it has nothing to monitor yet.
 		case all == 1:
 			s.Risk = "nothing is monitored while " + p.Name + " restarts, because it is the only node"
 		case Majority(up-1, all) && (len(down) == 0 || m.copies == nil || m.copies.MayFail > 0):

@@ -29,7 +29,7 @@ func (c *cluster) check() error {
 	}
 	all := slices.Concat(c.nodes, c.probers)
 	for i, p := range all {
-		if err := cmp.Or(c.checkMachine(p), c.checkRole(p)); err != nil {
+		if err := cmp.Or(checkHere(p), c.checkMachine(p), c.checkRole(p)); err != nil {
 			return err
 		}
 		for _, q := range all[:i] {
@@ -114,9 +114,27 @@ func (c *cluster) program(p *Place) (Program, bool) {
 	return Program{}, false
 }
 
+// checkHere refuses --here on a part of a cluster. Setup can't see the other nodes then, and might give each a key of its own.
+func checkHere(p *Place) error {
+	switch {
+	case !p.Here:
+	case p.isProber():
+		return refuse("nothing was changed. To change it, name the nodes instead of --here, and this machine with --prober or --remove", "this machine is a remote prober")
+	case p.clustered():
+		command := "dmonitor setup"
+		for _, address := range p.List {
+			command += " root@" + strings.TrimSuffix(address, ":"+Port(address))
+		}
+		return refuse("nothing was changed. Name all nodes instead: "+command, "--here is for a single node, and nodes.txt lists %s", lines(p.List))
+	}
+	return nil
+}
+
+func (m *Machine) isProber() bool { return m.Unit == ProberUnit || m.Env[URLVar] != "" }
+
 func (c *cluster) checkMachine(p *Place) error {
 	if !p.Systemd {
-		return refuse("use Docker there, or start \"dmonitor run\" yourself: docs/operations/install.md", "%s doesn't run systemd", p.Target)
+		return refuse("use Docker there, or start \"dmonitor run --init\" yourself: docs/operations/install.md", "%s doesn't run systemd", p.Target)
 	}
 	for _, name := range []string{"DMONITOR_NODES", "DMONITOR_CONFIG", "DMONITOR_KEY_FILE"} {
 		if p.Env[name] != "" {
@@ -164,7 +182,7 @@ func (c *cluster) checkRole(p *Place) error {
 	ip, _ := netip.ParseAddr(host)
 	self, listed := c.peer(func(q Peer) bool { return q.Name == p.Name && q.Address != "" })
 	switch {
-	case p.Unit == ProberUnit || p.Env[URLVar] != "":
+	case p.isProber():
 		return refuse("name it with --prober; or remove it with --remove first", "%s is a remote prober", p.Target)
 	case len(c.after) > 1 && !slices.Contains(c.before, p.Listed) && (host == "localhost" || ip.IsLoopback()):
 		return refuse("give its address for nodes.txt: "+p.Target+"=ADDRESS", "the other nodes can't reach %s as %s", p.Target, host)

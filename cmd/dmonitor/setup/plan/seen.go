@@ -39,6 +39,7 @@ const (
 type Machine struct {
 	Target      string // as it was typed
 	Role        Role
+	Here        bool     // setup runs on it, and reaches no other machine
 	Unreachable string   // why ssh failed; then only the fields up to Aliases count
 	Silent      bool     // nothing answers there; sudo and host keys are not the reason
 	Address     string   // as "host:port", for nodes.txt

@@ -1,0 +1,87 @@
+//go:build setup
+
+package setup
+
+import (
+	"strings"
+	"testing"
+)
+
+// want runs a script, and wants an exit code and some texts in its output.
+func (m *machine) want(code int, script string, texts ...string) {
+	t := m.w.t
+	t.Helper()
+	out, got := m.try(script)
+	t.Logf("%s# %s\n%s", m.hostname(), script, out)
+	if got != code {
+		t.Fatalf("exit code %d, want %d", got, code)
+	}
+	contains(t, out, texts...)
+}
+
+func (m *machine) installPackage() {
+	run(m.w.t, "docker", "cp", todaysPackage(m.w.t), m.container+":/dmonitor.deb")
+	m.run("dpkg -i /dmonitor.deb")
+}
+
+const setupHere = "dmonitor setup --here"
+
+// TestHere: after the package, one command makes a node that notifies people. Later it grows to three, with its history.
+func TestHere(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	tokyo := w.add("tokyo.test")[0]
+	tokyo.installPackage()
+	tokyo.run("rm /usr/bin/ssh")
+
+	t.Log("A refusal changes nothing.")
+	before := fingerprint(tokyo)
+	tokyo.want(2, "dmonitor setup", "--here")
+	tokyo.want(2, setupHere+" root@fra.test", "only this machine")
+	tokyo.want(1, "runuser -u nobody -- "+setupHere, "setup needs root")
+	tokyo.want(1, "unshare --mount sh -c 'mount -t tmpfs none /run/systemd && "+setupHere+"'", "doesn't run systemd", "dmonitor run --init")
+	tokyo.want(0, setupHere+" --dry-run", "create a cluster key")
+	if fingerprint(tokyo) != before {
+		t.Fatal("the machine has changed")
+	}
+
+	tokyo.want(0, setupHere, "dmonitor runs on tokyo.", "/login?link=", "dmonitor notify --add ADDRESS")
+	tokyo.run("test -s /etc/dmonitor/secrets.d/ping")
+
+	t.Log("Nor does a second run, by sudo or with a variable of the admin's shell.")
+	before = fingerprint(tokyo)
+	tokyo.want(0, "runuser -u ann -- "+setupHere, "Nothing has to be changed", "ann@tokyo")
+	tokyo.want(0, "DMONITOR_CONFIG=/tmp "+setupHere, "Nothing has to be changed", "/login?link=")
+	if fingerprint(tokyo) != before {
+		t.Fatal("the machine has changed")
+	}
+
+	tokyo.want(0, setupHere+" --smtp "+w.SMTPURL+" --notify you@example.com", "delivered")
+	tokyo.watch()
+	w.Host.Down()
+	w.awaitMails("DOWN web", 1)
+
+	t.Log("Two more machines.")
+	fra := w.add("fra.test", "nyc.test")[0]
+	const nodes = "root@tokyo.test root@fra.test root@nyc.test"
+	w.setup(0, with(strings.Fields(nodes), "--package", todaysPackage(t), "--yes"), "tokyo: remove setup's line")
+	fra.wantNodes("fra", "nyc", "tokyo")
+	tokyo.want(1, setupHere, "dmonitor setup "+nodes)
+	w.Host.Up()
+	w.awaitMails("UP web", 1)
+	if n := w.mails("DOWN web"); n != 1 {
+		t.Errorf("%d mails DOWN, want one", n)
+	}
+}
+
+// TestHereLater: a node that people have begun by hand gets its key. Setup asks first, because the node has checks and must restart.
+func TestHereLater(t *testing.T) {
+	t.Parallel()
+	tokyo := newWorld(t).add("tokyo.test")[0]
+	tokyo.installPackage()
+	tokyo.run("echo DMONITOR_AGREE=1 >>/etc/default/dmonitor; systemctl restart dmonitor")
+	tokyo.watch()
+	tokyo.want(0, setupHere+" --yes", "write the cluster key", "/login?link=")
+	tokyo.wantNoWarning()
+	tokyo.want(0, "test -s /etc/dmonitor/secrets.d/ping && dmonitor status")
+}
