@@ -32,6 +32,9 @@ const (
 	heartbeatURL = "https://watchdog.example.com/k3x9q2m7w5"
 )
 
+// openTopic is the topic in "Getting started", which needs no token.
+const openTopic = "ann-5tKx9"
+
 const acmeURL = "https://acme.example.com:14000/dir"
 
 // outside is what the example team has besides its nodes: a shop, ntfy, a mail server, the service that waits for the outgoing heartbeat,
@@ -93,6 +96,7 @@ func (o *outside) serveHTTPS() {
 		if o.ShopIsDown.Load() {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
+		_, _ = io.WriteString(w, `{"status":"UP"}`)
 	})
 	routes.HandleFunc(strings.TrimPrefix(heartbeatURL, "https://"), func(http.ResponseWriter, *http.Request) { o.Heartbeats.Add(1) })
 	routes.HandleFunc("ntfy.example.com/", o.takePush)
@@ -105,12 +109,14 @@ func (o *outside) serveHTTPS() {
 }
 
 func (o *outside) takePush(w http.ResponseWriter, r *http.Request) {
-	if r.Header.Get("Authorization") != "Bearer "+ntfyToken {
+	var p push
+	isPush := json.NewDecoder(r.Body).Decode(&p) == nil // Other requests dismiss a message.
+	isOpen := p.Topic == openTopic || strings.Contains(r.URL.Path, openTopic)
+	if !isOpen && r.Header.Get("Authorization") != "Bearer "+ntfyToken {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
-	var p push
-	if json.NewDecoder(r.Body).Decode(&p) == nil { // Other requests dismiss a message.
+	if isPush {
 		o.mu.Lock()
 		o.pushes = append(o.pushes, p)
 		o.mu.Unlock()
@@ -125,18 +131,23 @@ func (o *outside) Pushes() []push {
 	return slices.Clone(o.pushes)
 }
 
-// serveMail starts a mail server that wants a login, and passes the connections to port 587 on to it.
+// serveMail starts a mail server that wants a login, for port 587. Port 25 leads to the world's inbox.
 func (o *outside) serveMail() {
 	cert := o.identity("mail.example.com")
 	o.Mail = (&smtptest.Inbox{User: "dmonitor", Password: mailPassword, Cert: &cert}).Serve(o.w.t)
-	l := o.listen("587")
+	o.forward("587", o.Mail.Addr)
+	o.forward("25", o.w.Inbox.SMTPAddr())
+}
+
+func (o *outside) forward(port, to string) {
+	l := o.listen(port)
 	go func() {
 		for {
 			client, err := l.Accept()
 			if err != nil {
 				return
 			}
-			go passOn(client, o.Mail.Addr)
+			go passOn(client, to)
 		}
 	}()
 }

@@ -13,9 +13,12 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-const teamPage = root + "/docs/guides/team-setup.md"
+const (
+	startPage = root + "/docs/getting-started.md"
+	teamPage  = root + "/docs/guides/team-setup.md"
+)
 
-// reader is an admin who types the commands of "A team's setup", in their order.
+// reader is an admin who types the commands of a page, in their order.
 type reader struct {
 	w     *world
 	ahead []rig.Typed
@@ -38,7 +41,7 @@ func newReader(w *world) *reader {
 	rig.Write(t, w.file(".gitconfig"), "[user]\nname = Bob\nemail = bob@example.com\n"+
 		"[url \""+w.file("gitlab")+"\"]\ninsteadOf = git@gitlab.example.com:ops/monitoring.git\n")
 	rig.Write(t, w.file("shell"), "")
-	return &reader{w: w, ahead: rig.Session(t, teamPage), keys: map[string]string{}}
+	return &reader{w: w, keys: map[string]string{}}
 }
 
 // typeUpTo types all commands before the next one that contains the text.
@@ -67,7 +70,7 @@ func (r *reader) next() rig.Typed {
 func (r *reader) skip() { r.ahead = r.ahead[1:] }
 
 // repeatable are the commands that change nothing. They are repeated until the cluster has caught up.
-var repeatable = regexp.MustCompile(`^(curl|dmonitor (status|whom|notify|login|checks|inbound))\b|creds token`)
+var repeatable = regexp.MustCompile(`^(curl|dmonitor (status|try|whom|notify|login|checks|inbound))\b|creds token`)
 
 // typeNext types one command, and wants what the page shows below it. A push starts the CI job.
 func (r *reader) typeNext() {
@@ -80,19 +83,20 @@ func (r *reader) typeNext() {
 	for _, line := range c.Shown {
 		shown = append(shown, strings.NewReplacer("KEY", "…", "SENDER", "…").Replace(line))
 	}
+	showsOutage := strings.Contains(strings.Join(shown, ""), "DOWN") // Then status has another exit code.
 	var out string
 	defer func() { t.Logf("%s# %s\n%s", c.On, command, out) }()
 	r.w.eventually(c.Command+" to print what the page shows", func() bool {
 		var code int
 		out, code = r.on(c.On, command)
-		right := code == 0 && rig.Shows(shown, out)
+		right := (code == 0 || showsOutage) && rig.Shows(shown, out)
 		if !right && !repeatable.MatchString(command) {
 			t.Fatalf("exit code %d; the page shows\n%s", code, strings.Join(shown, ""))
 		}
 		return right
 	})
 	for name, path := range map[string]string{"KEY": "ping", "SENDER": "alerts"} {
-		if m := regexp.MustCompile(`https://\S+/` + path + `/(\w{20,})`).FindStringSubmatch(out); m != nil {
+		if m := regexp.MustCompile(`https?://\S+/` + path + `/(\w{20,})`).FindStringSubmatch(out); m != nil {
 			r.keys[name] = m[1]
 		}
 	}

@@ -91,13 +91,15 @@ func fingerprint(machines ...*machine) (all string) {
 	return all
 }
 
+// withoutQuestions removes what setup prints only at a terminal.
+var withoutQuestions = strings.NewReplacer("Go on? [y/N] y\n", "", "Address for this heartbeat (not shown; Enter for none):\n", "")
+
 // wantAsInGettingStarted wants the lines that the page shows for "dmonitor setup", in their order. The width of columns doesn't count.
 func wantAsInGettingStarted(t *testing.T, out string) {
 	t.Helper()
-	_, shown, _ := strings.Cut(rig.Examples(t, "../../docs/getting-started.md")[1].Text, "\n")
-	questions := strings.NewReplacer("Go on? [y/N] y\n", "", "Address for this heartbeat (not shown; Enter for none):\n", "") // There is no terminal.
+	_, shown, _ := strings.Cut(rig.Examples(t, startPage)[1].Text, "\n")
 	out = strings.ReplaceAll(out, ".test", ".example.com")
-	for line := range strings.Lines(questions.Replace(shown)) {
+	for line := range strings.Lines(withoutQuestions.Replace(shown)) {
 		at := regexp.MustCompile(strings.ReplaceAll(strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +"), "…", ".*")).FindStringIndex(out)
 		if at == nil {
 			t.Fatalf("Getting started shows %q, which is not in\n%s", line, out)

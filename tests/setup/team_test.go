@@ -23,16 +23,29 @@ type team struct {
 	drills       int
 }
 
-// TestTeam follows the page "A team's setup". After each of its events, an outage, a beat and an alert reach whoever is on call.
-func TestTeam(t *testing.T) {
-	t.Parallel()
+func newTeam(t *testing.T) *team {
+	t.Helper()
 	w := newWorld(t)
-	nodes := w.add("tokyo.example.com", "fra.example.com", "nyc.example.com")
+	w.add("tokyo.example.com", "fra.example.com", "nyc.example.com")
 	s := &team{world: w, outside: newOutside(w), reader: newReader(w)}
-	for _, m := range nodes {
+	for _, m := range w.machines {
 		s.outside.trustedBy(m)
 	}
+	return s
+}
 
+// TestTeam begins "A team's setup" with empty machines.
+func TestTeam(t *testing.T) {
+	t.Parallel()
+	s := newTeam(t)
+	s.ahead = slices.DeleteFunc(rig.Session(t, teamPage), func(c rig.Typed) bool { return strings.Contains(c.Command, "before-git") })
+	s.followTeamPage()
+}
+
+// followTeamPage follows "A team's setup". After each of its events, an outage, a beat and an alert reach whoever is on call.
+func (s *team) followTeamPage() {
+	t := s.t
+	nodes := s.machines
 	s.typeUpTo("dmonitor validate")
 	// The example differs in two places: our authority stands in for Let's Encrypt, and Ann's turn has just begun.
 	s.mustRun("echo 'acme_url: " + acmeURL + "' >>cluster.yaml")
@@ -55,6 +68,7 @@ func TestTeam(t *testing.T) {
 	s.wantRefused("sed -i s/secret.ntfy/secret.nfty/ alert.d/ntfy/*", "nfty")
 	s.typeUpTo("ssh-keygen")
 	s.drill("bob")
+	nodes[0].want(2, "dmonitor login ann", "people.d/ann")
 
 	t.Log("The first node is destroyed, and replaced.")
 	nodes[0].stop()
@@ -69,12 +83,30 @@ func TestTeam(t *testing.T) {
 		m.stop()
 	}
 	s.replace(nodes...)
+	s.fetchInVain()
 	s.typeUpTo("dmonitor apply")
 	s.drill("ann")
 	s.typeTheRest()
 	s.drill("bob")
 
 	s.wantNoWarning()
+}
+
+// fetchInVain repeats each line that fetches a file from a node, as a cron job does after the nodes are lost. The copies must stay.
+func (s *team) fetchInVain() {
+	const sums = "sha256sum ~/dmonitor.backup ~/vault/{cluster.key,ci-token,prometheus-token}"
+	before := s.mustRun(sums)
+	for _, c := range rig.Session(s.t, teamPage) {
+		if !strings.Contains(c.Command, "> ~/") {
+			continue
+		}
+		if _, code := s.on(c.On, c.Command); code == 0 {
+			s.t.Errorf("without nodes, this reports no failure: %s", c.Command)
+		}
+	}
+	if s.mustRun(sums) != before {
+		s.t.Fatal("a copy has changed")
+	}
 }
 
 // wantNoWarning wants that nobody was warned of what setup repairs itself.
