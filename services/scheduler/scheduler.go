@@ -163,13 +163,14 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	return nil
 }
 
-// lead does what only one node needs to do: it publishes the jobs, and removes old entries from the logs.
+// lead does what only one node needs to do: it publishes the jobs, removes old entries from the logs, and reports lone checks.
 func (s *Scheduler) lead(ctx context.Context) error {
 	var sweeping sync.WaitGroup
 	defer sweeping.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	sweeping.Go(func() { store.NewSweeper(s.o.Bus, s.log).Run(ctx, s.o.Clock) })
+	sweeping.Go(func() { s.reportLone(ctx) })
 	return s.publisher().run(ctx)
 }
 
