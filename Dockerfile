@@ -2,7 +2,7 @@
 # docker build --target prober --build-arg VERSION=$(packaging/version --program) .
 #
 # One stage builds all programs, static; each final stage takes its own. Nothing runs as root, and nothing needs
-# to be writable but /var/lib/dmonitor in the images that carry the bus.
+# to be writable but /var/lib/dmonitor in the images that carry the bus, and /etc/dmonitor for "run --init".
 # It needs neither BuildKit nor anything else beyond a plain "docker build".
 
 # Any image with Go will do, such as one that also has Go's build cache: docker build --build-arg GO_IMAGE=...
@@ -35,7 +35,8 @@ RUN set -e; \
     echo 'dmonitor:x:12929:12929:dmonitor:/var/lib/dmonitor:/usr/sbin/nologin' >> /etc/passwd; \
     echo 'dmonitor:x:12929:' >> /etc/group; \
     install -d -o 12929 -g 12929 -m 0750 /var/lib/dmonitor; \
-    install -d /etc/dmonitor; \
+    # A new volume takes over the owner, so "run --init" can write there.
+    install -d -o 12929 -g 12929 /etc/dmonitor; \
     # Where the demo's volumes with the cluster key and a credentials file are: they take over whose these are.
     install -d -o 12929 -g 12929 -m 0700 /keys /creds
 COPY --from=build /out/bin/dmonitor-plugins /usr/bin/

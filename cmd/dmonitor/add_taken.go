@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -68,5 +69,5 @@ func (a *app) knownSources(e *proc.Env) (all []events.Contribution, sure bool) {
 		}
 	}
 	all, _ = bus.RememberedIn(e.Data) // Not everybody who may add a check may read that.
-	return all, !isUp && !hasOtherNodes(e)
+	return all, !isUp && !single.HasOtherNodes(e)
 }

@@ -90,6 +90,8 @@ func addressesFor(who string, e *proc.Env, at []beat.Entrance) (addresses []stri
 		at = []beat.Entrance{{URL: base, Local: local}}
 	}
 	switch {
+	case at[0].Local && e.ForLAN():
+		note = "for " + who + " on other hosts, put this machine's name and published port into that address, or write them into cluster.yaml as url"
 	case at[0].Local && e.PublicListen != "":
 		note = "only this machine reaches that address; if a proxy passes " + who + " on, write its address into cluster.yaml as public_url"
 	case at[0].Local:

@@ -23,6 +23,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
@@ -232,7 +233,7 @@ func (a *app) exitCode(err error) int {
 
 // env reads the environment. An invalid setting is a usage error.
 func (a *app) env() (proc.Env, error) {
-	e, err := proc.Load(a.environ, a.host)
+	e, err := single.Load(a.environ, a.host, single.Command)
 	if err != nil {
 		return e, fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	}

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -111,7 +112,7 @@ func (s *pingSecret) sources() ([]events.Contribution, error) {
 		})
 	}
 	all, err := bus.RememberedIn(s.env.Data)
-	if err == nil && hasOtherNodes(s.env) {
+	if err == nil && single.HasOtherNodes(s.env) {
 		err = errors.New("dmonitor doesn't run here")
 	}
 	return all, err
@@ -249,14 +250,4 @@ func isOnNode(e *proc.Env) bool {
 	}
 	ring, _ := e.LoadKey() // An admin's own machine may have a copy.
 	return ring != nil && e.BusCreds == "" && runsHere(e)
-}
-
-// hasOtherNodes reports whether this machine is set up as one of several nodes.
-func hasOtherNodes(e *proc.Env) bool {
-	nodes := e.Nodes
-	if len(nodes) == 0 {
-		text, _ := os.ReadFile(filepath.Join(e.Config, confdir.NodesFile)) // A node without the file is alone.
-		nodes, _ = confdir.ParseNodes(confdir.NodesFile, text)
-	}
-	return len(nodes) > 1
 }

@@ -6,6 +6,9 @@ import (
 	"io"
 	"strings"
 
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/acme"
 	"github.com/dmonitor/dmonitor/internal/view/outgoing"
@@ -21,6 +24,7 @@ import (
 )
 
 type runCmd struct {
+	Init     bool `help:"Create what a single node lacks, open the web page to private networks, and print a link for the first login."`
 	CheckEnv bool `help:"Only check the environment variables, and exit. Files that they name may be missing."`
 	UntilEOF bool `hidden:"" help:"Stop when standard input ends: for a parent that may die."`
 }
@@ -43,9 +47,13 @@ func (a *app) untilEOF(stop func()) {
 
 // Run runs scheduler, prober, arbiter, mailer, dashboard and the receiver of beats on one bus.
 func (c runCmd) Run(a *app) error {
-	e, err := a.env()
+	use := single.Run
+	if c.Init {
+		use = single.RunInit
+	}
+	e, err := single.Load(a.environ, a.host, use)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	}
 	if c.CheckEnv {
 		return checkEnv(a.stdout, e)
@@ -58,10 +66,33 @@ func (c runCmd) Run(a *app) error {
 	}
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
-	return proc.Serve(ctx, e, log, []proc.Builder{
+	parts := []proc.Builder{
 		scheduler.Part, arbiter.Part, mailer.Part, apiPart, dashboard.PartWith(testsForPage()), statuspage.Part,
 		acme.Part, outgoing.Part, withPlugins(prober.PartBesideArbiter),
-	})
+	}
+	if c.Init {
+		if err := a.initNode(&e, log); err != nil {
+			return fmt.Errorf("%w: --init: %w", proc.ErrUsage, err)
+		}
+		parts = append(parts, single.FirstLogin(a.stdout))
+	}
+	return single.Serve(ctx, e, a.environ, log, parts)
+}
+
+// initNode creates what a single node lacks. Checks also run without the secret for cron jobs, so its lack is only a warning.
+func (a *app) initNode(e *proc.Env, log zerolog.Logger) error {
+	if err := single.Init(e, log); err != nil {
+		return err
+	}
+	if single.HasOtherNodes(e) {
+		return nil
+	}
+	secret := &pingSecret{app: a, env: e, stopped: true}
+	err := secret.provide(func(n pingNews) { log.Info().Msg(n.line()) })
+	if err != nil {
+		log.Warn().Err(err).Msg("cron jobs can't report without secrets.d/ping; to create it, or to learn how to get it back: dmonitor config ping")
+	}
+	return nil
 }
 
 func checkEnv(w io.Writer, e proc.Env) error {

@@ -28,6 +28,7 @@ type claim struct {
 	ID      string    `json:"i,omitempty"` // of a session or a link
 	Name    string    `json:"n,omitempty"` // with Address, only what the person was called at the login
 	Classic bool      `json:"c,omitempty"` // needs no file in people.d
+	First   bool      `json:"f,omitempty"` // see Link
 	Address string    `json:"a,omitempty"` // as the provider has verified it, or as login.yaml trusts it
 	Groups  []string  `json:"g,omitempty"` // those at the provider that have a file
 	Issuer  string    `json:"p,omitempty"` // the provider
@@ -191,6 +192,7 @@ type Link struct {
 	Page    string // the address of the first page of any node
 	Name    string
 	Classic bool // the person is an operator, and needs no file in people.d
+	First   bool // the link ends with the first login on the node, because it stays in a log
 	Life    time.Duration
 }
 
@@ -200,7 +202,7 @@ func (l Link) URL(ring *key.Ring, now time.Time) (string, error) {
 		return "", err
 	}
 	now = now.UTC().Truncate(time.Second)
-	text, err := seal(ring, forLink, claim{ID: rand.Text(), Name: l.Name, Classic: l.Classic, Issued: now, Expires: now.Add(min(l.Life, MaxLinkLife))})
+	text, err := seal(ring, forLink, claim{ID: rand.Text(), Name: l.Name, Classic: l.Classic, First: l.First, Issued: now, Expires: now.Add(min(l.Life, MaxLinkLife))})
 	if err != nil {
 		return "", fmt.Errorf("make a link: %w", err)
 	}

@@ -31,6 +31,7 @@ type Options struct {
 	Data    string     // the node's data folder; empty: what the cluster hasn't stored yet is lost with the process
 	Config  string     // the node's configuration folder
 	Page    string     // DMONITOR_HTTP_URL; empty: url in cluster.yaml
+	LAN     bool       // without TLS, only private addresses get in
 	Metrics prometheus.Registerer
 	Used    func(expiry.Credential) // is called for each token that is accepted, or has expired; may be nil
 	Now     func() time.Time
@@ -59,7 +60,7 @@ func Of(p *proc.Process) *Guard {
 	watcher := watch.Of(p)
 	return proc.Shared(p, "logins", func() *Guard {
 		g := New(Options{
-			Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Config: p.Env.Config, Page: p.Env.HTTPURL,
+			Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Config: p.Env.Config, Page: p.Env.HTTPURL, LAN: p.Env.ForLAN(),
 			Metrics: p.Metrics, Used: watcher.Used, Now: p.Clock.Now, Log: p.Log,
 		})
 		p.GuardMetrics(g.ForViewers)
@@ -122,7 +123,7 @@ func (g *Guard) Person(r *http.Request) (Person, error) {
 		return g.Bearer(r)
 	}
 	c, ok := g.session(r)
-	if !ok || g.ledger.hasEnded(r.Context(), c) {
+	if !ok || g.Admits(r) != nil || g.ledger.hasEnded(r.Context(), c) {
 		return Person{}, ErrNobody
 	}
 	return g.rights(r.Context(), c)
@@ -139,6 +140,9 @@ func (g *Guard) Bearer(r *http.Request) (Person, error) {
 	token, ok := bearer(r)
 	if !ok {
 		return Person{}, ErrNobody
+	}
+	if err := g.Admits(r); err != nil {
+		return Person{}, err
 	}
 	_, p, err := g.token(r.Context(), token)
 	return p, g.failed(r, byBearer, err)

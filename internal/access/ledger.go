@@ -55,6 +55,8 @@ type ledgerState struct {
 
 	Removals map[string]store.Removal `json:"removals,omitempty"` // by their id in Spent
 	Changed  time.Time                `json:"changed,omitzero"`   // when this node last saw a person come or go
+
+	HadLogin bool `json:"had_login,omitempty"` // somebody has logged in on this node
 }
 
 func newLedger(o Options) *ledger {
@@ -108,6 +110,17 @@ func (l *ledger) save() {
 	}
 	if err != nil {
 		l.o.Log.Error().Err(err).Msgf("can't write %s", ledgerFile)
+	}
+}
+
+// noteLogin remembers that somebody has logged in.
+func (l *ledger) noteLogin() {
+	l.mu.Lock()
+	known := l.HadLogin
+	l.HadLogin = true
+	l.mu.Unlock()
+	if !known {
+		l.save()
 	}
 }
 

@@ -46,6 +46,9 @@ func (g *Guard) session(r *http.Request) (claim, bool) {
 
 // LogIn begins a session for the owner of a token. It ends when the token expires, at the latest.
 func (g *Guard) LogIn(w http.ResponseWriter, r *http.Request, token string) error {
+	if err := g.Admits(r); err != nil {
+		return err
+	}
 	c, p, err := g.token(r.Context(), token)
 	if err != nil {
 		return g.failed(r, byToken, err)
@@ -60,6 +63,9 @@ var errLinkSpent = unauthorized("This link was used already. A link logs in once
 
 // link returns what a link proves, if it can still be used.
 func (g *Guard) link(r *http.Request, text string) (claim, Person, error) {
+	if err := g.Admits(r); err != nil {
+		return claim{}, Person{}, err
+	}
 	c, err := open[claim](g.o.Key(), forLink, text)
 	switch {
 	case g.o.Key() == nil:
@@ -72,6 +78,8 @@ func (g *Guard) link(r *http.Request, text string) (claim, Person, error) {
 		return c, Person{}, unauthorized("This link has expired. Ask for a new one: dmonitor login " + c.Name)
 	case g.ledger.isSpent(r.Context(), c.ID):
 		return c, Person{}, errLinkSpent
+	case c.First && g.HadLogin():
+		return c, Person{}, unauthorized("This link was for the first login, and somebody has logged in since. Ask for a new one: dmonitor login " + c.Name)
 	}
 	c.KeyID = key.SealedBy(text)
 	p, err := g.rights(r.Context(), c)
@@ -111,11 +119,19 @@ func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person,
 		return refusal.New(refusal.Forbidden, "Too many of your groups have a file in people.d. Ask an administrator for a file of your own.")
 	}
 	setCookie(w, r, SessionCookie, text, c.Expires)
+	g.ledger.noteLogin()
 	g.o.Log.Info().Msgf("%s has logged in on the page %s", p.Name, how)
 	if g.withinShare(p) == nil { // Otherwise she may still read, and only the log has her login.
 		g.Record(store.AuditEntry{Kind: store.AuditLogin, By: p.Name, Action: "logged in", Target: p.Name, Detail: how + ", from " + origin(r)})
 	}
 	return nil
+}
+
+// HadLogin reports whether anybody has ever logged in on this node.
+func (g *Guard) HadLogin() bool {
+	g.ledger.mu.Lock()
+	defer g.ledger.mu.Unlock()
+	return g.ledger.HadLogin
 }
 
 // LogOut ends the session of a request, on every node.

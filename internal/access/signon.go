@@ -27,6 +27,9 @@ func (g *Guard) Provider(r *http.Request) string {
 }
 
 func (g *Guard) signOnConfiguration(r *http.Request) (events.Catalog, error) {
+	if err := g.Admits(r); err != nil {
+		return events.Catalog{}, err
+	}
 	if g.o.Key() == nil {
 		return events.Catalog{}, errNoKey
 	}

@@ -55,7 +55,16 @@ func (e *Env) ownURL(name func(listened string) string) (base string, local bool
 	if ip, err := netip.ParseAddr(host); err == nil && ip.IsUnspecified() {
 		host = ""
 	}
+	if host == "" && e.lacksName() {
+		return "http://" + net.JoinHostPort("localhost", port), true
+	}
 	return e.scheme() + "://" + net.JoinHostPort(name(host), port), false
+}
+
+// lacksName reports whether nothing says by which name others reach a node that is probably in a container. The container's own name and
+// address mean nothing outside, and change when it is replaced.
+func (e *Env) lacksName() bool {
+	return e.lan && cmp.Or(e.listed, e.HTTPURL) == "" && !e.HasCertificate()
 }
 
 // ownPage returns the host in the page's address, unless all nodes share that address.

@@ -70,6 +70,7 @@ type Env struct {
 
 	pageMistakes []error // see PageMistakes
 	publicOff    bool    // DMONITOR_PUBLIC_LISTEN is off, which wins over cluster.yaml
+	lan          bool    // see LoadForLAN
 
 	// What WithCluster and FollowEnv add.
 	commonURL string // at which jobs reach any node; empty: none
@@ -79,14 +80,23 @@ type Env struct {
 
 // Load reads the environment given as "NAME=value" strings. Host is the machine's name, for the defaults. The error joins
 // everything that is wrong, one line each, and names the variable and the remedy.
-func Load(environ []string, host string) (Env, error) {
+func Load(environ []string, host string) (Env, error) { return load(environ, host, false) }
+
+// LoadForLAN is Load for a node whose web page may listen beyond loopback without TLS, and by default listens on all addresses. In return
+// everybody must log in, and without TLS only private addresses can.
+func LoadForLAN(environ []string, host string) (Env, error) { return load(environ, host, true) }
+
+// ForLAN reports whether the settings are from LoadForLAN.
+func (e *Env) ForLAN() bool { return e.lan }
+
+func load(environ []string, host string, lan bool) (Env, error) {
 	vars := env.ToMap(environ)
 	for name, value := range vars { // An empty variable counts as not set: compose files contain such ones.
 		if value == "" {
 			delete(vars, name)
 		}
 	}
-	var e Env
+	e := Env{lan: lan}
 	parsers := map[reflect.Type]env.ParserFunc{reflect.TypeFor[time.Duration](): func(s string) (any, error) { return confdir.ParseDuration(s) }}
 	errs, unread := explain(vars, env.ParseWithOptions(&e, env.Options{Prefix: Prefix, Environment: vars, FuncMap: parsers}))
 	e.fill(host, vars)
@@ -109,9 +119,13 @@ func (e *Env) fill(host string, vars map[string]string) {
 			e.Node = NodeName(fmt.Sprintf("%s-%s", e.Node, strings.TrimSuffix(e.Listen, ":2929")))
 		}
 	}
-	if _, set := vars[Prefix+"HTTP_LISTEN"]; !set && oneOfMany {
+	if _, set := vars[Prefix+"HTTP_LISTEN"]; !set {
 		_, port, _ := net.SplitHostPort(e.HTTPListen)
-		e.HTTPListen = net.JoinHostPort(listen.Addr().String(), port)
+		if oneOfMany {
+			e.HTTPListen = net.JoinHostPort(listen.Addr().String(), port)
+		} else if e.lan {
+			e.HTTPListen = ":" + port
+		}
 	}
 	if e.Site == "" {
 		e.Site = e.Node

@@ -75,7 +75,7 @@ func (e *Env) checkHTTP() error {
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 		return fmt.Errorf("%q: the port is not a number from 0 to 65535", e.HTTPListen)
 	}
-	if e.Insecure || e.HasCertificate() || loopback(host) || e.behindProxy() {
+	if e.Insecure || e.lan || e.HasCertificate() || loopback(host) || e.behindProxy() {
 		return nil
 	}
 	return fmt.Errorf("%q: nothing is encrypted there, and anybody who reaches this address could read what is served, "+
@@ -139,6 +139,8 @@ func (p *Process) logAddress(l net.Listener) {
 	p.Log.Info().Msgf("metrics are on http://%s/metrics", l.Addr())
 	if p.Env.behindProxy() {
 		p.Log.Info().Msgf("a proxy must end TLS for %s; other machines have to log in, and need a token for the metrics", p.Env.proxyName())
+	} else if p.Env.lan && !p.Env.Insecure {
+		p.Log.Info().Msg("everybody has to log in on the page; without TLS, only private addresses can")
 	} else if host, _, err := net.SplitHostPort(p.Env.HTTPListen); err == nil && !loopback(host) && !p.Env.HasCertificate() {
 		p.Log.Warn().Msgf("INSECURE: %sHTTP_LISTEN=%s is open to other hosts, without encryption or passwords "+
 			"(%sINSECURE=true): whoever reaches it can read what is served there", Prefix, p.Env.HTTPListen, Prefix)

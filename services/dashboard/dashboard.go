@@ -31,6 +31,9 @@ type Options struct {
 	Names []string
 	// Page returns the address at which people open the page; nil: there is none. Its name is accepted, too, from people who log in.
 	Page func() string
+	// LoginAlways requires everybody to log in. The page then accepts any name, such as nas.local: a site that points its own name here has
+	// no session.
+	LoginAlways bool
 	// LoginFromAfar requires people on other machines to log in before they see more than /status.
 	LoginFromAfar bool
 	// LoginWithTLS requires that of everybody who uses TLS, even on this machine.

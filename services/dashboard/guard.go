@@ -145,6 +145,9 @@ func (d *Dashboard) ownForms(next http.Handler) http.Handler {
 // knownAs reports whether a request's Host is one of our names. Another site can point its own name to this address, and then send
 // requests as if it were ours (DNS rebinding). Its name can't be an address or localhost, so those are always accepted.
 func (d *Dashboard) knownAs(host string) bool {
+	if d.o.LoginAlways {
+		return true
+	}
 	host = plainHost(host)
 	if _, err := netip.ParseAddr(host); err == nil {
 		return true

@@ -20,6 +20,8 @@ type loginData struct {
 	Provider string // for single sign-on; empty: there is none
 	Link     string // the secret of a link that can be used
 	Owner    access.Person
+	Barred   bool // nobody can log in over this connection, so the form asks for no secret
+	InLog    bool // the node prints a link for the first login
 }
 
 // Title returns the title of the browser's tab.
@@ -28,7 +30,12 @@ func (loginData) Title() string { return "log in" }
 // loginForm shows the ways to log in. For a link it shows a button: programs that look at links in mails and chats don't press it.
 func (d *Dashboard) loginForm(w http.ResponseWriter, r *http.Request) {
 	form := loginData{To: local(r.URL.Query().Get("to")), Link: r.URL.Query().Get("link")}
-	var err error
+	err := d.access.Admits(r)
+	if err != nil {
+		d.refuseLogin(w, r, form.To, err)
+		return
+	}
+	form.InLog = d.o.LoginAlways && !d.access.HadLogin()
 	if form.Link == "" {
 		form.Provider = d.access.Provider(r)
 	} else if form.Owner, err = d.access.LinkOwner(r, form.Link); err != nil {
@@ -54,7 +61,8 @@ func (d *Dashboard) login(w http.ResponseWriter, r *http.Request) {
 }
 
 func (d *Dashboard) refuseLogin(w http.ResponseWriter, r *http.Request, to string, err error) {
-	d.show(w, pageStatus(w, err), d.frame(r, "login", loginData{To: local(to), Problem: err.Error(), Provider: d.access.Provider(r)}))
+	form := loginData{To: local(to), Problem: err.Error(), Provider: d.access.Provider(r), Barred: d.access.Admits(r) != nil}
+	d.show(w, pageStatus(w, err), d.frame(r, "login", form))
 }
 
 // pageStatus returns the status of a page with a refusal. 401 would ask the browser for a login of its own.

@@ -31,7 +31,8 @@ func (d *Dashboard) who(r *http.Request) string { return d.person(r).Name }
 // if Names is empty because the proxy uses a plain address, as many do by default. An invalid entry in Names counts, too.
 func (d *Dashboard) isStranger(r *http.Request) bool {
 	proxied := len(d.o.Names) > 0 || r.Header.Get("X-Forwarded-For") != "" || d.onlyByAddress(r)
-	return (proxied || d.o.LoginFromAfar && !proc.IsLocal(r) || d.o.LoginWithTLS && r.TLS != nil) && d.who(r) == ""
+	fromOutside := proxied || d.o.LoginFromAfar && !proc.IsLocal(r) || d.o.LoginWithTLS && r.TLS != nil
+	return (d.o.LoginAlways || fromOutside) && d.who(r) == ""
 }
 
 // known calls next only for people who needn't log in first.

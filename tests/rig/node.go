@@ -23,7 +23,7 @@ const Patience = 3 * time.Minute
 
 // Node is one `dmonitor run` with its own address and folders.
 type Node struct {
-	Command string // another command of dmonitor than run
+	Command string // another command of dmonitor than run, with its flags
 	LogFile string // if the test fails, the log goes there instead of into its output
 	t       testing.TB
 	Name    string
@@ -161,12 +161,13 @@ func (n *Node) Start() {
 func (n *Node) start(command string, env ...string) {
 	n.t.Helper()
 	// Its standard input ends when this process does, for whatever reason. So no node is left behind.
-	n.cmd = exec.Command(n.program(), command, "--until-eof")
+	n.cmd = exec.Command(n.program(), append(strings.Fields(command), "--until-eof")...)
 	if _, err := n.cmd.StdinPipe(); err != nil {
 		n.t.Fatal(err)
 	}
 	n.cmd.Env = slices.Concat(os.Environ(), n.env, env)
 	n.cmd.Stderr = lockedWriter{n}
+	n.cmd.Stdout = n.cmd.Stderr
 	// If a process group has lost its shell, and one of its processes is stopped like a frozen node, the kernel hangs up on the
 	// group (setpgid(2)). So each node has its own group, and depends only on this process.
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -1,0 +1,91 @@
+package single
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/key"
+)
+
+const (
+	initialised = `{"node":"first"}`
+	threeNodes  = "127.0.0.1\n127.0.0.2\n127.0.0.3\n"
+)
+
+type files = map[string]string
+
+// machine returns a folder with these files, and the variables for its etc and var.
+func machine(t *testing.T, all files) (dir string, environ []string) {
+	t.Helper()
+	dir = t.TempDir()
+	for name, text := range all {
+		if err := create(filepath.Join(dir, name), text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir, []string{"DMONITOR_CONFIG=" + dir + "/etc", "DMONITOR_DATA=" + dir + "/var"}
+}
+
+// The node and its commands get the same name and agree, and a variable wins.
+func TestLoad(t *testing.T) {
+	used := files{"var/init.json": initialised}
+	for name, c := range map[string]struct {
+		files      files
+		use        Use
+		vars, want string
+	}{
+		"an ordinary node":  {nil, Command, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"the first start":   {nil, RunInit, "", "host 1 :8080 http://localhost:8080"},
+		"a new container":   {used, RunInit, "DMONITOR_NODE= DMONITOR_AGREE=", "first 1 :8080 http://localhost:8080"},
+		"a command":         {used, Command, "", "first 1 :8080 http://localhost:8080"},
+		"without --init":    {used, Run, "", "first 1 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"variables":         {used, RunInit, "DMONITOR_NODE=fra DMONITOR_AGREE=2 DMONITOR_HTTP_LISTEN=:90", "fra 2 :90 http://localhost:90"},
+		"other nodes":       {files{"etc/nodes.txt": threeNodes}, RunInit, "", "host 2 :8080 http://localhost:8080"},
+		"another site once": {files{"var/init.json": `{"node":"first","grown":true}`}, RunInit, "", "first 2 :8080 http://localhost:8080"},
+	} {
+		_, environ := machine(t, c.files)
+		e, err := Load(append(environ, strings.Fields(c.vars)...), "host", c.use)
+		if got := fmt.Sprintf("%s %d %s %s", e.Node, e.Agree, e.HTTPListen, e.PageURL()); err != nil || got != c.want || e.Site != e.Node {
+			t.Errorf("%s: %s at %s (%v); want %s", name, got, e.Site, err, c.want)
+		}
+	}
+}
+
+// Init creates only what is missing, and nothing if it refuses.
+func TestInit(t *testing.T) {
+	for name, c := range map[string]struct {
+		files            files
+		creates, refusal string
+	}{
+		"nothing is there":            {nil, "etc/cluster.key etc/people.d/admin var/init.json", ""},
+		"a key and an admin":          {files{"etc/cluster.key": key.New(), "etc/people.d/ann": "role: admin\n"}, "var/init.json", ""},
+		"admin is a viewer":           {files{"etc/people.d/admin": "role: viewer\n"}, "etc/cluster.key var/init.json", ""},
+		"one of three":                {files{"etc/cluster.key": key.New(), "etc/nodes.txt": threeNodes}, "var/init.json", ""},
+		"one of three, without a key": {files{"etc/nodes.txt": threeNodes}, "", "copy the file"},
+		"the key is lost":             {files{"var/init.json": initialised}, "", "put the key back"},
+		"the name is lost":            {files{"var/init.json": "{"}, "", "is damaged"},
+	} {
+		dir, environ := machine(t, c.files)
+		e, err := Load(environ, "host", RunInit)
+		if err == nil {
+			err = Init(&e, zerolog.Nop())
+		}
+		if (err == nil) != (c.refusal == "") || !strings.Contains(fmt.Sprint(err), c.refusal) {
+			t.Errorf("%s: %v; want the refusal %q", name, err, c.refusal)
+		}
+		var written []string
+		for _, file := range []string{"etc/cluster.key", "etc/people.d/admin", "var/init.json"} {
+			if text, _ := os.ReadFile(filepath.Join(dir, file)); string(text) != c.files[file] {
+				written = append(written, file)
+			}
+		}
+		if got := strings.Join(written, " "); got != c.creates {
+			t.Errorf("%s: wrote %q; want %q", name, got, c.creates)
+		}
+	}
+}

@@ -1,0 +1,159 @@
+//go:build cluster
+
+package cluster
+
+import (
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// initNode is a node that has begun alone, with run --init. It has a check without agree, and one that asks for a single node.
+type initNode struct {
+	*rig.Node
+	t *testing.T
+}
+
+const cronJob = "expect: every 1h\n"
+
+func startWithInit(t *testing.T, node *rig.Node) initNode {
+	t.Helper()
+	n := initNode{node, t}
+	n.remove(rig.KeyFile)
+	n.remove("nodes.txt")
+	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/db/usual"), cronJob)
+	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/db/asked"), cronJob+"agree: 1\n")
+	n.Command = "run --init"
+	n.Start()
+	rig.Until(t, "there is a login link", func() bool { return strings.Contains(n.Log(), "/login?link=") })
+	n.awaitAgree("db/usual", "1")
+	return n
+}
+
+func (n initNode) remove(file string) {
+	n.t.Helper()
+	if err := os.Remove(filepath.Join(n.Etc(), file)); err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+func (n initNode) read(file string) string {
+	n.t.Helper()
+	text, err := os.ReadFile(filepath.Join(n.Etc(), file))
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return string(text)
+}
+
+func (n initNode) await(pattern string, args ...string) {
+	n.t.Helper()
+	var out string
+	defer func() {
+		if n.t.Failed() {
+			n.t.Log(out)
+		}
+	}()
+	rig.Until(n.t, args[0]+" shows "+pattern, func() bool {
+		out, _ = n.Run(args...)
+		return regexp.MustCompile(pattern).MatchString(out)
+	})
+}
+
+func (n initNode) awaitAgree(check, agree string) {
+	n.t.Helper()
+	n.await(`(?m)^\s*agree\W+`+agree, "checks", check)
+}
+
+// save stores a check as the web page does.
+func (n initNode) save(check, text string) {
+	n.t.Helper()
+	token, _ := n.Run("creds", "token", "admin")
+	r, _ := http.NewRequestWithContext(n.t.Context(), http.MethodPut, "http://"+n.Addr+":8080/api/v1/checks/"+check, strings.NewReader(text))
+	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(token))
+	r.Close = true
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	if body, _ := io.ReadAll(answer.Body); answer.StatusCode >= http.StatusMultipleChoices {
+		n.t.Fatalf("save %s: %s: %s", check, answer.Status, body)
+	}
+}
+
+// With three nodes, the checks in files need two of them. Status names the checks that one node still decides by accident, until they are saved again.
+func TestInitGrowsToThree(t *testing.T) {
+	t.Parallel()
+	nodes := rig.NewNodes(t, 3, nil)
+	n := startWithInit(t, nodes[0])
+	n.save("db/stored", cronJob)
+	n.save("db/wanted", cronJob+"agree: 1\n")
+	rig.Write(t, filepath.Join(n.Etc(), "nodes.txt"), initNode{nodes[1], t}.read("nodes.txt"))
+	for _, other := range nodes[1:] {
+		other.WriteKey(n.read(rig.KeyFile))
+		other.Command = n.Command
+		other.Start()
+	}
+	n.awaitAgree("db/usual", "2")
+	n.await(`(?s)3 of 3 nodes up.*still decides 1 check, .*: db/stored, `, "status")
+	n.save("db/stored", cronJob)
+	n.awaitAgree("db/stored", "2")
+	rig.Until(t, "status has no more objection", func() bool {
+		out, code := n.Run("status")
+		return code == 0 && !strings.Contains(out, "AGREE")
+	})
+}
+
+// A remote prober is another site, too, and the node remembers it. A variable wins, and status says what follows.
+func TestInitMeetsAnotherSite(t *testing.T) {
+	t.Parallel()
+	n := startWithInit(t, rig.NewNodes(t, 1, nil)[0])
+	creds, _ := rig.Mint(t, n.read(rig.KeyFile), events.CredentialProber, "far")
+	prober := rig.NewRemote(t, "nats://"+n.Addr+":4222", creds)
+	prober.Start()
+	n.awaitAgree("db/usual", "2")
+	prober.Stop()
+	n.Stop()
+	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/db/later"), cronJob)
+	n.Start()
+	n.awaitAgree("db/later", "2")
+
+	n.Stop()
+	n.Set("DMONITOR_AGREE", "1")
+	n.Start()
+	prober.Start()
+	n.await(`still decides 2 checks, .*: db/later, db/usual, `, "status")
+}
+
+// The data of an ordinary node needs its key, even without any secret. Data that was written without a key gets one.
+func TestInitBesideOldData(t *testing.T) {
+	t.Parallel()
+	for _, keyed := range []bool{true, false} {
+		n := initNode{rig.NewNodes(t, 1, map[string]string{"alert.d/ops@example.com": ""})[0], t}
+		if !keyed {
+			n.remove(rig.KeyFile)
+		}
+		n.Start()
+		n.await(`"version": ?1`, "config", "log", "--json")
+		n.Stop()
+		want := "/login?link="
+		if keyed {
+			n.remove(rig.KeyFile)
+			want = "needs that key"
+		}
+		n.Command = "run --init"
+		n.Start()
+		rig.Until(t, "the node says "+want, func() bool { return strings.Contains(n.Log(), want) })
+		if _, err := os.Stat(filepath.Join(n.Etc(), rig.KeyFile)); (err != nil) != keyed {
+			t.Errorf("the data had a key: %v; the key's file now: %v", keyed, err)
+		}
+	}
+}
