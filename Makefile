@@ -129,6 +129,12 @@ test-browser: ## the page in a real browser (Chromium), while nodes are killed; 
 	@.ci/need /usr/bin/python3=python3 /usr/lib/python3/dist-packages/icalendar=python3-icalendar chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	$(GO) test -tags browser -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/browser
 
+.PHONY: test-container
+test-container: ## from "docker run" to an outage's push, with Chromium and a real ntfy (downloaded, not installed); needs Docker and "make images"
+	@.ci/need git=git chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
+	@SUITE=trixie .ci/unpack .cache/ntfy ntfy
+	$(GO) test -tags browser,compose -count=1 -v -timeout 14m -run '^TestContainer$$' $(TESTFLAGS) ./tests/browser
+
 .PHONY: pictures
 pictures: ## the pictures in docs/pictures, taken anew by a real browser
 	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core

@@ -30,8 +30,8 @@ type release struct {
 
 // TestLife follows a release through its life. Each step builds on the last one.
 func TestLife(t *testing.T) {
-	image := buildImage(t)
-	withTools := build(t, "jq", t.TempDir(), strings.Replace(guide(t, "Dockerfile"), "registry.example.com/dmonitor:1", image, 1))
+	image := rig.Image(t)
+	withTools := rig.BuildImage(t, "jq", t.TempDir(), strings.Replace(guide(t, "Dockerfile"), "registry.example.com/dmonitor:1", image, 1))
 	r := newRelease(t, image)
 	for _, step := range []struct {
 		name string

@@ -1,6 +1,4 @@
-//go:build helm
-
-package helm
+package rig
 
 import (
 	"fmt"
@@ -11,32 +9,40 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// buildImage builds the image of the project's Dockerfile. The programs are compiled here instead of in its first stage, which takes minutes.
-func buildImage(t *testing.T) string {
+// Image builds the image of the project's Dockerfile. The programs are compiled here instead of in its first stage, which takes minutes.
+func Image(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.MkdirAll(filepath.Join(dir, "out/bin"), 0o755))
 	for _, main := range []string{"cmd/dmonitor", "plugins/cmd/dmonitor-plugins"} {
 		must(t, testkit.Build(filepath.Join(dir, "out/bin", filepath.Base(main)), "", "github.com/dmonitor/dmonitor/"+main))
 	}
-	rig.Write(t, filepath.Join(dir, "etc/ssl/certs/ca-certificates.crt"), "")
-	dockerfile, err := os.ReadFile(root + "/Dockerfile")
+	Write(t, filepath.Join(dir, "etc/ssl/certs/ca-certificates.crt"), "")
+	dockerfile, err := os.ReadFile(Root(t) + "/Dockerfile")
 	must(t, err)
 	_, rest, _ := strings.Cut(string(dockerfile), "\nFROM debian")
-	programs := build(t, "programs", dir, "FROM scratch\nCOPY . /\n") // With a name it can be removed.
-	return build(t, "dmonitor", t.TempDir(), "FROM "+programs+" AS build\nFROM debian"+rest, "--target", "dmonitor")
+	programs := BuildImage(t, "programs", dir, "FROM scratch\nCOPY . /\n") // With a name it can be removed.
+	return BuildImage(t, "dmonitor", t.TempDir(), "FROM "+programs+" AS build\nFROM debian"+rest, "--target", "dmonitor")
 }
 
-// build builds an image that is removed at the end of the test.
-func build(t *testing.T, name, dir, dockerfile string, args ...string) string {
+// BuildImage builds an image that is removed at the end of the test.
+func BuildImage(t *testing.T, name, dir, dockerfile string, args ...string) string {
 	t.Helper()
-	image := fmt.Sprintf("dmonitor-test-helm:%s-%d", name, os.Getpid())
-	rig.Write(t, filepath.Join(dir, "Dockerfile"), dockerfile)
-	_, err := output(exec.Command("docker", append([]string{"build", "--force-rm", "-t", image, dir}, args...)...))
-	must(t, err)
-	t.Cleanup(func() { docker(t, "rmi", image) })
+	image := fmt.Sprintf("dmonitor-test:%s-%d", name, os.Getpid())
+	Write(t, filepath.Join(dir, "Dockerfile"), dockerfile)
+	Docker(t, append([]string{"build", "--force-rm", "-t", image, dir}, args...)...)
+	t.Cleanup(func() { Docker(t, "rmi", image) })
 	return image
+}
+
+// Docker runs a command of Docker that must succeed, and returns all that it has printed.
+func Docker(t *testing.T, args ...string) string {
+	t.Helper()
+	out, err := exec.Command("docker", args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("docker %s: %v\n%s", strings.Join(args, " "), err, out)
+	}
+	return strings.TrimSpace(string(out))
 }
