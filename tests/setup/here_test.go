@@ -74,14 +74,16 @@ func TestHere(t *testing.T) {
 	}
 }
 
-// TestHereLater: a node that people have begun by hand gets its key. Setup asks first, because the node has checks and must restart.
+// TestHereLater: a node that people have begun by hand gets what it lacks.
 func TestHereLater(t *testing.T) {
 	t.Parallel()
 	tokyo := newWorld(t).add("tokyo.test")[0]
 	tokyo.installPackage()
-	tokyo.run("echo DMONITOR_AGREE=1 >>/etc/default/dmonitor; systemctl restart dmonitor")
+	tokyo.run("dmonitor add mail.test ping")
+	tokyo.want(1, setupHere, "WARNING: nothing is monitored", "add --yes")
+	tokyo.run("rm -r /etc/dmonitor/hosts.d/mail.test; echo DMONITOR_AGREE=1 >>/etc/default/dmonitor; systemctl restart dmonitor")
 	tokyo.watch()
-	tokyo.want(0, setupHere+" --yes", "write the cluster key", "/login?link=")
+	tokyo.want(0, setupHere, "write the cluster key", "/login?link=")
 	tokyo.wantNoWarning()
 	tokyo.want(0, "test -s /etc/dmonitor/secrets.d/ping && dmonitor status")
 }

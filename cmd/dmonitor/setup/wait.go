@@ -195,13 +195,14 @@ func (s *Setup) restart(ctx context.Context, p *plan.Plan, step plan.Step) (err 
 	stays := time.Duration(0)
 	if on.Role == plan.Node {
 		stays = settle
+		promisesMajority := step.Risk == "" && len(p.List) > 1
 		err := await(ctx, 0, func() error {
 			up = s.up(ctx, p, p.List)
 			others := len(slices.DeleteFunc(slices.Clone(up), func(name string) bool { return name == on.Name }))
 			switch {
 			case step.Down, step.Risk != "" && p.Weakened:
 				return nil
-			case step.Risk == "" && !plan.Majority(others, len(p.List)):
+			case promisesMajority && !plan.Majority(others, len(p.List)):
 				return fmt.Errorf("only %d of %d nodes would be up meanwhile, which is no majority", others, len(p.List))
 			default:
 				return s.copies(ctx, p, up)
