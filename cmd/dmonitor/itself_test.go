@@ -109,6 +109,10 @@ func TestItself(t *testing.T) {
 				s.Problems = append(s.Problems, view.NodeProblem{Node: "a", Problem: events.Problem{Kind: "config", Text: fmt.Sprint("mistake ", i), Since: noon}})
 			}
 		}, true, "  CONFIG  a  and 3 more\n\n"},
+		{"a node that can't join isn't advised to decide alone", func(s *status) {
+			s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: "join", Text: "no key", Since: noon, Urgent: true}}}})
+			s.Blind = []board.BlindCheck{{Check: up, Able: 1, Agree: 2}}
+		}, false, "1 of 2 nodes\n  hint:  let the nodes join each other first\n"},
 		{"nobody schedules", func(s *status) { s.Scheduler = "" }, true, "  JOBS  no node is the scheduler"},
 		{"nobody is notified", func(s *status) { s.Recipients, s.Operators = 0, 0 }, true, "  UNTOLD  nobody is notified of outages\n  hint:  add a file named after a mail address to alert.d\n"},
 		{

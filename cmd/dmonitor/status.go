@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
@@ -42,6 +44,7 @@ func (c statusCmd) Run(a *app) error {
 	}
 	s, err := view.ReadStatus(ctx, b, ring, blind, a.now)
 	if err != nil {
+		printUnjoined(a.ctx, a.stderr, b)
 		return logGone(err)
 	}
 	if machine.SharesUser(machine.UnitDirs) {
@@ -53,6 +56,13 @@ func (c statusCmd) Run(a *app) error {
 	}
 	(&status{s}).print(a.stdout, a.now())
 	return unwell
+}
+
+// printUnjoined prints why nodes haven't joined each other. Until they have, there is no other status.
+func printUnjoined(ctx context.Context, w io.Writer, b *bus.Bus) {
+	for _, f := range view.ReadUnjoined(ctx, b) {
+		fmt.Fprintf(w, "  %s  %s\n  hint:  %s\n", f.What, f.Text, f.Remedy)
+	}
 }
 
 // status prints a status as text.

@@ -84,6 +84,9 @@ func (s *Status) troubleFinding(t events.Trouble) Finding {
 	if about := t.TroubleKey.String(); !strings.HasPrefix(text, about+" ") || !strings.Contains(text, Moment(t.Began)) {
 		text = fmt.Sprintf("%s, since %s: %s", about, Moment(t.Began), text)
 	}
+	if t.Kind == events.TroubleBlind && s.lacksOthers() {
+		return Finding{What: "TROUBLE", Text: text, Remedy: board.JoinFirst}
+	}
 	return Finding{What: "TROUBLE", Text: text, Remedy: board.Remedy(t, bus.RoleOf(t.Node, s.Members.members))}
 }
 
@@ -151,10 +154,18 @@ func (s *Status) findBlind(time.Time) (found []Finding) {
 func (s *Status) blindFinding(b board.BlindCheck) Finding {
 	needed := events.Count(b.Agree, events.Voter(events.NodesHaveSites(s.Nodes)))
 	f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, b.Because())}
-	if len(b.Why) == 0 && b.Agree > 1 {
+	switch {
+	case s.lacksOthers():
+		f.Remedy = board.JoinFirst
+	case len(b.Why) == 0 && b.Agree > 1:
 		f.Remedy = "add a node, or set DMONITOR_AGREE=1 to trust a single node"
 	}
 	return f
+}
+
+// lacksOthers reports whether a node hasn't joined the others in its nodes.txt.
+func (s *Status) lacksOthers() bool {
+	return slices.ContainsFunc(s.Problems, func(p NodeProblem) bool { return board.IsUnjoined(p.Problem) })
 }
 
 func (s *Status) findWaiting(now time.Time) (found []Finding) {

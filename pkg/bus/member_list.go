@@ -129,7 +129,9 @@ func (m *member) maintainMembers() {
 		m.memberList.hear(m.o.Node, reports)
 		m.mu.Unlock()
 		again := m.compare(reports, now)
-		if by := unlisted(m.o.Node, reports); len(by) > 0 {
+		by := unlisted(m.o.Node, reports)
+		m.reportOutside(by)
+		if len(by) > 0 {
 			m.leave(by, &k, now)
 			continue
 		}

@@ -44,6 +44,7 @@ func (m *member) prepare(ctx context.Context) error {
 		}
 	}
 	m.srv.Formed()
+	m.reportOutside(nil)
 	m.maintainingResults.Do(func() { m.background(m.maintainResults) })
 	if stale {
 		m.background(m.change)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -113,7 +114,9 @@ func failsReady(p events.Problem) bool { return p.Urgent && p.Kind != events.Pro
 // isListed reports whether /readyz names a problem that doesn't make it fail. These concern whoever opens this address or stops the next
 // node, or they leave checks unwatched, outages unheard, their times in doubt, or subscribers without mail.
 func isListed(p events.Problem) bool {
-	listed := []string{pageProblem, string(events.TroubleCertificate), "copies", "clock", events.ProblemOverload, events.ProblemUnheard, "subscribers"}
+	listed := []string{
+		pageProblem, string(events.TroubleCertificate), "copies", "clock", "key", problem.KindJoin, events.ProblemOverload, events.ProblemUnheard, "subscribers",
+	}
 	return slices.Contains(listed, p.Kind) && !failsReady(p)
 }
 
@@ -185,9 +188,9 @@ func (p *Process) well(ctx context.Context, parts []Part, ready <-chan struct{})
 // urgent returns the reported problems that make the process unready, nil if there are none.
 func (p *Process) urgent() error {
 	var errs []error
-	for _, problem := range p.Problems.List() {
-		if failsReady(problem) {
-			errs = append(errs, errors.New(problem.Text))
+	for _, found := range p.Problems.List() {
+		if failsReady(found) {
+			errs = append(errs, errors.New(found.Text))
 		}
 	}
 	return errors.Join(errs...)

@@ -185,6 +185,7 @@ func (p *Process) watchKey(ctx context.Context) error {
 		case <-tick.C:
 		}
 		next, problem := w.step(p.readKey(), time.Now())
+		p.reportKey(w.reported)
 		if problem != "" {
 			p.Log.Error().Msgf("%s; the previous cluster key stays in force", problem)
 		}
@@ -197,4 +198,16 @@ func (p *Process) watchKey(ctx context.Context) error {
 		p.Log.Info().Msgf("the cluster key has changed: it is %s", fingerprints(next))
 		p.Bus.KeyChanged()
 	}
+}
+
+// reportKey reports a problem of the key file until it is repaired. The process works meanwhile, but its next start would fail.
+func (p *Process) reportKey(problem string) {
+	if problem == "" {
+		p.Problems.Resolve(KeyFile)
+		return
+	}
+	p.Problems.Report(KeyFile, events.Problem{
+		Kind: "key", Text: "this node can't use its key file: " + problem,
+		Remedy: "before the next restart, copy cluster.key from another node, owned by the user that dmonitor runs as, with mode 0600",
+	})
 }

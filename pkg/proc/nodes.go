@@ -164,6 +164,7 @@ func (p *Process) reportNodes(problem string) {
 
 // setNodes gives the bus another list of members, or returns a modeError if that needs a new start.
 func (p *Process) setNodes(ctx context.Context, nodes []string) error {
+	p.Problems.Resolve(refusedNodes)
 	before := p.nodes
 	switch {
 	case len(before) < 2 && len(nodes) < 2:
@@ -184,7 +185,7 @@ func (p *Process) setNodes(ctx context.Context, nodes []string) error {
 	case errors.Is(err, bus.ErrNotFormed):
 		return &modeError{nodes: nodes, why: fmt.Sprintf("%s has changed while the first start was waiting", confdir.NodesFile)}
 	case err != nil:
-		p.Log.Error().Err(err).Msgf("can't apply the change of %s; the previous list of nodes stays in force", confdir.NodesFile)
+		p.reportRefused(err)
 	default:
 		p.nodes = nodes
 		p.rememberNodes()
@@ -199,14 +200,17 @@ func (p *Process) again(ctx context.Context, mode *modeError) (*Process, error) 
 	if mode.same {
 		nodes = p.nodes
 	}
-	next, err := p.open(ctx, nodes)
-	if err == nil || ctx.Err() != nil || len(p.nodes) > 1 {
-		return next, err
+	next, refusal := p.open(ctx, nodes)
+	if refusal == nil || ctx.Err() != nil || len(p.nodes) > 1 {
+		return next, refusal
 	}
-	p.Log.Error().Err(err).Msgf("can't join the nodes in %s; going on alone until the file changes, or dmonitor starts again", confdir.NodesFile)
-	next, err = p.open(ctx, p.nodes)
-	if err == nil {
-		next.refused = mode.nodes
+	next, err := p.open(ctx, p.nodes)
+	if err != nil {
+		return nil, errors.Join(refusal, err)
 	}
-	return next, err
+	if !mode.same {
+		next.refused = nodes
+		next.reportRefused(refusal)
+	}
+	return next, nil
 }

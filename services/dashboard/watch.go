@@ -174,13 +174,13 @@ func (w *watcher) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	asked := make(chan struct{})
+	busy.Go(func() { w.askNodes(ctx, asked) }) // Their problems may say why the configuration can't be read.
 	select {
 	case <-known: // the board ignores results of unknown checks
 	case <-ctx.Done():
 		return nil
 	}
-	asked := make(chan struct{})
-	busy.Go(func() { w.askNodes(ctx, asked) })
 	w.read(ctx)
 	busy.Go(func() { w.followDiagnoses(ctx) })
 	<-asked // The first page must show urgent problems, too.

@@ -46,11 +46,11 @@ var house = []layer{
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
-	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker"}},
+	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker", "internal/base/problem"}},
 	{"pkg/oncall", []string{"pkg/events", "internal/base"}},
 	{"pkg/beat", []string{"pkg/events"}},
 	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
-	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker"}},
+	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker", "internal/base/problem"}},
 
 	{everywhere, nil},
 	onFloor("internal/base/named"), // It opens secrets, with pkg/confdir, pkg/key and pkg/proc.

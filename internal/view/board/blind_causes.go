@@ -7,12 +7,19 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // mostBlindCauses is how many causes of blind checks the web page lists. It counts the checks of the others.
 const mostBlindCauses = 5
+
+// JoinFirst is the remedy for blind checks while a node can't join the others. If each node decided alone, no outage would have a witness.
+const JoinFirst = "let the nodes join each other first"
+
+// IsUnjoined reports whether a problem leaves a node alone that should be one of several.
+func IsUnjoined(p events.Problem) bool { return p.Kind == problem.KindJoin && p.Urgent }
 
 // BlindCause is one line about checks that are blind for the same reason.
 type BlindCause struct {
@@ -49,6 +56,11 @@ func (b *Board) refreshBlind(o *Overview, now time.Time) {
 	all := b.blindChecks(now, events.MaxBlindListed)
 	o.blindReason = countBlind(o.Blind, len(all)-o.Blind)
 	o.blindCauses = blindCauses(all)
+	if slices.ContainsFunc(o.Problems, func(p Problem) bool { return IsUnjoined(p.Problem) }) {
+		for i := range o.blindCauses {
+			o.blindCauses[i].Remedy = JoinFirst
+		}
+	}
 }
 
 // countBlind says how many checks are blind. The summary counts those with an open outage as DOWN, so they are named apart.

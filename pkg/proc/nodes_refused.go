@@ -1,0 +1,39 @@
+package proc
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// refusedNodes is the key of the problem that nodes.txt is valid, and the bus can't use it.
+const refusedNodes = "refused nodes"
+
+// reportRefused logs and reports why the list in nodes.txt is not in force.
+func (p *Process) reportRefused(err error) {
+	keyPath, _ := p.Env.KeyPath()
+	found := refusalOfNodes(err, len(p.nodes) < 2, keyPath)
+	p.Log.Error().Msgf("%s. Remedy: %s", found.Text, found.Remedy)
+	p.Problems.Report(refusedNodes, found)
+}
+
+// refusalOfNodes describes the error of the bus. For a node that stays alone it is urgent, because no other node confirms what it sees.
+func refusalOfNodes(err error, alone bool, keyPath string) events.Problem {
+	const staysAlone = "this node can't join the nodes in " + confdir.NodesFile + ", and goes on alone: "
+	found := events.Problem{Kind: problem.KindJoin, Urgent: alone, Remedy: "remove that cause, and restart dmonitor"}
+	switch {
+	case !alone:
+		found.Text = fmt.Sprintf("this node can't apply the change of %s, and keeps its previous list: %v", confdir.NodesFile, err)
+	case errors.Is(err, bus.ErrNoKey):
+		found.Text = staysAlone + "it has no cluster key"
+		found.Remedy = "copy cluster.key from another node to " + keyPath + ", owned by the user that dmonitor runs as, with mode 0600; " +
+			"only if no node has one, make it with dmonitor keygen. The node then joins by itself"
+	default:
+		found.Text = staysAlone + err.Error()
+	}
+	return found
+}
