@@ -96,3 +96,14 @@ func subject(mail string) string {
 	}
 	return ""
 }
+
+// The README shows the beginning of that mail.
+func TestMailOfTheReadme(t *testing.T) {
+	t.Parallel()
+	pages := files(t, `^(README|docs/reference/mails)\.md$`)
+	_, rest, found := strings.Cut(pages["README.md"], "```\nSubject: ")
+	shown, _, _ := strings.Cut(rest, "```")
+	if !found || !strings.Contains(pages["docs/reference/mails.md"], shown) {
+		t.Errorf("the mailer writes no mail that begins with %q", shown)
+	}
+}
