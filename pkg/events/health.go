@@ -20,6 +20,8 @@ type Health struct {
 	Problems []Problem `json:"problems"` // urgent ones first, then by kind
 	// Page is the address at which people open the page, as far as this process knows: commands lack the variables of the service.
 	Page string `json:"page,omitempty"`
+	// Lacks has "arbiter" and "mailer" if this process doesn't run these services.
+	Lacks []string `json:"lacks,omitempty"`
 }
 
 // Problem is something wrong with a dmonitor process itself.

@@ -197,12 +197,12 @@ func (p *Process) urgent() error {
 }
 
 // answerHealth answers requests on the bus for this process's problems, until ctx ends.
-func (p *Process) answerHealth(ctx context.Context) error {
+func (p *Process) answerHealth(ctx context.Context, lacks []string) error {
 	if p.plain && p.Env.BusURL != "" {
 		return nil // Its credential may not allow it.
 	}
 	sub, err := p.Bus.AnswerHealth(func() events.Health {
-		return events.Health{Node: p.Env.Node, Problems: p.Problems.List(), Page: p.health.page()}
+		return events.Health{Node: p.Env.Node, Problems: p.Problems.List(), Page: p.health.page(), Lacks: lacks}
 	})
 	if err != nil {
 		return fmt.Errorf("answer questions about the health of this process: %w", err)
