@@ -14,6 +14,7 @@ var purePackages = []string{
 	"pkg/beat",
 	"pkg/oncall",
 	"internal/base/moment",
+	"internal/base/problem",
 	"internal/base/rotatext",
 	"internal/base/setting",
 	"internal/base/words",
