@@ -89,7 +89,7 @@ type commands struct {
 	Unack   unackCmd   `cmd:"" group:"oncall" help:"Undo an acknowledgement: reminders again."`
 	OnCall  onCallCmd  `cmd:"" group:"oncall" name:"oncall" help:"Show who is on call; swap turns, and set absences."`
 	Whom    whomCmd    `cmd:"" group:"oncall" help:"Show who would be notified of an outage, and when."`
-	Notify  notifyCmd  `cmd:"" group:"oncall" help:"Send a test notification from every node."`
+	Notify  notifyCmd  `cmd:"" group:"oncall" help:"Add a recipient, or send a test notification from every node."`
 	Alert   alertCmd   `cmd:"" group:"oncall" help:"Raise an alert: notify whoever is on call."`
 	Resolve resolveCmd `cmd:"" group:"oncall" help:"Close alerts."`
 

@@ -21,6 +21,7 @@ import (
 type notifyCmd struct {
 	Test       bool     `required:"" xor:"what" help:"Send a test notification."`
 	Drill      bool     `required:"" xor:"what" help:"Run the steps of one person, such as person/ann, as an outage would: until she acknowledges, or for 30 minutes."`
+	Add        bool     `required:"" xor:"what" help:"Add a recipient, and send it a test. Name a mail address, a URL, a channel and its URL, or only a channel, whose settings it asks for."`
 	Recipients []string `arg:"" optional:"" name:"recipient" help:"Whom to notify, such as ops@example.com, slack/ops, person/ann for all her steps, or rota/ops for those on call now. Default: everybody in alert.d and in the checks."`
 	From       []string `placeholder:"NODE" help:"Only this node sends them."`
 	JSON       bool     `name:"json" help:"Print as JSON."`
@@ -31,12 +32,17 @@ func (notifyCmd) Help() string {
 	return "Any node may have to notify people of an outage. So every node sends a test to every recipient: with three nodes, each gets three. Use --from to send only one.\n" +
 		"The exit code is 1 if a node can't reach a recipient. A node sends each recipient one test a minute at most.\n" +
 		"Only the person may start a drill, or an admin with the cluster key. Its exit code is 0 if she acknowledges, and no step has failed.\n\n" +
+		"    dmonitor notify --add https://ntfy.sh/your-topic\n" +
+		"    dmonitor notify --add telegram\n" +
 		"    dmonitor notify --test\n" +
 		"    dmonitor notify --drill person/ann"
 }
 
 // Run has every node send a test notification to each recipient.
 func (c notifyCmd) Run(a *app) error {
+	if c.Add {
+		return c.add(a)
+	}
 	if c.Drill {
 		return c.drill(a)
 	}
@@ -58,6 +64,11 @@ func (c notifyCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
+	return c.test(a, b, recipients)
+}
+
+// test has the nodes send their tests, and prints the results.
+func (c notifyCmd) test(a *app, b *bus.Bus, recipients []string) error {
 	nodes, err := c.nodes(a.ctx, b)
 	if err != nil {
 		return err
@@ -114,7 +125,7 @@ func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, er
 		all = oncall.Staff(catalog)
 	}
 	if len(all) == 0 {
-		hint := `create a file such as alert.d/you@example.com; if you have one, "dmonitor validate" says what is wrong with it`
+		hint := `run "dmonitor notify --add you@example.com"; if you have a file in alert.d, "dmonitor validate" says what is wrong with it`
 		return nil, hintError{errors.New("no recipient is configured, so nobody is notified"), hint}
 	}
 	if len(c.Recipients) == 0 {

@@ -37,7 +37,7 @@ const (
 	AuditSource    AuditKind = "source"    // target: the source that somebody has applied or dropped
 )
 
-// AuditAsFile is the detail of a check whose file was written for a person. The entry for the new file is then left out.
+// AuditAsFile is the detail of a change to a file that was made for a person. The entry for the edited file is then left out.
 const AuditAsFile = "as a file"
 
 // AuditKinds lists every kind.

@@ -26,7 +26,7 @@ var kinds = []row{
 	dutyKind.row(), callsKind.row(), repliesKind.row(), shiftsKind.row(), servedKind.row(), prunedKind.row(), drillKind.row(),
 	pageKind.row(), updateKind.row(), maintenanceKind.row(), departureKind.row(), subscribersKind.row(), mailingKind.row(),
 	spentKind.row(), feedKind.row(), certificateKind.row(), expiryKind.row(),
-	formatKind.row(), probersKind.row(), countedKind.row(),
+	formatKind.row(), probersKind.row(), countedKind.row(), welcomeKind.row(),
 
 	// A notification that waits. It stays until it is sent or given up. This share never makes way for another one.
 	{events.RecordWaiting, reckoned(lot{promisedWaiting, 1400})},
@@ -315,6 +315,14 @@ var (
 		life:       untilDeleted[[]string],
 		unreadable: isAbsent,
 		share:      oneRecord,
+	}
+	// How far the first steps on the web page are: a WelcomeStage.
+	welcomeKind = kind[string]{
+		name:       "welcome",
+		encoding:   verbatim[string](),
+		life:       untilDeleted[string],
+		unreadable: isAbsent,
+		share:      enforced(len(WelcomeBegun), "it is one word"),
 	}
 	// The counted time: see retention.Counter.
 	countedKind = kind[time.Time]{

@@ -66,6 +66,7 @@ func writeSamples(t *testing.T, b *bus.Bus) {
 		Expiry(b).Put(ctx, expiry.Record{Entries: []expiry.Entry{{}}}, 0),
 		Feed(b, "ann").Put(ctx, "<sealed>", 0),
 		NewFormats(b).Put(ctx, "fra", 7),
+		NewWelcome(b).Begin(ctx),
 		NewHeardOutages(b).Put(ctx, "o1"),
 		NewDiagnoses(b).Put(ctx, cause.Diagnosis{Check: sampleCheck, Outage: "o1", Symptom: "<slow>"}, 0, 0),
 		NewDiagnoses(b).Put(ctx, cause.Diagnosis{Check: sampleCheck}, 0, time.Hour),
@@ -172,6 +173,7 @@ func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 	note("replies")(Replies(b, "sms/ann").Get(ctx))
 	note("the conflicts")(Conflicts(b).Get(ctx))
 	note("the expiry")(Expiry(b).Get(ctx))
+	note("the first steps")(NewWelcome(b).Stage(ctx))
 	note("all formats")(NewFormats(b).All(ctx))
 	note("the remote probers")(NewProbers(raw).All(ctx))
 	note("heard outages")(NewHeardOutages(b).Records(ctx, func(outage string) { note("a heard outage")(outage) }))

@@ -92,6 +92,7 @@ type apiNotices struct {
 	Silences   []silenced         `json:"silences"`   // in force
 	Recipients []events.Recipient `json:"recipients"`
 	OnCall     []oncall.Present   `json:"on_call"` // in each rota
+	Forms      recipientForms     `json:"-"`
 	Lacks      []string           `json:"lacks,omitempty"`
 
 	titles map[events.Check]string // of alerts
@@ -142,6 +143,7 @@ type apiTrial struct {
 	Results    []events.TrialRow `json:"results"`
 	Recipients []string          `json:"recipients"` // who can get a test
 	People     []string          `json:"-"`          // who has steps
+	Forms      recipientForms    `json:"-"`
 }
 
 type apiAdd struct {

@@ -147,6 +147,8 @@ func (d *Dashboard) saved(w http.ResponseWriter, r *http.Request, who access.Per
 		to, text = editPath+"/"+c.String(), "Saved "+c.String()+". It is still paused."
 	case beat.Is(e.Stored.Definition.Run):
 		to, text = editPath+"/"+c.String(), "Saved "+c.String()+". Let the job request the address below."
+	case r.PostForm.Get("back") == "/": // The first steps go on there.
+		to = "/"
 	}
 	d.awaitBoard(r.Context(), c, e.Stored.Pause == nil)
 	r.PostForm.Set("back", to)

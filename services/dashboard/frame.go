@@ -115,7 +115,7 @@ func (f frame) Tabs() []tab {
 		{"Outages", "/outages", is("outages", "outage", "raise")},
 		{"Silences", "/silences", is("silences", "confirm")},
 		{"On call", "/oncall", is("oncall", "turn", "warning", "me")},
-		{"Notifications", "/notices", is("notices", "trial")},
+		{"Notifications", "/notices", is("notices", "trial", "recipients")},
 		{"Reports", "/reports", is("reports")},
 		{"Nodes", "/nodes", is("nodes")},
 		{"Status pages", incidentsPath, is("incidents")},

@@ -78,7 +78,7 @@ const noticesSince = 7 * 24 * time.Hour
 func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 	n := apiNotices{
 		Failed: []events.Delivery{}, Sent: []events.Delivery{}, Suppressed: []events.Remark{}, Queued: []queued{}, Silences: []silenced{},
-		Recipients: []events.Recipient{}, OnCall: []oncall.Present{},
+		Recipients: []events.Recipient{}, OnCall: []oncall.Present{}, Forms: d.recipientForms(r),
 	}
 	since := d.now().Add(-noticesSince)
 	var all reads

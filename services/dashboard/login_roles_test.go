@@ -76,6 +76,10 @@ func TestRolesOnForms(t *testing.T) {
 			{"/do/lift", "silence=one", onDB},
 			{"/do/notify", "recipient=nobody@example.com", everywhere},
 			{"/do/add", "host=db1", []string{"old"}},
+			{"/do/welcome", "back=/", everywhere},
+			{"/do/recipient", "address=ann@example.com", nil},
+			{"/do/recipient/remove", "recipient=ops@example.com", nil},
+			{"/do/url", "page=http://localhost", nil},
 		} {
 			fields, _ := url.ParseQuery(form.fields)
 			r := httptest.NewRequest(http.MethodPost, s.srv.URL+form.path, strings.NewReader(form.fields))

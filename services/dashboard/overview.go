@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -25,7 +26,9 @@ type overviewData struct {
 	Listed     []board.SharedWarning
 	OnCall     []oncall.Present
 	Recipients int
-	Senders    int  // of alerts
+	Senders    int // of alerts
+	Forms      recipientForms
+	stage      store.WelcomeStage
 	unread     bool // open outages may be missing
 }
 
@@ -34,7 +37,10 @@ func (o overviewData) Title() string { return o.Summary }
 
 func (d *Dashboard) overview(r *http.Request) (overviewData, error) {
 	var o overviewData
-	d.watch.withBoard(r.Context(), func(b *board.Board) { o = newOverview(b, searchOf(r), d.now()) })
+	ready := d.watch.withBoard(r.Context(), func(b *board.Board) { o = newOverview(b, searchOf(r), d.now()) })
+	if ready {
+		d.welcome(r, &o)
+	}
 	d.complete(&o.List, r)
 	return o, nil
 }

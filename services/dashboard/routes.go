@@ -26,6 +26,7 @@ const (
 	people                    // who have logged in, with any role
 	operators
 	editors
+	admins
 )
 
 // table returns all routes.
@@ -72,6 +73,10 @@ func (d *Dashboard) table() []route {
 		{post, "/do/add", operators, d.writesFiles(d.addChecks)},
 		{post, editPath, editors, personal(d.edit)},
 		{post, editPath + "/{host}/{test}", editors, personal(d.edit)},
+		{post, "/do/welcome", operators, personal(d.hideFirstSteps)},
+		{post, "/do/recipient", admins, d.changesFolder(d.addRecipient)},
+		{post, "/do/recipient/remove", admins, d.changesFolder(d.removeRecipient)},
+		{post, "/do/url", admins, d.changesFolder(d.storeLink)},
 
 		{get, "/login", strangers, plain(d.loginForm)},
 		{post, "/login", strangers, plain(d.login)},
@@ -128,12 +133,14 @@ func (d *Dashboard) admit(who audience, h handler) http.HandlerFunc {
 		return d.allowed(access.Operator, h.serve)
 	case editors:
 		return d.allowed(access.Editor, h.serve)
+	case admins:
+		return d.allowed(access.Admin, h.serve)
 	default:
 		return d.known(open)
 	}
 }
 
-// handler answers a request. Only those for people, operators and editors get the person who sent it.
+// handler answers a request. Only those for people, operators, editors and admins get the person who sent it.
 type handler interface {
 	serve(http.ResponseWriter, *http.Request, access.Person)
 }

@@ -74,6 +74,7 @@ func (t apiTrial) Undelivered() (n int) {
 
 func (d *Dashboard) trial(r *http.Request) (apiTrial, error) {
 	out := d.trials.results()
+	out.Forms = d.recipientForms(r)
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		out.Recipients = append(out.Recipients, b.Known().Everybody()...)
 		for _, p := range b.Known().Logins.People {

@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -25,9 +26,11 @@ const (
 	trialPause   = time.Minute // between two test notifications to one recipient
 	trialTimeout = time.Minute // for one test notification
 	maxTrials    = 8           // requests under way, and as many that wait
+
+	trialBusWait = 3 * time.Second // for a new recipient to arrive, or for a record to be stored
 )
 
-// trials sends the test notifications that people ask for. They don't go through the queue and leave no record, so nobody mistakes one for
+// trials sends the test notifications that people ask for. They don't go through the queue and leave no delivery, so nobody mistakes one for
 // the notification of an outage.
 type trials struct {
 	m    *Mailer
@@ -78,24 +81,59 @@ func (t *trials) answer(ctx context.Context, about events.Trial, answer func(eve
 	var mu sync.Mutex
 	left := len(about.Recipients)
 	answer(events.TrialResult{Node: t.m.node, Left: left})
-	known := t.m.recipients()
+	known := t.awaitRecipients(ctx, about.Recipients)
+	delivered := false
 	var sending sync.WaitGroup
 	for _, to := range about.Recipients {
 		sending.Go(func() {
 			r := events.TrialResult{Node: t.m.node, Recipient: to}
-			if slices.ContainsFunc(known, func(k string) bool { return events.SameRecipient(k, to) }) {
+			if isAmong(known, to) {
 				t.try(ctx, &r, about.By)
 			} else {
 				r.Failure, r.Remedy = "this node doesn't know the recipient yet", "Try again in a moment"
 			}
 			mu.Lock()
 			defer mu.Unlock()
+			delivered = delivered || r.Failure == ""
 			left--
 			r.Left = left
 			answer(r)
 		})
 	}
 	sending.Wait()
+	if delivered {
+		t.endWelcome(ctx)
+	}
+}
+
+func isAmong(recipients []string, one string) bool {
+	return slices.ContainsFunc(recipients, func(r string) bool { return events.SameRecipient(r, one) })
+}
+
+// awaitRecipients returns all recipients. The test for a new one may overtake its file, so it waits a moment for those that it lacks.
+func (t *trials) awaitRecipients(ctx context.Context, wanted []string) []string {
+	ctx, cancel := context.WithTimeout(ctx, trialBusWait)
+	defer cancel()
+	for {
+		known := t.m.recipients()
+		if !slices.ContainsFunc(wanted, func(to string) bool { return !isAmong(known, to) }) {
+			return known
+		}
+		select {
+		case <-ctx.Done():
+			return known
+		case <-time.After(trialBusWait / 30):
+		}
+	}
+}
+
+// endWelcome stores that a test was delivered, which ends the first steps on the web page.
+func (t *trials) endWelcome(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, trialBusWait)
+	defer cancel()
+	if err := store.NewWelcome(t.m.bus).End(ctx); err != nil {
+		t.m.log.Debug().Err(err).Msg("the web page may ask for another test notification")
+	}
 }
 
 // try sends one test notification, unless the recipient got one just now, and fills in the result.

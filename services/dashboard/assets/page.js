@@ -74,6 +74,7 @@ function replace(next) {
     const fresh = next.getElementById(part.id);
     const at = document.activeElement;
     if (!fresh || part.contains(at) && at.matches("input, select, textarea") || part.querySelector("a:active, button:active, summary:active")) continue;
+    if ("keep" in part.dataset && touched(part)) continue;
     for (const open of part.querySelectorAll("details[open]")) {
       const same = open.id && next.getElementById(open.id);
       if (same && touched(open)) same.replaceWith(open);
