@@ -19,10 +19,10 @@ const folderWait = time.Minute
 // recipientForms says which forms about recipients a reader gets.
 type recipientForms struct {
 	Admin     bool
-	Writable  bool     // this node may add recipients to its folder
-	Removable []string // recipients
-	Link      string   // the address to offer as url; empty: there is no offer
-	Failure   string   // why the last form was refused
+	Writable  bool // this node may add recipients to its folder
+	Removable []events.Recipient
+	Link      string // the address to offer as url; empty: there is no offer
+	Failure   string // why the last form was refused
 }
 
 func (d *Dashboard) notifyDesk() notifydesk.Desk {
@@ -42,7 +42,7 @@ func (d *Dashboard) recipientForms(r *http.Request) recipientForms {
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) { known = b.Known() })
 	for _, recipient := range known.Recipients {
 		if desk.CanRemove(recipient.Address) {
-			f.Removable = append(f.Removable, recipient.Address)
+			f.Removable = append(f.Removable, recipient)
 		}
 	}
 	linked := d.o.Page != nil && d.o.Page() != ""

@@ -21,11 +21,8 @@ func (o overviewData) FirstSteps() bool { return o.Empty() || o.stage == store.W
 // Tested reports whether the step of the test notification is done.
 func (o overviewData) Tested() bool { return o.Recipients > 0 && o.stage == store.WelcomeOver }
 
-// welcome adds the first steps to an overview. They begin when somebody logs in to an empty cluster, so an established one never gets them.
+// welcome adds the first steps to an overview. They begin when somebody looks at an empty cluster, so an established one never gets them.
 func (d *Dashboard) welcome(r *http.Request, o *overviewData) {
-	if d.who(r) == "" {
-		return
-	}
 	ctx, stop := context.WithTimeout(r.Context(), welcomeWait)
 	defer stop()
 	record := store.NewWelcome(d.bus)

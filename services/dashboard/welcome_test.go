@@ -48,6 +48,7 @@ func TestEstablishedClusterGetsNoFirstSteps(t *testing.T) {
 	t.Parallel()
 	s, _, tokens := peopleStage(t)
 	s.configure(www)
+	s.overviewWith(tokens["viewer"], "needs the role editor")
 	for range 2 { // The first look might begin them.
 		if strings.Contains(s.overviewWith(tokens["editor"], "/check/"), firstSteps) {
 			t.Error("a cluster with checks gets the first steps")

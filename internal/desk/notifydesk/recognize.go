@@ -36,7 +36,7 @@ func Recognize(ctx context.Context, text string) (destination.Destination, error
 				"certificate; in a container, localhost is the container itself. Or write"
 		}
 	}
-	return to, refusal.Newf(refusal.Invalid, `%s the channel before the URL, as in "webhook https://example.com/hook"; a URL is enough for %s`,
+	return to, refusal.Newf(refusal.Invalid, `%s the channel before the URL, with a space between them: one of %s`,
 		why, strings.Join(destination.URLChannels, ", "))
 }
 

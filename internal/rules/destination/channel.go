@@ -56,7 +56,7 @@ func (d Destination) NtfyHealth() string {
 	if err != nil || !isTopic(u) || topic.FindString(u.Path) != u.Path {
 		return ""
 	}
-	return (&url.URL{Scheme: u.Scheme, User: u.User, Host: u.Host, Path: "/v1/health"}).String()
+	return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: "/v1/health"}).String()
 }
 
 // Complete reports whether the destination needs no further settings.
