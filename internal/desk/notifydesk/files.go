@@ -3,12 +3,14 @@ package notifydesk
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
@@ -36,22 +38,20 @@ func (d Desk) create(file string, content []byte, record func() error) error {
 		}
 		defer removeIfEmpty(dir)
 	}
-	hidden, err := os.CreateTemp(filepath.Dir(file), ".new")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(hidden.Name())
-	_, err = hidden.Write(content)
-	if err := errors.Join(err, d.letServiceRead(hidden, len(content) > 0), hidden.Sync(), hidden.Close()); err != nil {
-		return err
-	}
-	if err := record(); err != nil {
-		return err
-	}
-	if exists(file) {
-		return fmt.Errorf("create %s: %w", file, os.ErrExist)
-	}
-	return os.Rename(hidden.Name(), file)
+	return folder.ReplaceWith(file, func(w io.Writer) error {
+		hidden := w.(*os.File) // It needs its group before the node sees it.
+		_, err := hidden.Write(content)
+		if err := errors.Join(err, d.letServiceRead(hidden, len(content) > 0)); err != nil {
+			return err
+		}
+		if err := record(); err != nil {
+			return err
+		}
+		if exists(file) {
+			return fmt.Errorf("create %s: %w", file, os.ErrExist)
+		}
+		return nil
+	})
 }
 
 // letServiceRead opens a file that only its owner can read as far as the service needs.
