@@ -202,6 +202,10 @@ func (h *home) firstSteps(b *tab) {
 func (h *home) commands(b *tab, node string) {
 	h.command("1 OK; 1 of 1 node up", "status")
 	h.command(node, "nodes")
+	const visit = `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET / HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; head -n 1 <&3`
+	if got := rig.Docker(h.t, "exec", h.name, "bash", "-c", visit); !strings.Contains(got, "303") {
+		h.t.Errorf("on loopback, a stranger gets %s; want the login", got)
+	}
 	h.command("ntfy", "notify", "--add", h.topic+"-bob")
 	beat := h.command(h.page()+`/ping/\w+/backup`, "add", "nas", "backup", "--expect", "every 1h")
 	rig.Until(h.t, "the beat is taken", func() bool { return strings.HasPrefix(bodyAt(strings.Replace(beat, "nas.test", h.address, 1)), "OK") })

@@ -35,7 +35,7 @@ func Init(e *proc.Env, log zerolog.Logger) error {
 	if err := provideKey(e, s, log); err != nil {
 		return err
 	}
-	if err := provideAdmin(e, log); err != nil {
+	if err := provideAdmin(e, s, log); err != nil {
 		if !s.exists() {
 			return err
 		}
@@ -80,6 +80,9 @@ const sealedMark = "dmonitor-sealed-1."
 // hasEncryptedRecords reports whether a node with a key has used a data folder: such a node encrypts the versions of its files. It reads the
 // stream's files, because the bus can't start before it has its key.
 func hasEncryptedRecords(data string) (bool, error) {
+	if _, err := os.ReadDir(data); err != nil && !errors.Is(err, fs.ErrNotExist) { // Glob would find nothing there.
+		return false, err
+	}
 	dir := os.DirFS(data)
 	blocks, _ := fs.Glob(dir, "*/jetstream/*/streams/"+events.StreamRecords+"/msgs/*.blk") // The pattern is valid.
 	for _, name := range blocks {
@@ -95,11 +98,14 @@ func hasEncryptedRecords(data string) (bool, error) {
 }
 
 // provideAdmin creates an admin, unless any source has one, or another node may.
-func provideAdmin(e *proc.Env, log zerolog.Logger) error {
+func provideAdmin(e *proc.Env, s state, log zerolog.Logger) error {
 	if HasOtherNodes(e) {
 		return nil
 	}
 	own, _ := confdir.Read(os.DirFS(e.Config), e.Defaults()) // The scheduler reports its problems.
+	if s.exists() && own.Empty() {
+		return nil // Its volume may be missing. With a new file, all others would look as if somebody had removed them.
+	}
 	people := own.Logins.People
 	sources, _ := bus.RememberedIn(e.Data) // none before the first start
 	for _, c := range sources {

@@ -67,6 +67,8 @@ func TestInit(t *testing.T) {
 		"admin is a viewer":           {files{"etc/people.d/admin": "role: viewer\n"}, "etc/cluster.key var/init.json", ""},
 		"one of three":                {files{"etc/cluster.key": key.New(), "etc/nodes.txt": threeNodes}, "var/init.json", ""},
 		"one of three, without a key": {files{"etc/nodes.txt": threeNodes}, "", "copy the file"},
+		"the folder was emptied":      {files{"etc/cluster.key": key.New(), "var/init.json": initialised}, "", ""},
+		"the data can't be read":      {files{"var": ""}, "", "not a directory"},
 		"the key is lost":             {files{"var/init.json": initialised}, "", "put the key back"},
 		"the name is lost":            {files{"var/init.json": "{"}, "", "is damaged"},
 	} {
