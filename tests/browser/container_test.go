@@ -157,6 +157,8 @@ func TestContainer(t *testing.T) {
 	if push := h.awaitPush("DOWN"); !strings.Contains(push, h.page()) {
 		t.Error("the push has no link to the web page")
 	}
+	b.open(h.page())
+	b.says("#open", "Notified") // A node that is killed before it has stored that sends the push again.
 	node := rig.Docker(t, "inspect", "-f", "{{.Config.Hostname}}", h.name)
 
 	rig.Docker(t, "rm", "-f", h.name)
