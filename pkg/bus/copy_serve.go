@@ -10,19 +10,23 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+// farPageBytes limits a page for an operator or a tool. Their machine may be far from the node, and its pings wait behind a page, too.
+const farPageBytes = 2 * replica.Window
+
 // direct answers a direct read of a command, or of a service that runs on its own. The member that it is connected to chooses the copy.
 func (c client) direct(ctx context.Context, stream string, req directReq) directAnswers {
-	const wait = 2 * pageWait                // The member may have to ask others.
-	if c.kind == events.CredentialOperator { // Her machine may be far from the node, and its pings wait behind a page, too.
-		req.MaxBytes = min(req.MaxBytes, 2*replica.Window)
+	const wait = 2 * pageWait // The member may have to ask others.
+	if c.kind == events.CredentialOperator {
+		req.MaxBytes = min(req.MaxBytes, farPageBytes)
 	}
 	usual := c.askDirect(ctx, c.stores, c.api()+"DIRECT.GET."+stream, req, wait)
 	node := c.stores.ConnectedServerName()
-	if c.kind == events.CredentialOperator || node == "" { // For an operator, the usual subject leads to replica.Best.
+	if c.api() != events.JetStreamAPI || node == "" { // The subjects of operators and readers lead to their member anyway.
 		return usual
 	}
 	return func(yield func(*nats.Msg, error) bool) {
@@ -99,25 +103,35 @@ func (m *member) serveRead(stream string, request *nats.Msg) {
 	case request.Subject == replica.IfCurrent(m.o.Node, stream):
 		_ = request.RespondMsg(&nats.Msg{Header: nats.Header{"Status": {"409"}, headerBehind: {strconv.FormatUint(own.Last, 10)}}})
 	case json.Unmarshal(request.Data, &req) != nil:
-		_ = request.RespondMsg(statusMessage("408", "Malformed Request"))
+		m.relay(request, statusOnly("408", "Malformed Request"))
 	default:
 		req.Batch = min(req.Batch, maxAnswers-1) // They must fit an inbox, with the status at their end.
-		relay(m.readBest(ctx, m.clientsPace, stream, req, own), request)
+		m.relay(request, m.readForClient(ctx, stream, req, own))
 	}
+}
+
+// readForClient returns the answers to a read: one at least. An error becomes a status at their end.
+func (m *member) readForClient(ctx context.Context, stream string, req directReq, own embed.Readable) []*nats.Msg {
+	page, err := collect(m.readBest(ctx, m.clientsPace, stream, req, own))
+	switch {
+	case errors.Is(err, nats.ErrNoResponders):
+		return append(page, statusOnly("503", "No Responders")...)
+	case err != nil, len(page) == 0:
+		return append(page, statusOnly("504", "no node with a complete copy has answered")...)
+	}
+	return page
 }
 
 // relay sends answers to whoever has made a request.
-func relay(answers directAnswers, request *nats.Msg) {
-	for msg, err := range answers {
-		if errors.Is(err, nats.ErrNoResponders) {
-			msg = statusMessage("503", "No Responders")
-		} else if err != nil {
-			msg = statusMessage("504", "no node with a complete copy has answered")
-		}
-		_ = request.RespondMsg(&nats.Msg{Header: msg.Header, Data: msg.Data})
+func (m *member) relay(request *nats.Msg, answers []*nats.Msg) {
+	if request.Reply == "" {
+		return
+	}
+	if err := replica.Reply(m.srv, request.Reply, answers); err != nil {
+		m.log.Debug().Err(err).Msgf("can't answer a request on %s", request.Subject)
 	}
 }
 
-func statusMessage(status, description string) *nats.Msg {
-	return &nats.Msg{Header: nats.Header{"Status": {status}, "Description": {description}}}
+func statusOnly(status, description string) []*nats.Msg {
+	return []*nats.Msg{{Header: nats.Header{"Status": {status}, "Description": {description}}}}
 }

@@ -54,17 +54,21 @@ type directReq struct {
 	Last      string     `json:"last_by_subj,omitempty"` // the last message of a pattern; only for readOne
 	MultiLast []string   `json:"multi_last,omitempty"`   // the last message of every subject of some patterns
 	UpTo      uint64     `json:"up_to_seq,omitempty"`
-	// Only operators' own tools send these two. A member passes them on.
+	// Only other people's tools send these two. A member passes them on.
 	UpToTime  *time.Time `json:"up_to_time,omitempty"`
 	NoHeaders bool       `json:"no_hdr,omitempty"`
 }
 
 // api returns the prefix of JetStream's API for this process.
 func (b *Bus) api() string {
-	if b.kind == events.CredentialOperator {
+	switch b.kind {
+	case events.CredentialOperator:
 		return events.OperatorAPI
+	case events.CredentialReader:
+		return events.SubjectRead + b.name + "."
+	default:
+		return events.JetStreamAPI
 	}
-	return events.JetStreamAPI
 }
 
 // readDirect reads page after page. If the member that answers dies, or a message is lost, the page breaks off, and readDirect

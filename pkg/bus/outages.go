@@ -50,7 +50,7 @@ func (b *Bus) Propose(ctx context.Context, o events.Outage, last uint64) (uint64
 // the last event, because the next proposal must follow it. LastOutage asks the log's leader first. Without a leader any member
 // with a copy answers, which may lag behind.
 func (b *Bus) LastOutage(ctx context.Context, c events.Check) (Committed, error) {
-	if b.kind != events.CredentialOperator { // Operators may not ask the leader.
+	if b.api() == events.JetStreamAPI { // Operators and readers may not ask the leader.
 		m, err := b.lastFromLeader(ctx, events.StreamOutages, events.ProposeFilter(c))
 		if errors.Is(err, ErrNotFound) {
 			return Committed{}, err

@@ -12,7 +12,7 @@ const (
 	CredentialNode CredentialKind = "node"
 	// CredentialProber is for a remote prober. It gets jobs and publishes results and traces, only under its own name.
 	CredentialProber CredentialKind = "prober"
-	// CredentialReader is for a tool that subscribes to outages.
+	// CredentialReader is for a tool that subscribes to outages, and reads those that it has missed.
 	CredentialReader CredentialKind = "reader"
 	// CredentialOperator is for a person who uses the command line.
 	CredentialOperator CredentialKind = "operator"
@@ -47,6 +47,8 @@ const (
 	SubjectOnCall  = "_dmonitor.oncall." // + <operator>: a request for a swap or an absence; one node answers
 	SubjectDrill   = "_dmonitor.drill."  // + <operator>: a request to start or acknowledge a drill; one node answers
 
+	SubjectRead = "_dmonitor.read." // + <reader>.<call of JetStream's API>: a tool reads StreamOutages; the node that it is connected to answers
+
 	SubjectAudience = "_dmonitor.audience." // + <operator>: a status page; one node answers with the number of its subscribers
 
 	SubjectAlertDesk = "_dmonitor.alert." // + <operator>: a request to raise or close an alert; one node answers
@@ -60,8 +62,8 @@ const (
 	SubjectInboundAsk = "_dmonitor.inbound.ask" // each node answers with its address, and with when it last heard each sender of alerts
 )
 
-// JetStream's API has two prefixes: JetStreamAPI for members and nodes, and OperatorAPI for the calls that operators may make. Operators
-// have an account of their own, and OperatorAPI leads from there to the account with the logs.
+// JetStream's API has two prefixes: JetStreamAPI for members and nodes, and OperatorAPI for the calls that operators may make. Each operator
+// has an account of her own, and OperatorAPI leads from there to the account with the logs.
 const (
 	JetStreamAPI = "$JS.API."
 	OperatorAPI  = "_dmonitor.api."
@@ -87,7 +89,8 @@ func Rights(kind CredentialKind, name string) (publish, subscribe []string) {
 		return []string{NodeResults(name), SubjectTraces + name + ".>", PresenceSubject(name)},
 			[]string{JobsSubject(name), AllConfirm, PresenceSubject(name)}
 	case CredentialReader:
-		return nil, []string{AllOutages}
+		return []string{SubjectRead + name + ".DIRECT.GET." + StreamOutages, SubjectRead + name + ".STREAM.INFO." + StreamOutages},
+			[]string{AllOutages, InboxPrefix(kind, name) + ".>"}
 	case CredentialOperator:
 		return append(operatorRequests(), SubjectDo+name, SubjectTrial+name, SubjectAccept+name, SubjectIncident+name, SubjectOnCall+name, SubjectAlertDesk+name,
 				SubjectDrill+name, SubjectAudience+name),

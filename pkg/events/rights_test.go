@@ -85,6 +85,13 @@ func TestRights(t *testing.T) {
 		{"_INBOX.abc.def", "n", "n"},
 		{events.InboxPrefix(events.CredentialOperator, "osaka-1") + ".abc", "n", "no"},
 		{events.InboxPrefix(events.CredentialOperator, "bob") + ".abc", "n", "n"},
+		{events.InboxPrefix(events.CredentialReader, "osaka-1") + ".abc", "n", "nr"},
+		{events.InboxPrefix(events.CredentialReader, "bob") + ".abc", "n", "n"},
+		{events.SubjectRead + "osaka-1.DIRECT.GET.OUTAGES", "nr", "n"},
+		{events.SubjectRead + "osaka-1.STREAM.INFO.OUTAGES", "nr", "n"},
+		{events.SubjectRead + "osaka-1.DIRECT.GET.KV_CONFIG", "n", "n"},
+		{events.SubjectRead + "osaka-1.CONSUMER.CREATE.OUTAGES", "n", "n"},
+		{events.SubjectRead + "bob.DIRECT.GET.OUTAGES", "n", "n"},
 		{"dmonitor.>", "n", "n"},
 		{">", "n", "n"},
 	} {

@@ -47,7 +47,7 @@ var subjects = map[string]string{
 	"SubjectSpent": events.SubjectSpent, "SubjectSpentTell": events.SubjectSpentTell,
 	"SubjectIncident": events.SubjectIncident, "SubjectUpdated": events.SubjectUpdated, "SubjectOnCall": events.SubjectOnCall,
 	"SubjectAlertDesk": events.SubjectAlertDesk, "SubjectAlerts": events.SubjectAlerts, "SubjectDrill": events.SubjectDrill,
-	"SubjectAudience": events.SubjectAudience,
+	"SubjectAudience": events.SubjectAudience, "SubjectRead": events.SubjectRead,
 }
 
 // may has the rights of each kind of credential, written independently of the code: first what it may publish, then what it
@@ -58,7 +58,10 @@ var may = map[events.CredentialKind][2][]string{
 		{"dmonitor.results.tokyo-1.>", "dmonitor.traces.tokyo-1.>", "dmonitor.presence.tokyo-1"},
 		{"dmonitor.jobs.tokyo-1", "dmonitor.confirm.>", "dmonitor.presence.tokyo-1"},
 	},
-	events.CredentialReader: {{}, {"dmonitor.outages.>"}},
+	events.CredentialReader: {
+		{"_dmonitor.read.tokyo-1.DIRECT.GET.OUTAGES", "_dmonitor.read.tokyo-1.STREAM.INFO.OUTAGES"},
+		{"dmonitor.outages.>", "_INBOX_reader_tokyo-1.>"},
+	},
 	events.CredentialOperator: {
 		{
 			"_dmonitor.members", "_dmonitor.forget.*", "_dmonitor.do.tokyo-1", "_dmonitor.trial.tokyo-1", "_dmonitor.accept.tokyo-1", "_dmonitor.hours", "_dmonitor.health", "_dmonitor.states", "_dmonitor.api.STREAM.INFO.NOTICES",
@@ -111,7 +114,8 @@ func tried() (all []string) {
 			"STREAM.CREATE", "STREAM.UPDATE", "STREAM.DELETE", "STREAM.PURGE", "STREAM.INFO", "STREAM.MSG.GET", "STREAM.MSG.DELETE", "STREAM.SNAPSHOT",
 			"STREAM.LEADER.STEPDOWN", "STREAM.PEER.REMOVE", "CONSUMER.NAMES", "DIRECT.GET",
 		} {
-			all = append(all, "$JS.API."+call+"."+stream, "_dmonitor.api."+call+"."+stream)
+			all = append(all, "$JS.API."+call+"."+stream, "_dmonitor.api."+call+"."+stream,
+				"_dmonitor.read.tokyo-1."+call+"."+stream, "_dmonitor.read.other."+call+"."+stream)
 		}
 		all = append(all, "$JS.API.CONSUMER.CREATE."+stream, "$JS.API.CONSUMER.CREATE."+stream+".x", "$JS.API.CONSUMER.CREATE."+stream+".x.dmonitor.results.>",
 			"$JS.API.CONSUMER.DELETE."+stream+".x", "$JS.API.CONSUMER.MSG.NEXT."+stream+".x", "$JS.API.DIRECT.GET."+stream+".dmonitor.x",
@@ -120,7 +124,8 @@ func tried() (all []string) {
 	return append(all, "$JS.API.INFO", "$JS.API.STREAM.NAMES", "$JS.API.SERVER.REMOVE", "$JS.API.META.LEADER.STEPDOWN", "$JS.API.ACCOUNT.PURGE.X",
 		"$KV.CONFIG.n0", "$KV.LEASES.scheduler", "$SYS.REQ.SERVER.PING", "$SYS.REQ.USER.INFO", "$SYS.ACCOUNT.$G.CONNECT", "$NRG.V.x", "$JSC.SYNC.x",
 		"$MQTT.sub.x", "_R_.x", "_GR_.x", "anything", "dmonitor", "_dmonitor.defaults", "_dmonitor.tryout", "_dmonitor.hangs",
-		"_dmonitor.copy.stored.OUTAGES", "_dmonitor.copy.n1.own.OUTAGES", "_dmonitor.copy.n1.current.OUTAGES", "_dmonitor.copy.n1.best.OUTAGES")
+		"_dmonitor.copy.stored.OUTAGES", "_dmonitor.copy.n1.own.OUTAGES", "_dmonitor.copy.n1.current.OUTAGES", "_dmonitor.copy.n1.best.OUTAGES",
+		"_dmonitor.copy.n1.tool.tokyo-1.DIRECT.GET.OUTAGES", "_INBOX_reader_tokyo-1.abc", "_INBOX_reader_other.abc")
 }
 
 // patterns returns further subscriptions to try.
@@ -214,6 +219,9 @@ func (s *rightsStage) publishes(t *testing.T, c *key.Creds) {
 		}
 		if stream, ok := strings.CutPrefix(subject, "_dmonitor.copy.n1.best."); ok && c.Kind == events.CredentialOperator {
 			subject = "_dmonitor.api.DIRECT.GET." + stream // the same; her member chooses the copy
+		}
+		if rest, ok := strings.CutPrefix(subject, "_dmonitor.copy.n1.tool."); ok && c.Kind == events.CredentialReader {
+			subject = "_dmonitor.read." + rest // its name in the reader's account
 		}
 		if !withinAny(subject, allowed) {
 			t.Errorf("something arrived on %s", subject)

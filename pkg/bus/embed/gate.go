@@ -29,6 +29,7 @@ type gate struct {
 	system string     // public key of this process's own user of the system account
 	ns     *server.Server
 	says   *throttle
+	making sync.Mutex // held while an account gets its imports
 
 	mu      sync.Mutex
 	in      map[uint64]key.Credential // credentials of the clients that were accepted, by the server's number of the connection
@@ -88,11 +89,9 @@ func (g *gate) Check(c server.ClientAuthentication) bool {
 		return false
 	}
 	u := &server.User{Username: string(cred.Kind) + "." + cred.Name, Permissions: permissions(events.Rights(cred.Kind, cred.Name))}
-	if cred.Kind == events.CredentialOperator {
-		if u.Account, err = g.ns.LookupAccount(operatorAccount); err != nil {
-			g.log.Error().Err(err).Msg("there is no account for operators")
-			return false
-		}
+	if u.Account, err = g.accountOf(cred.Kind, cred.Name); err != nil {
+		g.log.Error().Err(err).Msgf("can't make an account for %s %s", cred.Kind, cred.Name)
+		return false
 	}
 	if first { // each deadline starts a timer that nothing stops
 		u.ConnectionDeadline = cred.Expires

@@ -1,5 +1,5 @@
-// Package replica has what the bus and its embedded server must agree on to reach one node's copy of a stream: the subjects, and how
-// much bulk data may be on a line. Only our own processes use these subjects.
+// Package replica has what the bus and its embedded server must agree on to reach one node's copy of a stream: the subjects, the form of
+// the answers, and how much bulk data may be on a line. Only our own processes use these subjects.
 package replica
 
 import "time"
@@ -14,6 +14,9 @@ func IfCurrent(node, stream string) string { return prefix + node + ".current." 
 
 // Best returns the subject on which a node answers direct reads from the copy that it would read itself.
 func Best(node, stream string) string { return prefix + node + ".best." + stream }
+
+// Tools returns what takes the place of events.SubjectRead in the requests of the tools that are connected to a node.
+func Tools(node string) string { return prefix + node + ".tool." }
 
 // Stored returns the subject on which a writer sends all nodes the sequence that it has just got in a stream.
 func Stored(stream string) string { return prefix + "stored." + stream }

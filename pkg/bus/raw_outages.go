@@ -1,0 +1,46 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// OutagesEnd returns the sequence of the last event of any outage, and when it was stored; zeros if there is none.
+func (r Raw) OutagesEnd(ctx context.Context) (seq uint64, at time.Time, err error) {
+	m, err := r.b.readOne(ctx, events.StreamOutages, directReq{Last: events.AllPropose})
+	if errors.Is(err, ErrNotFound) {
+		err = nil
+	}
+	return m.seq, m.time, err
+}
+
+// OutagesAfter calls handle for each event after the one that was stored with a sequence at a time; after sequence 0, for all.
+//
+// That event may be gone: it has expired, or an older backup was restored, and other events get its sequence and those before it. Then
+// handle gets the events that were stored later.
+func (r Raw) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle func(Committed)) (gone bool, err error) {
+	if seq > 0 {
+		m, err := r.b.readOne(ctx, events.StreamOutages, directReq{Seq: seq})
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return false, err
+		}
+		gone = !m.time.Equal(at)
+	}
+	req := directReq{Seq: seq + 1, Next: events.AllPropose}
+	if gone {
+		req = directReq{Start: new(at.Add(time.Nanosecond)), Next: events.AllPropose}
+	}
+	return gone, r.b.readDirect(ctx, events.StreamOutages, req, func(m stored) error {
+		c, known, err := outageLog.decode(m)
+		if err != nil {
+			return r.b.passOver(m, err)
+		}
+		if known {
+			handle(c)
+		}
+		return nil
+	})
+}
