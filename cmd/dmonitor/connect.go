@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -50,7 +51,7 @@ func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) 
 		o.URL = "nats://" + dialable(e.ClientListen)
 	}
 	if e.BusCreds != "" {
-		err = a.fitToAsk(e.BusCreds, time.Now())
+		err = a.fitToAsk(e.BusCreds, kind, time.Now())
 	} else {
 		o.Key, err = keySource(&e)
 	}
@@ -65,12 +66,33 @@ func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) 
 		return nil, e, hintError{fmt.Errorf("%w at %s: %w", errBusGone, o.URL, err), whyNot(err, o, e)}
 	}
 	there.Store(true)
+	if kind == events.CredentialReader { // It may not ask for the time.
+		return b, e, nil
+	}
 	warned := a.clockAhead != 0 // Some commands connect twice.
 	a.clockAhead = bus.RawOf(b).ClockAhead(a.ctx)
 	if a.clockAhead != 0 && !warned {
 		fmt.Fprintln(a.stderr, "warning: "+clockWarning(a.clockAhead))
 	}
 	return b, e, nil
+}
+
+// isReader reports whether DMONITOR_BUS_CREDS names a reader's credentials. If they can't be read, connecting says why.
+func (a *app) isReader() bool {
+	e, err := a.env()
+	if err != nil || e.BusCreds == "" {
+		return false
+	}
+	c, err := key.OpenCreds(e.BusCreds)
+	return err == nil && c.Kind == events.CredentialReader
+}
+
+// credsCommand returns the command that makes a file for a connection of this kind.
+func credsCommand(kind events.CredentialKind) string {
+	if kind == events.CredentialReader {
+		return "dmonitor creds reader NAME"
+	}
+	return "dmonitor creds operator NAME"
 }
 
 // now returns the cluster's time once the command is connected, and this machine's until then.
@@ -94,9 +116,9 @@ func keySource(e *proc.Env) (key.Source, error) {
 }
 
 // fitToAsk returns the reason why credentials can't work. The bus would refuse them without a reason. It warns if they expire soon.
-func (a *app) fitToAsk(file string, now time.Time) error {
+func (a *app) fitToAsk(file string, kind events.CredentialKind, now time.Time) error {
 	c, err := key.OpenCreds(file)
-	again := "create new ones on a node: dmonitor creds operator NAME -o FILE"
+	again := "create new ones on a node: " + credsCommand(kind) + " -o FILE"
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return hintError{fmt.Errorf("%w: DMONITOR_BUS_CREDS: %w", errBusGone, err), "run the command as the owner of the file"}
@@ -104,7 +126,7 @@ func (a *app) fitToAsk(file string, now time.Time) error {
 		return hintError{fmt.Errorf("%w: DMONITOR_BUS_CREDS: %w", errBusGone, err), again}
 	case !c.Expires.IsZero() && !now.Before(c.Expires):
 		return hintError{fmt.Errorf("%w: DMONITOR_BUS_CREDS: the credentials %s expired on %s", errBusGone, file, moment(c.Expires)), again}
-	case c.Kind != events.CredentialOperator && c.Kind != events.CredentialNode:
+	case !slices.Contains([]events.CredentialKind{kind, events.CredentialOperator, events.CredentialNode}, c.Kind):
 		return hintError{
 			fmt.Errorf("%w: DMONITOR_BUS_CREDS: %s has %s credentials; this command needs operator credentials", errBusGone, file, c.Kind), again,
 		}
@@ -127,7 +149,7 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 	case strings.Contains(err.Error(), "route port"):
 		return "this port is for the other nodes; clients use another one, 4222 by default"
 	case errors.Is(err, key.ErrOtherKey) && o.Creds != "":
-		return "the credentials are of another cluster, or of an old cluster key: create new ones on a node (dmonitor creds operator NAME)"
+		return "the credentials are of another cluster, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, key.ErrOtherKey):
 		return "the cluster key here differs from that of the node: copy the same cluster.key to every node"
 	case errors.Is(err, nats.ErrSecureConnWanted):
@@ -137,7 +159,7 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 		return "the node has a cluster key, but there is none at " + path + ": set DMONITOR_CONFIG or DMONITOR_KEY_FILE, " +
 			"run the command on the node, or set DMONITOR_BUS_CREDS (dmonitor creds operator NAME)"
 	case errors.Is(err, nats.ErrAuthorization) && o.Creds != "":
-		return "the credentials are revoked, or of an old cluster key: create new ones on a node (dmonitor creds operator NAME)"
+		return "the credentials are revoked, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):
 		return "the node refused the connection; its log has the reason"
 	default:

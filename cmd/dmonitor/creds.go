@@ -123,7 +123,8 @@ func nextWith(kind events.CredentialKind) string {
 	case events.CredentialOperator:
 		return "DMONITOR_BUS_URL=nats://NODE:4222 DMONITOR_BUS_CREDS=FILE dmonitor status"
 	default:
-		return "configure the file in the tool twice: as NATS credentials and as CA certificate"
+		return "DMONITOR_BUS_URL=nats://NODE:4222 DMONITOR_BUS_CREDS=FILE dmonitor outages --follow --json\n" +
+			"or configure the file in the tool twice: as NATS credentials and as CA certificate"
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/follow"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -18,16 +19,19 @@ import (
 )
 
 type outagesCmd struct {
-	Pattern string        `arg:"" optional:"" help:"Only these checks: HOST/TEST or HOST, both perhaps with the wildcards * and ?, or a group: @web."`
-	Follow  bool          `short:"f" help:"Then print new events as they happen."`
-	Since   time.Duration `default:"7d" help:"Period to list (default: ${default})."`
-	JSON    bool          `name:"json" help:"Print events as JSON, one per line."`
+	Pattern string           `arg:"" optional:"" help:"Only these checks: HOST/TEST or HOST, both perhaps with the wildcards * and ?, or a group: @web."`
+	Follow  bool             `short:"f" help:"Then print new events as they happen."`
+	Since   time.Duration    `default:"7d" help:"Period to list (default: ${default})."`
+	After   *follow.Position `placeholder:"POSITION" help:"Instead of a period, print the events after the one with this position, which --json prints. 0: all events."`
+	JSON    bool             `name:"json" help:"Print events as JSON, one per line."`
 }
 
 func (outagesCmd) Help() string {
 	return "To see the last week, or each outage as it happens:\n\n" +
 		"    dmonitor outages --since 7d\n" +
-		"    dmonitor outages --follow"
+		"    dmonitor outages --follow\n\n" +
+		"A program needs only a reader's credentials, and goes on after the last event that it has handled:\n\n" +
+		"    dmonitor outages --follow --json --after 42@2026-03-14T12:00:00.14Z"
 }
 
 func (c outagesCmd) Run(a *app) error {
@@ -36,15 +40,24 @@ func (c outagesCmd) Run(a *app) error {
 			return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 		}
 	}
-	b, _, err := a.connect()
+	kind := events.CredentialOperator
+	reader := a.isReader()
+	if reader {
+		kind = events.CredentialReader
+	}
+	if reader && strings.HasPrefix(c.Pattern, "@") {
+		return fmt.Errorf("%w: a reader's credentials can't look up a group; name the hosts, such as '*.example.com'", proc.ErrUsage)
+	}
+	b, _, err := a.connectAs(kind)
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
 	ctx, cancel := context.WithTimeout(a.ctx, logTimeout)
 	defer cancel()
-	if c.JSON || c.Follow {
-		return c.printEvents(ctx, a, b)
+	wantsEvents := c.JSON || c.Follow || c.After != nil
+	if wantsEvents || reader {
+		return c.printEvents(ctx, a, b, reader)
 	}
 	all, err := view.Outages(ctx, b, view.OutageFilter{Pattern: c.Pattern, Since: a.now().Add(-c.Since)})
 	if err != nil {
@@ -74,40 +87,50 @@ func refreshWhere(ctx context.Context, b *bus.Bus, history []bus.Committed, matc
 }
 
 // printEvents prints the log, and follows it if that is wanted.
-func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus) error {
+func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus, reader bool) error {
 	matches, err := view.Matcher(ctx, b, c.Pattern)
 	if err != nil {
 		return unmatched(c.Pattern, err)
 	}
-	var follow *follower
-	if c.Follow { // It subscribes before it reads the history, so that it misses nothing in between.
-		if follow, err = newFollower(b); err != nil {
-			return err
+	f := &follow.Follower{
+		Bus:  b,
+		Warn: func(text string) { fmt.Fprintln(a.stderr, text) },
+		Show: func(o bus.Committed) {
+			if matches(o.Check) {
+				c.printEvent(a.stdout, o)
+			}
+		},
+	}
+	if c.After != nil {
+		f.Last = *c.After
+	} else {
+		history, err := f.Since(ctx, a.now().Add(-c.Since))
+		if err != nil {
+			return outagesUnread(err)
+		}
+		if !reader && refreshWhere(ctx, b, history, matches) != nil {
+			fmt.Fprintln(a.stderr, diagnosesUnread)
+		}
+		for _, o := range history {
+			f.Show(o)
 		}
 	}
-	var history []bus.Committed
-	err = b.Outages(ctx, a.now().Add(-c.Since), func(o bus.Committed) error {
-		history = append(history, o)
-		return nil
-	})
+	if c.Follow {
+		err = f.Run(a.ctx)
+	} else if c.After != nil {
+		err = f.CatchUp(a.ctx)
+	}
 	if err != nil {
-		return logGone(fmt.Errorf("read the outages: %w", err))
+		return outagesUnread(err)
 	}
-	if refreshWhere(ctx, b, history, matches) != nil {
-		fmt.Fprintln(a.stderr, diagnosesUnread)
+	return nil
+}
+
+func outagesUnread(err error) error {
+	if errors.Is(err, follow.ErrOlderNode) {
+		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
-	show := func(o bus.Committed) {
-		if matches(o.Check) {
-			c.printEvent(a.stdout, o)
-		}
-	}
-	for _, o := range history {
-		show(o)
-	}
-	if follow == nil {
-		return nil
-	}
-	return follow.run(a.ctx, history, show)
+	return logGone(fmt.Errorf("read the outages: %w", err))
 }
 
 // unmatched returns the error for a command that couldn't read what a pattern matches.
@@ -118,9 +141,15 @@ func unmatched(pattern string, err error) error {
 	return logGone(err)
 }
 
+// placedEvent is a line of --json.
+type placedEvent struct {
+	events.Outage
+	Position string `json:"position"` // for --after
+}
+
 func (c outagesCmd) printEvent(w io.Writer, o bus.Committed) {
 	if c.JSON {
-		_ = encodeJSON(w, o.Outage, "") // fails only if the reader has gone away
+		_ = encodeJSON(w, placedEvent{o.Outage, follow.PositionOf(o).String()}, "") // fails only if the reader has gone away
 		return
 	}
 	fmt.Fprintln(w, eventLine(o.Outage))
@@ -199,71 +228,6 @@ func printOutages(w io.Writer, all []view.Outage, now time.Time, since time.Dura
 		rows = append(rows, []string{state, o.Check.String(), moment(o.Opened), lasted(o.Opened, end, now), sure, output})
 	}
 	table(w, []string{"STATE", "CHECK", "DOWN SINCE", "DURATION", "FIRST REPORTED BY", "FIRST OUTPUT [LATEST DIAGNOSIS]"}, rows)
-}
-
-// follower passes on committed events in the order of the log, each once.
-type follower struct {
-	b      *bus.Bus
-	began  time.Time
-	events chan bus.Committed
-	again  chan struct{} // the connection was lost, so events may be missing
-	sub    *bus.Subscription
-}
-
-func newFollower(b *bus.Bus) (*follower, error) {
-	f := &follower{b: b, began: time.Now(), events: make(chan bus.Committed, 1024), again: make(chan struct{}, 1)}
-	b.OnReconnect(f.readAgain)
-	sub, err := b.SubscribeOutages(func(o bus.Committed) { f.events <- o })
-	if err != nil {
-		return nil, fmt.Errorf("%w: follow the outages: %w", errBusGone, err)
-	}
-	f.sub = sub
-	return f, nil
-}
-
-// readAgain requests that the log is read for missing events.
-func (f *follower) readAgain() {
-	select {
-	case f.again <- struct{}{}:
-	default: // a request is pending already
-	}
-}
-
-func (f *follower) run(ctx context.Context, history []bus.Committed, show func(bus.Committed)) error {
-	defer f.sub.Stop()
-	last := bus.Committed{Stored: f.began}
-	news := func(o bus.Committed) error {
-		if o.Seq > last.Seq {
-			last = o
-			show(o)
-		}
-		return nil
-	}
-	for _, o := range history {
-		last = o
-	}
-	for {
-		select {
-		case o := <-f.events:
-			if last.Seq > 0 && o.Seq > last.Seq+1 { // An event in between is missing.
-				f.catchUp(ctx, last.Stored, news)
-			}
-			_ = news(o) // It never fails.
-		case <-f.again:
-			f.catchUp(ctx, last.Stored, news)
-		case <-ctx.Done():
-			return nil
-		}
-	}
-}
-
-// catchUp reads the events after the last one that was passed on. If it can't read the log yet, it tries again.
-func (f *follower) catchUp(ctx context.Context, since time.Time, news func(bus.Committed) error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	if err := f.b.Outages(ctx, since, news); err != nil {
-		time.AfterFunc(time.Second, f.readAgain)
-	}
 }
 
 // lasted returns the duration of an outage. Nobody knows it if a clock that was ahead has dated the beginning.
