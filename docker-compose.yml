@@ -3,6 +3,8 @@
 #   docker compose up --build       http://localhost:8080 shows the checks on each node, and http://localhost:8025 the mails:
 #                                   the first one comes after about a minute; customers get http://localhost:8081/status/shop/
 #   docker compose run --rm login   a new link that logs in; "up" prints the first one
+#   docker compose run --rm subscriber
+#                                   prints each outage as JSON, as your own program would get it; Ctrl-C ends it
 #   docker compose kill tokyo       one node dies: people are still notified, and still once
 #   docker compose down -v          stop, and delete the data
 #
@@ -49,7 +51,7 @@ x-mail-env: &mail-env
   DMONITOR_FLAPPING: "0" # in a demo, every outage should cause a mail
 
 services:
-  # Runs once: creates the cluster key for all services but sydney, and credentials for sydney.
+  # Runs once: creates the cluster key, and credentials for sydney and the subscriber, which don't get the key.
   keys:
     <<: *common
     build: {context: ., target: dmonitor}
@@ -59,6 +61,7 @@ services:
       - |
         [ -e /keys/cluster.key ] || dmonitor keygen -o /keys/cluster.key
         [ -e /creds/sydney ] || dmonitor creds prober sydney -o /creds/sydney
+        [ -e /creds/subscriber ] || dmonitor creds reader subscriber -o /creds/subscriber
     environment: {DMONITOR_KEY_FILE: /keys/cluster.key}
     volumes: ["keys:/keys", "creds:/creds"]
 
@@ -152,6 +155,20 @@ services:
     environment: {DMONITOR_KEY_FILE: /keys/cluster.key}
     volumes: ["./demo/etc:/etc/dmonitor:ro", "keys:/keys:ro"]
     depends_on: *after-keys
+
+  # Runs only when you ask for it: follows the outages with a reader's credentials. If its node dies, it goes on with another one.
+  subscriber:
+    <<: *common
+    build: {context: ., target: dmonitor}
+    profiles: [subscriber]
+    restart: "no"
+    command: [outages, --follow, --json, --after, "0"]
+    environment:
+      DMONITOR_BUS_URL: nats://tokyo:4222,nats://fra:4222,nats://nyc:4222
+      DMONITOR_BUS_CREDS: /creds/subscriber
+      DMONITOR_LOG_FORMAT: console
+    volumes: ["creds:/creds:ro"]
+    healthcheck: {disable: true}
 
   # A web server on port 8080 that is up and down in turns.
   demo-host:

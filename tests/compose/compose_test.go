@@ -3,6 +3,7 @@
 package compose
 
 import (
+	"context"
 	"maps"
 	"net/http"
 	"regexp"
@@ -48,6 +49,7 @@ func TestDemo(t *testing.T) {
 		t.Errorf("mails about dmonitor itself: %q, want only %q", d.troubles, want)
 	}
 
+	checkSubscriber(t, d)
 	checkLogs(t, d.containers(t))
 
 	d.run(t, "stop")
@@ -60,6 +62,23 @@ func TestDemo(t *testing.T) {
 				name, c.State.Running, c.State.ExitCode)
 		}
 	}
+}
+
+// checkSubscriber runs the command in the file's header. Although a node is dead, it prints both outages.
+func checkSubscriber(t *testing.T, d *demo) {
+	t.Helper()
+	const name = project + "-subscriber"
+	d.run(t, "run", "-d", "--name", name, "subscriber")
+	defer func() { _, _ = command(context.WithoutCancel(t.Context()), nil, "docker", "rm", "-f", name) }()
+	event := regexp.MustCompile(`"event":"(\w+)","host":"demo-host"`)
+	testkit.Eventually(t, "the subscriber prints two outages", func() bool {
+		log, _ := command(t.Context(), nil, "docker", "logs", name)
+		var got []string
+		for _, m := range event.FindAllStringSubmatch(log, 4) {
+			got = append(got, m[1])
+		}
+		return slices.Equal(got, []string{"opened", "closed", "opened", "closed"})
+	})
 }
 
 // checkPage checks that this machine can open the page, that the page has the past outage, and that its public part has the

@@ -78,7 +78,7 @@ func startDemo(t *testing.T) *demo {
 		}
 	})
 	start := time.Now()
-	d.run(t, append([]string{"build"}, compiled(t)...)...)
+	d.run(t, append([]string{"--profile", "subscriber", "build"}, compiled(t)...)...)
 	t.Logf("built in %s", time.Since(start).Round(time.Second))
 	d.run(t, "up", "-d")
 	return d
