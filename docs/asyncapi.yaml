@@ -26,7 +26,7 @@ channels:
     title: Committed outage events
     description: >-
       The stream OUTAGES publishes an event here after it has stored it. This is plain NATS: a client that isn't
-      connected misses the event, and can read it from the stream later.
+      connected misses the event, and can request it later on _dmonitor.read.<reader>.DIRECT.GET.OUTAGES.
     parameters: &eventParameters
       event:
         enum: [opened, closed, removed]

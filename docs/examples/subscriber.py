@@ -1,19 +1,21 @@
-"""Prints outage events as they are committed. Standard library only: NATS is lines of text on a TCP connection."""
-import json, socket, sys
+"""Prints every outage event, in order. It keeps its position in a file, and goes on there after a restart."""
+import json, pathlib, signal, subprocess, sys
 
-host, port = (sys.argv + ["127.0.0.1:4222"])[1].rsplit(":", 1)
-bus = socket.create_connection((host, int(port)))
-lines = bus.makefile("rb")
-bus.sendall(b'CONNECT {"verbose":false}\r\nSUB dmonitor.outages.> 1\r\nPING\r\n')
-for line in lines:
-    if line.startswith(b"MSG "):  # MSG <subject> 1 <bytes>, and then the body
-        event = json.loads(lines.read(int(line.split()[-1]) + 2))
-        down = [vote["node"] for vote in event["votes"] if vote["vote"] == "down"]
-        print(event["event"], event["host"] + "/" + event["test"], "down:", down, flush=True)
-    elif line.startswith(b"PING"):
-        bus.sendall(b"PONG\r\n")
-    elif line.startswith(b"PONG"):
-        print("listening", file=sys.stderr, flush=True)
-    elif line.startswith(b"-ERR"):
-        sys.exit(line.decode().strip())
-sys.exit("the bus closed the connection: with a cluster key, it requires TLS and credentials")
+def handle(event):  # the place for your own code
+    print(event["event"], event["host"] + "/" + event["test"], event["id"], flush=True)
+
+if len(sys.argv) != 2:
+    sys.exit("usage: subscriber.py POSITION-FILE")
+saved, new = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[1] + ".new")
+position = saved.read_text().strip() if saved.exists() else "0"
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+command = subprocess.Popen(["dmonitor", "outages", "--follow", "--json", "--after", position], stdout=subprocess.PIPE)
+try:
+    for line in command.stdout:
+        event = json.loads(line)
+        handle(event)
+        new.write_text(event["position"])
+        new.replace(saved)  # in one step, so that a killed program leaves no half position
+    sys.exit(command.wait())
+finally:
+    command.terminate()

@@ -30,7 +30,7 @@ func TestPageShowsTheFiles(t *testing.T) {
 	if err != nil || len(golden) == 0 {
 		t.Fatalf("golden messages: %v, %v", golden, err)
 	}
-	for _, file := range append(golden, "../examples/subscriber.py", "subscriber/main.go", "durable/main.go", "outage-opened.headers.txt") {
+	for _, file := range append(golden, "../examples/subscriber.py", "subscriber/main.go", "outage-opened.headers.txt") {
 		if !strings.Contains(all, file+" -->") && !strings.Contains(all, file+")") {
 			t.Errorf("%s is neither shown nor linked", file)
 		}

@@ -5,14 +5,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
-	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -22,44 +22,28 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// wantLines returns what the Go programs print about the two events of this test.
+// wantLines returns what the examples print about the two events of this test.
 func wantLines() []string {
-	return []string{
-		"opened www.example.com/ssh down: [frankfurt tokyo] up: []",
-		"closed www.example.com/ssh down: [] up: [frankfurt tokyo virginia]",
-	}
+	return []string{"opened www.example.com/ssh 4806c730e350fee8-opened", "closed www.example.com/ssh 4806c730e350fee8-closed"}
 }
 
-// The programs in docs/guides/subscribe.md receive each committed event once, and no proposal that lost the race. The one with a place
-// in the stream also receives events from before its start.
+// Without a cluster key, the programs in docs/guides/subscribe.md get each committed event once, also from before their start, and no
+// proposal that lost the race. tests/cluster tries them with a key, and with failures.
 func TestProgramsOfThePage(t *testing.T) {
-	t.Parallel()
-	python := python(t)
 	b := bustest.New(t, 1).Bus(0)
-	addr := strings.TrimPrefix(b.ClientURL(), "nats://")
+	propose(t, b)
+	t.Setenv("DMONITOR_BUS_URL", b.ClientURL())
+	t.Setenv("DMONITOR_CONFIG", t.TempDir())
+	t.Setenv("PATH", filepath.Dir(build(t, "./cmd/dmonitor"))+":"+os.Getenv("PATH"))
 	listeners := []*program{
-		start(t, build(t, "./subscriber"), b.ClientURL()),
-		start(t, python, "-u", script, addr),
+		start(t, build(t, "./docs/examples/subscriber"), "tickets", filepath.Join(t.TempDir(), "position")),
+		start(t, python(t), script, filepath.Join(t.TempDir(), "position")),
 	}
 	for _, p := range listeners {
-		p.waitFor(t, p.errors, "listening")
-	}
-	propose(t, b)
-	inPython := []string{
-		"opened www.example.com/ssh down: ['frankfurt-1', 'tokyo-1']",
-		"closed www.example.com/ssh down: []",
-	}
-	for i, want := range [][]string{wantLines(), inPython} {
-		for _, line := range want {
-			if got := listeners[i].next(t); got != line {
-				t.Errorf("%s printed %q, want %q", listeners[i].name, got, line)
+		for _, line := range wantLines() {
+			if got := p.next(t); got != line {
+				t.Errorf("%s printed %q, want %q", p.name, got, line)
 			}
-		}
-	}
-	late := start(t, build(t, "./durable"), b.ClientURL())
-	for _, line := range wantLines() {
-		if got := late.next(t); got != line {
-			t.Errorf("%s printed %q, want %q", late.name, got, line)
 		}
 	}
 	// Order is kept, so a third event proves that nothing else was about to be printed.
@@ -70,8 +54,8 @@ func TestProgramsOfThePage(t *testing.T) {
 	if _, err := b.Propose(t.Context(), reopened, 0); err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range append(listeners, late) {
-		if got := p.next(t); !strings.HasPrefix(got, "opened other.example.com/ssh down: ") {
+	for _, p := range listeners {
+		if got := p.next(t); got != "opened other.example.com/ssh "+reopened.ID {
 			t.Errorf("%s printed %q, want the event of the other host", p.name, got)
 		}
 	}
@@ -107,50 +91,6 @@ func python(t *testing.T) string {
 		t.Fatalf("this test runs a program in Python: %v (apt-get install python3)", err)
 	}
 	return path
-}
-
-// The Python program answers the server's pings, because the server would otherwise disconnect it after some minutes. It
-// prints the server's errors. It handles events one by one, however they are split into packets.
-func TestPythonKeepsTheProtocol(t *testing.T) {
-	t.Parallel()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { ln.Close() })
-	p := start(t, python(t), "-u", script, ln.Addr().String())
-	conn, err := ln.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { conn.Close() })
-	if err := conn.SetDeadline(time.Now().Add(bustest.Patience)); err != nil {
-		t.Fatal(err)
-	}
-	in := bufio.NewReader(conn)
-	expect := func(want string) {
-		t.Helper()
-		if got, err := in.ReadString('\n'); err != nil || got != want+"\r\n" {
-			t.Fatalf("the program sent %q (%v), want %s", got, err, want)
-		}
-	}
-	io.WriteString(conn, "INFO {}\r\n")
-	expect(`CONNECT {"verbose":false}`)
-	expect("SUB dmonitor.outages.> 1")
-	expect("PING")
-	io.WriteString(conn, "PONG\r\nPING\r\n")
-	expect("PONG")
-	body := `{"event":"opened","host":"a.example.com","test":"x","reason":"é","votes":[]}`
-	msg := fmt.Sprintf("MSG dmonitor.outages.opened.x.y 1 %d\r\n%s\r\n", len(body), body)
-	for _, part := range []string{msg + msg[:9], msg[9 : len(msg)-3], msg[len(msg)-3:], "-ERR 'Authorization Violation'\r\n"} {
-		io.WriteString(conn, part)
-	}
-	for range 2 {
-		if got := p.next(t); got != "opened a.example.com/x down: []" {
-			t.Errorf("printed %q", got)
-		}
-	}
-	p.waitFor(t, p.errors, "Authorization Violation")
 }
 
 // propose commits an opening and a closing. After each, another arbiter proposes the same and is refused.
@@ -189,11 +129,11 @@ func golden(t *testing.T, e events.Event) events.Outage {
 // directGet sends the request on the page as plain NATS, and expects the event with its headers.
 func directGet(t *testing.T, b *bus.Bus) {
 	t.Helper()
-	const subject, body = "$JS.API.DIRECT.GET.OUTAGES", `{"last_by_subj":"dmonitor.propose.opened.ssh.www.example.com"}`
+	const subject, body = "_dmonitor.read.tickets.DIRECT.GET.OUTAGES", `{"seq":43,"next_by_subj":"dmonitor.propose.>"}`
 	if !strings.Contains(content(t, guide), "nats req '"+subject+"' '"+body+"'") {
 		t.Error("the page shows another request")
 	}
-	msg, err := b.Conn().Request(subject, []byte(body), bustest.Patience)
+	msg, err := b.Conn().Request(subject, []byte(strings.Replace(body, "43", "1", 1)), bustest.Patience)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -212,7 +152,7 @@ func directGet(t *testing.T, b *bus.Bus) {
 func build(t *testing.T, pkg string) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), filepath.Base(pkg))
-	if err := testkit.Build(binary, ".", pkg); err != nil {
+	if err := testkit.Build(binary, "../..", pkg); err != nil {
 		t.Fatal(err)
 	}
 	return binary
@@ -228,6 +168,7 @@ func start(t *testing.T, name string, args ...string) *program {
 	t.Helper()
 	ctx, kill := context.WithCancel(context.Background())
 	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // Python then ends its command, too.
 	p := &program{name: filepath.Base(name), output: make(chan string, 100), errors: make(chan string, 100)}
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -279,12 +220,6 @@ func (p *program) read(t *testing.T, from chan string) string {
 		t.Fatalf("%s printed nothing; its errors: %q", p.name, drain(p.errors))
 	}
 	return ""
-}
-
-func (p *program) waitFor(t *testing.T, from chan string, word string) {
-	t.Helper()
-	for !strings.Contains(p.read(t, from), word) {
-	}
 }
 
 func drain(lines chan string) []string {
