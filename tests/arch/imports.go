@@ -71,6 +71,7 @@ var house = []layer{
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
 	{"demo", nil},
+	{"docs/examples", nil}, // People copy them.
 	{"packaging", nil},
 	{"cmd", []string{"pkg", "internal", "services", "plugins", "demo", "packaging"}},
 	{"tests", []string{"pkg", "internal", "services", "plugins", "demo", "cmd"}},
