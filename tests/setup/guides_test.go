@@ -34,6 +34,7 @@ func (s *team) getStarted() {
 	}
 	s.typeUpTo("dmonitor ack")
 	s.awaitMails("DOWN backup on db.example.com", 1)
+	s.drills++
 	s.typeTheRest()
 	s.awaitMails("UP backup on db.example.com", 1)
 }

@@ -56,7 +56,8 @@ func TestHere(t *testing.T) {
 		t.Fatal("the machine has changed")
 	}
 
-	tokyo.want(0, setupHere+" --smtp "+w.SMTPURL+" --notify you@example.com", "delivered")
+	tokyo.want(0, setupHere+" --smtp "+w.SMTPURL, "write the mail settings")
+	tokyo.want(0, "dmonitor notify --add you@example.com", "delivered")
 	tokyo.watch()
 	w.Host.Down()
 	w.awaitMails("DOWN web", 1)

@@ -67,7 +67,10 @@ func (s *team) followTeamPage() {
 	s.wantRefused("rm people.d/ann", "oncall.d/ops")
 	s.wantRefused("sed -i s/secret.ntfy/secret.nfty/ alert.d/ntfy/*", "nfty")
 	s.typeUpTo("ssh-keygen")
-	s.drill("bob")
+	if s.drills < 2 { // The next drill must not be the job's fourth outage, which is flapping.
+		s.drill("bob")
+	}
+	s.wantAllWell()
 	nodes[0].want(2, "dmonitor login ann", "people.d/ann")
 
 	t.Log("The first node is destroyed, and replaced.")
@@ -180,6 +183,7 @@ func (s *team) drill(onCall string) {
 	s.runBackup(1)
 	s.alert(name, began, began.Add(time.Hour))
 	s.awaitPushes(before, onCall, "DOWN", all)
+	s.await("fra", "dmonitor status | grep DOWN", "shop.example.com/https") // The push may be about another check of the shop.
 
 	s.outside.ShopIsDown.Store(false)
 	s.runBackup(0)
