@@ -121,11 +121,12 @@ func checkHere(p *Place) error {
 	case p.isProber():
 		return refuse("nothing was changed. To change it, name the nodes instead of --here, and this machine with --prober or --remove", "this machine is a remote prober")
 	case p.clustered():
-		command := "dmonitor setup"
+		var nodes []string
 		for _, address := range p.List {
-			command += " root@" + strings.TrimSuffix(address, ":"+Port(address))
+			nodes = append(nodes, "root@"+strings.TrimSuffix(address, ":"+Port(address)))
 		}
-		return refuse("nothing was changed. Name all nodes instead: "+command, "--here is for a single node, and nodes.txt lists %s", lines(p.List))
+		return refuse("nothing was changed. Name all nodes instead: dmonitor setup "+strings.Join(nodes, " "),
+			"--here is for a single node, and nodes.txt lists %s", lines(p.List))
 	}
 	return nil
 }
