@@ -79,7 +79,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		err := f.CatchUp(ctx)
 		switch {
 		case ctx.Err() != nil:
-			return nil //nolint:nilerr // The user has ended the command.
+			return nil
 		case err != nil && !failed:
 			f.Warn(fmt.Sprintf("can't read the outages: %v; trying again until a node answers", err))
 		case err == nil && failed:

@@ -3,6 +3,8 @@
 //	go mod init subscriber && go mod tidy && go build
 //	export DMONITOR_BUS_URL=nats://tokyo:4222,nats://fra:4222,nats://nyc:4222 DMONITOR_BUS_CREDS=tickets.creds
 //	./subscriber tickets tickets.position
+//
+//nolint:depguard,forbidigo // An example logs and waits in the simplest way.
 package main
 
 import (
