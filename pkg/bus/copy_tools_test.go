@@ -146,6 +146,8 @@ func TestAccountsStayLocal(t *testing.T) {
 	live, err := tool.QueueSubscribeSync(events.AllOutages, "workers")
 	must(t, err)
 	must(t, tool.Flush())
+	_, err = tool.Request(toolGet, nil, bustest.Patience) // Its inbox is older than the reload, too.
+	must(t, err)
 	nodes := c.Options(1).Nodes
 	must(t, c.Bus(1).SetNodes(append([]string{"127.0.0.1:1"}, nodes...)))
 	must(t, c.Bus(1).SetNodes(nodes))
