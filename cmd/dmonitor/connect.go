@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -153,7 +154,8 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 	case errors.Is(err, key.ErrOtherKey):
 		return "the cluster key here differs from that of the node: copy the same cluster.key to every node"
 	case errors.Is(err, nats.ErrSecureConnWanted):
-		return "the node has no cluster key: copy the same cluster.key to every node (or does another service use that address?)"
+		return "the node has no cluster key, or can't read it: copy the same cluster.key to every node, and chown it to the user that dmonitor " +
+			"runs as (or does another service use that address?)"
 	case errors.As(err, &unknown):
 		path, _ := e.KeyPath()
 		return "the node has a cluster key, but there is none at " + path + ": set DMONITOR_CONFIG or DMONITOR_KEY_FILE, " +
@@ -162,6 +164,10 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 		return "the credentials are revoked, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):
 		return "the node refused the connection; its log has the reason"
+	case e.BusURL == "" && o.Creds == "" && o.Key == nil && single.HasOtherNodes(&e):
+		path, _ := e.KeyPath()
+		return "is dmonitor running here? With nodes on other machines, it starts only with a cluster key: copy cluster.key from another node to " +
+			path + "; only if no node has one, make it with dmonitor keygen"
 	default:
 		return "is dmonitor running here? If it runs elsewhere, set DMONITOR_BUS_URL, such as nats://127.0.0.1:4222"
 	}

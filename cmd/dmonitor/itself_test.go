@@ -114,7 +114,7 @@ func TestItself(t *testing.T) {
 			s.Blind = []board.BlindCheck{{Check: up, Able: 1, Agree: 2}}
 		}, false, "1 of 2 nodes\n  hint:  let the nodes join each other first\n"},
 		{"nobody schedules", func(s *status) { s.Scheduler = "" }, true, "  JOBS  no node is the scheduler"},
-		{"nobody is notified", func(s *status) { s.Recipients, s.Operators = 0, 0 }, true, "  UNTOLD  nobody is notified of outages\n  hint:  add a file named after a mail address to alert.d\n"},
+		{"nobody is notified", func(s *status) { s.Recipients, s.Operators = 0, 0 }, true, "  UNTOLD  nobody is notified of outages\n  hint:  add a file named after a mail address to alert.d, or run: dmonitor notify --add ADDRESS\n"},
 		{
 			"an upgrade, and what can't wait before it", func(s *status) {
 				s.Members.Nodes[1].Version = "v2"

@@ -226,7 +226,7 @@ func topicOf(d events.Delivery) string {
 func (s *Status) findMissingRecipients(time.Time) []Finding {
 	switch {
 	case s.Checks > 0 && s.Recipients == 0:
-		return []Finding{{What: "UNTOLD", Text: "nobody is notified of outages", Remedy: "add a file named after a mail address to alert.d", Later: true}}
+		return []Finding{{What: "UNTOLD", Text: "nobody is notified of outages", Remedy: "add a file named after a mail address to alert.d, or run: dmonitor notify --add ADDRESS", Later: true}}
 	case s.Recipients > 0 && s.Operators == 0:
 		return []Finding{{
 			What: "UNTOLD", Text: "nobody is notified when dmonitor itself has problems",

@@ -19,6 +19,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // HTTPOff as DMONITOR_HTTP_LISTEN turns the HTTP server off.
@@ -90,8 +92,11 @@ func loopback(host string) bool {
 	return host == "localhost" || err == nil && ip.IsLoopback()
 }
 
+// listenKey is the key of the problem that DMONITOR_HTTP_LISTEN can't be opened.
+const listenKey = "page listen"
+
 // serveHTTP serves the process's pages on DMONITOR_HTTP_LISTEN until ctx ends. It never fails: monitoring must go on even if
-// another process uses the address. So that is a warning, and serveHTTP retries.
+// another process uses the address. So that is a problem that can wait, and serveHTTP retries.
 func (p *Process) serveHTTP(ctx context.Context) error {
 	if !p.Env.listens() && !p.followsPublic() {
 		return nil
@@ -110,6 +115,7 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.Env.HTTPListen)
 		if err == nil {
 			warned = false
+			p.Problems.Resolve(listenKey)
 			p.logAddress(l)
 			p.entrance.open.Store(true)
 			if cert != nil {
@@ -123,6 +129,9 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 		if err != nil && !warned {
 			warned = true
 			p.Log.Warn().Err(err).Msg("can't serve the page and the metrics: " + remedyHTTP(err))
+			p.Problems.Report(listenKey, events.Problem{
+				Kind: pageProblem, Text: "this node can't serve the web page and the metrics: " + err.Error(), Remedy: remedyHTTP(err),
+			})
 		}
 		select {
 		case <-ctx.Done():

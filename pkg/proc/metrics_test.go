@@ -125,11 +125,15 @@ func TestTakenAddressIsTriedAgain(t *testing.T) {
 	}
 	s := serve(t, l.Addr().String())
 	s.says("set DMONITOR_HTTP_LISTEN to another address or to off")
+	testkit.Eventually(t, "it is a problem", func() bool { return len(s.p.Problems.List()) == 1 })
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if got := get(t, s.at()+"/healthz"); got != "ok\n" {
 		t.Errorf("/healthz: %q", got)
+	}
+	if left := s.p.Problems.List(); len(left) > 0 {
+		t.Errorf("the problem stays: %+v", left)
 	}
 	if n := strings.Count(s.log.String(), `"level":"warn"`); n != 1 {
 		t.Errorf("%d warnings, want 1:\n%s", n, s.log)
