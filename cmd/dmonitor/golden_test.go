@@ -24,6 +24,7 @@ import (
 func TestGoldenJSON(t *testing.T) {
 	t.Parallel()
 	b := goldenCluster(t)
+	inPosition := regexp.MustCompile(`@\d{4}-\d\d-\d\dT[\d:.]+Z`)
 	varying := regexp.MustCompile(`"\d{4}-\d\d-\d\dT[\d:.]+Z"|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC`)
 	for name, command := range map[string]string{
 		"status": "status", "checks": "checks", "checks_problems": "checks --problems", "check": "checks www/down", "outages": "outages",
@@ -36,7 +37,8 @@ func TestGoldenJSON(t *testing.T) {
 				"DMONITOR_BUS_URL=" + b.ClientURL(), "DMONITOR_CONFIG=" + t.TempDir(),
 			}}
 			a.main(append(strings.Fields(command), "--json"))
-			got, file := varying.ReplaceAllString(out.String(), `"TIME"`), filepath.Join("testdata", "golden", name+".json")
+			got := inPosition.ReplaceAllString(varying.ReplaceAllString(out.String(), `"TIME"`), "@TIME")
+			file := filepath.Join("testdata", "golden", name+".json")
 			if *updatePage {
 				noError(t, os.WriteFile(file, []byte(got), 0o600))
 			}
