@@ -112,7 +112,7 @@ func (s *pingSecret) sources() ([]events.Contribution, error) {
 		})
 	}
 	all, err := bus.RememberedIn(s.env.Data)
-	if err == nil && single.HasOtherNodes(s.env) {
+	if err == nil && !single.KnowsAllSources(s.env) {
 		err = errors.New("dmonitor doesn't run here")
 	}
 	return all, err

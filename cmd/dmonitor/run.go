@@ -84,7 +84,7 @@ func (a *app) initNode(e *proc.Env, log zerolog.Logger) error {
 	if err := single.Init(e, log); err != nil {
 		return err
 	}
-	if single.HasOtherNodes(e) {
+	if !single.KnowsAllSources(e) {
 		return nil
 	}
 	secret := &pingSecret{app: a, env: e, stopped: true}

@@ -157,3 +157,31 @@ func TestInitBesideOldData(t *testing.T) {
 		}
 	}
 }
+
+// The machine is lost, and its admin has the backup and the key. A new secret would change the addresses of her cron jobs.
+func TestInitAfterARestore(t *testing.T) {
+	t.Parallel()
+	old := startWithInit(t, rig.NewNodes(t, 1, nil)[0])
+	old.await(`"version": ?1`, "config", "log", "--json")
+	shown, _ := old.Run("checks", "db/usual")
+	path := regexp.MustCompile(`/ping/\w+/usual`).FindString(shown)
+	backup := filepath.Join(t.TempDir(), "backup")
+	run(t, old.Node, "backup", "-o", backup)
+	old.Stop()
+
+	n := initNode{rig.NewNodes(t, 1, map[string]string{rig.KeyFile: old.read(rig.KeyFile)})[0], t}
+	n.remove("nodes.txt")
+	run(t, n.Node, "restore", backup)
+	n.Command = old.Command
+	for range 2 {
+		n.Start()
+		n.awaitAgree("db/usual", "1")
+		for _, file := range []string{"secrets.d/ping", "people.d/admin"} {
+			if _, err := os.Stat(filepath.Join(n.Etc(), file)); err == nil {
+				t.Fatalf("%s was created, although the backup has it", file)
+			}
+		}
+		rig.Until(t, "the job reports to "+path, func() bool { return rig.Beat("http://"+n.Addr+":8080"+path, "") })
+		n.Stop()
+	}
+}

@@ -35,6 +35,9 @@ func Init(e *proc.Env, log zerolog.Logger) error {
 	if err := provideKey(e, s, log); err != nil {
 		return err
 	}
+	if goesWithContainer("/", e.Config) {
+		log.Warn().Msgf("%s is NO VOLUME: the cluster key and your recipients are lost when this container is removed. Add -v dmonitor-etc:%[1]s", e.Config)
+	}
 	if err := provideAdmin(e, s, log); err != nil {
 		if !s.exists() {
 			return err
@@ -83,10 +86,8 @@ func hasEncryptedRecords(data string) (bool, error) {
 	if _, err := os.ReadDir(data); err != nil && !errors.Is(err, fs.ErrNotExist) { // Glob would find nothing there.
 		return false, err
 	}
-	dir := os.DirFS(data)
-	blocks, _ := fs.Glob(dir, "*/jetstream/*/streams/"+events.StreamRecords+"/msgs/*.blk") // The pattern is valid.
-	for _, name := range blocks {
-		block, err := fs.ReadFile(dir, name)
+	for _, name := range blocksOfRecords(data) {
+		block, err := os.ReadFile(filepath.Join(data, name))
 		if err != nil {
 			return false, err
 		}
@@ -97,9 +98,22 @@ func hasEncryptedRecords(data string) (bool, error) {
 	return false, nil
 }
 
-// provideAdmin creates an admin, unless any source has one, or another node may.
+// blocksOfRecords lists the files of the stream RECORDS, relative to the data folder.
+func blocksOfRecords(data string) []string {
+	blocks, _ := fs.Glob(os.DirFS(data), "*/jetstream/*/streams/"+events.StreamRecords+"/msgs/*.blk") // The pattern is valid.
+	return blocks
+}
+
+// KnowsAllSources reports whether this machine can tell what is configured while dmonitor doesn't run. Other nodes may have more, and so may
+// a restored backup that no node has opened yet.
+func KnowsAllSources(e *proc.Env) bool {
+	justRestored := !bus.Remembers(e.Data) && len(blocksOfRecords(e.Data)) > 0
+	return !justRestored && !HasOtherNodes(e)
+}
+
+// provideAdmin creates an admin, unless any source has one, or may have one.
 func provideAdmin(e *proc.Env, s state, log zerolog.Logger) error {
-	if HasOtherNodes(e) {
+	if !KnowsAllSources(e) {
 		return nil
 	}
 	own, _ := confdir.Read(os.DirFS(e.Config), e.Defaults()) // The scheduler reports its problems.
