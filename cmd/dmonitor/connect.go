@@ -147,7 +147,7 @@ func (a *app) warnOfExpiry(warning string) {
 func whyNot(err error, o bus.Options, e proc.Env) string {
 	unknown := x509.UnknownAuthorityError{}
 	switch {
-	case strings.Contains(err.Error(), "route port"):
+	case strings.Contains(err.Error(), "route port"), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.
 		return "this port is for the other nodes; clients use another one, 4222 by default"
 	case errors.Is(err, key.ErrOtherKey) && o.Creds != "":
 		return "the credentials are of another cluster, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
@@ -159,7 +159,7 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 	case errors.As(err, &unknown):
 		path, _ := e.KeyPath()
 		return "the node has a cluster key, but there is none at " + path + ": set DMONITOR_CONFIG or DMONITOR_KEY_FILE, " +
-			"run the command on the node, or set DMONITOR_BUS_CREDS (dmonitor creds operator NAME)"
+			"run the command on the node, or set DMONITOR_BUS_CREDS (dmonitor creds operator NAME; to read only outages: dmonitor creds reader NAME)"
 	case errors.Is(err, nats.ErrAuthorization) && o.Creds != "":
 		return "the credentials are revoked, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):

@@ -127,7 +127,6 @@ func TestRepliesReachNobodyElse(t *testing.T) {
 			_, err = echo.NextMsg(bustest.Patience)
 			must(t, err)
 		}
-		nc.Close()
 	}
 	for nc := range listeners {
 		must(t, nc.Flush())

@@ -95,6 +95,20 @@ func TestOutagesAsAReader(t *testing.T) {
 	}
 }
 
+// A program whose credentials are revoked ends, so that it doesn't look healthy while it gets nothing.
+func TestRevokedReaderEnds(t *testing.T) {
+	t.Parallel()
+	s := newToolStage(t, rig.NewNodes(t, 1, nil))
+	n := s.nodes[0]
+	s.commit(n, 1)
+	s.start(n)
+	s.await("before the revocation")
+	run(t, n, "creds", "revoke", "reader", "tickets")
+	rig.Until(t, "the command gives up", func() bool {
+		return strings.Contains(s.read("python.err"), "dmonitor: can't reach the bus: the nodes refuse these credentials")
+	})
+}
+
 // toolStage is nodes with a key, and the two examples with a reader's credentials.
 type toolStage struct {
 	t          *testing.T

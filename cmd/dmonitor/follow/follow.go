@@ -30,6 +30,9 @@ const (
 // ErrOlderNode means that a node has refused a reader's request.
 var ErrOlderNode = errors.New("the node's release gives no stored events to readers; upgrade it, or add a newer node to DMONITOR_BUS_URL")
 
+// ErrRefused means that the credentials have stopped working. Waiting wouldn't help, and the caller's program would look healthy meanwhile.
+var ErrRefused = errors.New("the nodes refuse these credentials")
+
 // A Follower reads the log from a position on.
 type Follower struct {
 	Bus  *bus.Bus
@@ -59,7 +62,7 @@ func (f *Follower) Since(ctx context.Context, since time.Time) (history []bus.Co
 // CatchUp passes on the events that are stored by now.
 func (f *Follower) CatchUp(ctx context.Context) error { return f.onAnyNode(ctx, f.read) }
 
-// Run passes on events until ctx ends.
+// Run passes on events until ctx ends, or the nodes refuse the credentials.
 func (f *Follower) Run(ctx context.Context) error {
 	news := make(chan struct{}, 1)
 	wake := func() {
@@ -80,6 +83,8 @@ func (f *Follower) Run(ctx context.Context) error {
 		switch {
 		case ctx.Err() != nil:
 			return nil
+		case errors.Is(err, ErrRefused):
+			return err
 		case err != nil && !failed:
 			f.Warn(fmt.Sprintf("can't read the outages: %v; trying again until a node answers", err))
 		case err == nil && failed:
@@ -116,10 +121,7 @@ func (f *Follower) onAnyNode(ctx context.Context, try func(context.Context) erro
 	nodes := len(nc.Servers())
 	for left := max(nodes, leastRetries); ; left-- {
 		before := nc.ConnectedServerId()
-		err := try(ctx)
-		if err != nil && errors.Is(nc.LastError(), nats.ErrPermissionViolation) {
-			err = ErrOlderNode
-		}
+		err := f.explain(try(ctx))
 		if err == nil || left == 0 || ctx.Err() != nil {
 			return err
 		}
@@ -131,5 +133,22 @@ func (f *Follower) onAnyNode(ctx context.Context, try func(context.Context) erro
 		case <-time.After(retryPause):
 		case <-ctx.Done():
 		}
+	}
+}
+
+// explain replaces the error of a request by its cause, if the connection knows one.
+func (f *Follower) explain(err error) error {
+	nc := f.Bus.Conn()
+	switch refusal := f.Bus.Refused(); {
+	case err == nil:
+		return nil
+	case errors.Is(nc.LastError(), nats.ErrPermissionViolation):
+		return ErrOlderNode
+	case nc.IsConnected():
+		return err
+	case refusal != nil:
+		return fmt.Errorf("%w: %w", ErrRefused, refusal)
+	default:
+		return bus.ErrNotConnected
 	}
 }

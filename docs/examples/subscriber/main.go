@@ -57,6 +57,9 @@ func follow(name, file string) error {
 		case errors.Is(err, errNoEvent):
 			time.Sleep(time.Second)
 		case err != nil:
+			if errors.Is(nc.LastError(), nats.ErrPermissionViolation) {
+				log.Printf("is %q the name in the credentials? \"dmonitor creds show FILE\" prints it", name)
+			}
 			log.Print(err, "; trying the next node")
 			_ = nc.ForceReconnect() // fails only if the connection is closed
 			time.Sleep(time.Second)
