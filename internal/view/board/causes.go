@@ -47,9 +47,12 @@ func (o Overview) Causes() (c Causes) {
 		c.Troubles = append(c.Troubles, t)
 	}
 	for _, one := range all {
-		if one.Urgent {
+		switch {
+		case IsUnjoined(one.Problem): // The other problems follow from it.
+			c.Urgent = slices.Insert(c.Urgent, 0, one)
+		case one.Urgent:
 			c.Urgent = append(c.Urgent, one)
-		} else {
+		default:
 			c.Calm = append(c.Calm, one)
 		}
 	}

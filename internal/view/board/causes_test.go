@@ -36,3 +36,15 @@ func TestLostMajorityIsOneProblem(t *testing.T) {
 		t.Errorf("without one: %+v", c)
 	}
 }
+
+// A node that can't join has other problems because of that, so people read the cause first.
+func TestFailedJoinComesFirst(t *testing.T) {
+	t.Parallel()
+	var o board.Overview
+	for _, kind := range []string{"config", "join"} {
+		o.Problems = append(o.Problems, board.Problem{Problem: events.Problem{Kind: kind, Text: kind, Urgent: true}, Nodes: []string{"fra"}})
+	}
+	if c := o.Causes(); len(c.Urgent) != 2 || c.Urgent[0].Kind != "join" {
+		t.Errorf("%+v", c)
+	}
+}
