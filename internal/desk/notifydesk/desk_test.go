@@ -122,10 +122,37 @@ func TestLinkKeepsTheRestOfTheFile(t *testing.T) {
 	must(t, os.WriteFile(file, []byte(old), 0o600))
 	wantRefusal(t, d.Link(t.Context(), ann, "monitor"), refusal.Invalid)
 	must(t, d.Link(t.Context(), ann, "http://192.0.2.5:8080/"))
-	wantRefusal(t, d.Link(t.Context(), ann, "http://192.0.2.6"), refusal.Conflict)
 	text, err := os.ReadFile(file)
 	must(t, err)
 	if strings.TrimPrefix(string(text), old) != "\nurl: \"http://192.0.2.5:8080\"\n" {
 		t.Errorf("the file has %q", text)
+	}
+}
+
+func TestLinkReplacesOnlyItsLine(t *testing.T) {
+	t.Parallel()
+	d := Desk{Config: t.TempDir()}
+	file := filepath.Join(d.Config, confdir.ClusterFile)
+	const rest = "\n# url: ours\npublic_url: https://jobs.example.com\n"
+	must(t, os.WriteFile(file, []byte("url: http://localhost:8080"+rest), 0o640))
+	before, err := os.Stat(file)
+	must(t, err)
+	must(t, d.Link(t.Context(), ann, "http://nas"))
+	if text, _ := os.ReadFile(file); string(text) != `url: "http://nas"`+rest {
+		t.Errorf("the file has %q", text)
+	}
+	if after, _ := os.Stat(file); !os.SameFile(before, after) || after.Mode() != before.Mode() {
+		t.Error("it is another file, or has another mode")
+	}
+}
+
+func TestNtfyWithoutATopic(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{"healthy":true}`) }))
+	defer server.Close()
+	for _, path := range []string{"", "/"} {
+		if _, err := Recognize(t.Context(), server.URL+path); err == nil || !strings.Contains(err.Error(), "ends with a topic") {
+			t.Errorf("%q: %v", path, err)
+		}
 	}
 }

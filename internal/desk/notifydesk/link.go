@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing/fstest"
 
@@ -17,15 +18,15 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// CanLink reports whether the configuration lacks the web page's address, and this node could store it.
+// CanLink reports whether this node could store the web page's address.
 func (d Desk) CanLink(c events.Catalog) bool {
 	if c.Cluster != nil {
-		return c.Cluster.URL == "" && writable(filepath.Join(d.Config, confdir.ClusterFile))
+		return writable(filepath.Join(d.Config, confdir.ClusterFile))
 	}
 	return d.canWrite(confdir.ClusterFile)
 }
 
-// Link adds the web page's address to cluster.yaml as url. The rest of that file stays as it is, and so do its owner and mode.
+// Link sets url in cluster.yaml to the web page's address. The rest of that file stays as it is, and so do its owner and mode.
 func (d Desk) Link(ctx context.Context, who access.Person, address string) error {
 	if err := May(who); err != nil {
 		return err
@@ -42,13 +43,13 @@ func (d Desk) Link(ctx context.Context, who access.Person, address string) error
 		return err
 	}
 	if d.elsewhere(sources, func(c events.Contribution) bool { return c.Cluster != nil }) { // A newer file would replace its mail server.
-		return refusal.Newf(refusal.Conflict, "another source has %s; add this line there: url: %s", confdir.ClusterFile, address)
+		return refusal.Newf(refusal.Conflict, "another source has %s; write this line there: url: %s", confdir.ClusterFile, address)
 	}
 	if !d.canWrite(confdir.ClusterFile) {
-		return refusal.Newf(refusal.Conflict, "%s may not write to %s; add this line there: url: %s", d.Node, confdir.ClusterFile, address)
+		return refusal.Newf(refusal.Conflict, "%s may not write to %s; write this line there: url: %s", d.Node, confdir.ClusterFile, address)
 	}
 	file := filepath.Join(d.Config, confdir.ClusterFile)
-	line, err := urlLine(file, address)
+	text, err := withURL(file, address)
 	if err != nil {
 		return err
 	}
@@ -59,34 +60,42 @@ func (d Desk) Link(ctx context.Context, who access.Person, address string) error
 	if err := d.audit(ctx, who, store.AuditCluster, action, confdir.ClusterFile); err != nil {
 		return err
 	}
-	if err := appendTo(file, line); err != nil {
+	if err := overwrite(file, text); err != nil {
 		return err
 	}
 	d.await(ctx, func(c events.Catalog) bool { return c.Cluster != nil && c.Cluster.URL == address })
 	return nil
 }
 
-// urlLine returns what to append to the file. It refuses if the result would have a mistake.
-func urlLine(file, address string) (string, error) {
-	old, err := os.ReadFile(file)
+var urlLine = regexp.MustCompile(`(?m)^url *:[^\r\n]*`)
+
+// withURL returns the file's new content. It refuses if that would have a mistake.
+func withURL(file, address string) ([]byte, error) {
+	text, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return "", err
+		return nil, err
 	}
-	line := fmt.Sprintf("url: %q\n", address)
-	if len(old) > 0 && !bytes.HasSuffix(old, []byte("\n")) {
-		line = "\n" + line
+	if len(text) > 0 && !bytes.HasSuffix(text, []byte("\n")) {
+		text = append(text, '\n')
 	}
-	if _, problems := confdir.ReadCluster(fstest.MapFS{confdir.ClusterFile: {Data: append(old, line...), Mode: 0o600}}); len(problems) > 0 {
-		return "", refusal.Newf(refusal.Conflict, "%s can't take this address (%s); edit that file", confdir.ClusterFile, problems[0].Message)
+	if !urlLine.Match(text) {
+		text = append(text, "url:\n"...)
 	}
-	return line, nil
+	text = urlLine.ReplaceAllLiteral(text, fmt.Appendf(nil, "url: %q", address))
+	if _, problems := confdir.ReadCluster(fstest.MapFS{confdir.ClusterFile: {Data: text, Mode: 0o600}}); len(problems) > 0 {
+		return nil, refusal.Newf(refusal.Conflict, "%s can't take this address (%s); edit that file", confdir.ClusterFile, problems[0].Message)
+	}
+	return text, nil
 }
 
-func appendTo(file, text string) error {
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600) // It may get a password later.
+// overwrite changes a file in place, because only root could give a new one the same owner. The file is never empty in between.
+func overwrite(file string, text []byte) error {
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE, 0o600) // It may get a password later.
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(text)
+	if _, err = f.Write(text); err == nil {
+		err = f.Truncate(int64(len(text)))
+	}
 	return errors.Join(err, f.Sync(), f.Close())
 }

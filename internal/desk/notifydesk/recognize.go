@@ -28,8 +28,7 @@ func Recognize(ctx context.Context, text string) (destination.Destination, error
 	if health := to.NtfyHealth(); health != "" {
 		found, err := isNtfy(ctx, health)
 		if found {
-			to.Channel = destination.Ntfy
-			return to, nil
+			return destination.Parse(destination.Ntfy + " " + to.Settings.URL) // It may lack the topic.
 		}
 		if err != nil { // Its text has the address.
 			why = "the server of this URL can't be reached, so its channel isn't known. Check the host, the port, http or https, and the " +

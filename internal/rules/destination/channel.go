@@ -50,10 +50,11 @@ func isTopic(u *url.URL) bool { return topic.MatchString(u.Path) && u.RawQuery+u
 
 func isWeb(u *url.URL) bool { return u.Scheme == "https" || u.Scheme == "http" }
 
-// NtfyHealth returns the address at which the destination's server would say that it is ntfy. It is empty if the URL is no topic.
+// NtfyHealth returns the address at which the destination's server would say that it is ntfy. It is empty if the URL has more than a
+// server and a topic.
 func (d Destination) NtfyHealth() string {
 	u, err := url.Parse(d.Settings.URL)
-	if err != nil || !isTopic(u) || topic.FindString(u.Path) != u.Path {
+	if err != nil || u.RawQuery+u.Fragment != "" || strings.Contains(strings.Trim(u.Path, "/"), "/") {
 		return ""
 	}
 	return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: "/v1/health"}).String()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -26,7 +27,13 @@ type Destination struct {
 
 func invalid(text string) error { return refusal.New(refusal.Invalid, text) }
 
-var errUnreadable = invalid("want one mail address, or one URL such as https://ntfy.sh/your-topic, or a channel and its URL")
+var (
+	errNoScheme   = invalid("want a URL that begins with https:// or http://")
+	errUnreadable = invalid("want one mail address, or one URL such as https://ntfy.sh/your-topic, or a channel and its URL")
+)
+
+// startsWithHost matches a dot or a colon before the first slash. No name of a channel has one.
+var startsWithHost = regexp.MustCompile(`^[^/]*[.:]`)
 
 // Parse reads a mail address, a URL, or CHANNEL[/NAME] with or without a URL after it. The error is a refusal.
 func Parse(text string) (Destination, error) {
@@ -52,6 +59,8 @@ func Parse(text string) (Destination, error) {
 			return Destination{}, invalid(err.Error())
 		}
 		return Destination{Recipient: word}, nil
+	case startsWithHost.MatchString(word):
+		return Destination{}, errNoScheme
 	}
 	return parseChannel(word)
 }
@@ -76,15 +85,18 @@ func parseChannel(word string) (Destination, error) {
 }
 
 func (d Destination) withURL(address string) (Destination, error) {
+	if !strings.Contains(address, "://") {
+		return Destination{}, errNoScheme
+	}
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme == "" || u.Hostname() == "" || setting.ValidatePort(u) != nil {
-		return Destination{}, invalid("the URL can't be read; want something like https://ntfy.sh/your-topic")
+		return Destination{}, invalid("the URL can't be read; want something like https://ntfy.sh/your-topic. In a password, write %23 for #, %2F for /, %3F for ? and %25 for %")
 	}
 	if d.Channel == "" {
 		d.Channel = channelOf(u)
 	}
 	if d.Channel != mqtt && !isWeb(u) {
-		return Destination{}, invalid("want a URL that begins with https:// or http://")
+		return Destination{}, errNoScheme
 	}
 	if d.Channel == Ntfy && !isTopic(u) {
 		return Destination{}, invalid("a URL of ntfy ends with a topic of letters, digits, - and _, as in https://ntfy.sh/your-topic")

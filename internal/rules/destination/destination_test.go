@@ -52,6 +52,17 @@ func TestMistakesAreRefusedAndNotRepeated(t *testing.T) {
 	}
 }
 
+func TestMistakesHaveTheirRemedy(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"host:81/ann": "http://", "ntfy host:81/ann": "http://", "push.example.com/ann": "http://", "http://ann:a#b@host/ann": "%23 for #",
+	} {
+		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v; want %q", text, err, want)
+		}
+	}
+}
+
 // Whatever is typed, the file stays in alert.d, and has no other line than the url.
 func FuzzParse(f *testing.F) {
 	for text := range channels {
