@@ -104,7 +104,7 @@ func TestAnswerForTheHost(t *testing.T) {
 		}
 		button, command := ">Acknowledge<", "dmonitor ack "+c.item.Outage.Check.String()+"\n"
 		if c.want > 1 {
-			button, command = ">Acknowledge all 3<", "For only this outage:\n    "+command
+			button, command = ">Acknowledge all 3<", "To acknowledge only this outage:\n    "+command
 		}
 		l := WriteGroup([]Item{c.item}, o)
 		if !strings.Contains(l.Text, "/ack/for-"+strconv.Itoa(c.want)+"\n") || !strings.Contains(l.Text, command) || !strings.Contains(l.HTML, button) {

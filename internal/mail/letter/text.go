@@ -37,7 +37,7 @@ func (v *view) text() string {
 		if v.AckAll > 0 && v.AckPage != "" {
 			put("", "", fmt.Sprintf("To acknowledge all %d outages and stop their reminders:", v.AckAll))
 			putPage(&b, v.AckPage)
-			put("", "For only this outage:")
+			put("", "To acknowledge only this outage:")
 		} else {
 			put("", "", "To acknowledge it and stop the reminders:")
 			putPage(&b, v.AckPage)

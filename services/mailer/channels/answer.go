@@ -56,13 +56,18 @@ func (c *call) takeButtons(most int) []action {
 	return all
 }
 
-// removeFrom removes the line with the action's address from a text.
+// removeFrom removes the line with the action's address from a text, and its heading if nothing else is indented below that.
 func (a action) removeFrom(text string) string {
 	before, after, found := strings.Cut(text, a.address)
 	if a.address == "" || !found {
 		return text
 	}
-	return strings.TrimRight(before, " ") + strings.TrimPrefix(after, "\n")
+	before = strings.TrimRight(before, " ")
+	after = strings.TrimPrefix(after, "\n")
+	if above, isHeading := strings.CutSuffix(before, ":\n"); isHeading && !strings.HasPrefix(after, " ") {
+		before = above[:strings.LastIndex(above, "\n")+1]
+	}
+	return before + after
 }
 
 // fitWithLinks is fit for a text with the addresses that acknowledge outages. If the text is too long, or lacks them, they go to its

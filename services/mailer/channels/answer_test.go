@@ -124,3 +124,15 @@ func TestTitleNamesOneOutage(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestButtonLeavesNoEmptyHeading(t *testing.T) {
+	button := action{address: "https://monitor/ack/1"}
+	for text, want := range map[string]string{
+		"Down.\n\nAll:\n    https://monitor/ack/1\nOne:\n    command\n": "Down.\n\nOne:\n    command\n",
+		"Down.\n\nOne:\n    https://monitor/ack/1\n    command\n":       "Down.\n\nOne:\n    command\n",
+	} {
+		if got := button.removeFrom(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

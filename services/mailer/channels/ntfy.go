@@ -36,7 +36,7 @@ var ntfy = service{
 		return nil
 	},
 	success: []string{"id"},
-	replies: []saying{{`"code":40301`, badLogin, "correct token, or give its user the right to the topic with `ntfy access`"}},
+	replies: []saying{{`"code":40301`, badLogin, "correct token (in a URL: https://:TOKEN@host/topic), or give its user the right to the topic with `ntfy access`"}},
 	send:    sendNtfy,
 	answers: readNtfy,
 }
