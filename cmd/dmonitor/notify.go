@@ -104,7 +104,10 @@ func printNotified(w io.Writer, rows []events.TrialRow) {
 			result = fmt.Sprintf("accepted in %.1f s; the service doesn't say whether it arrives, so look for it", r.Elapsed.Duration().Seconds())
 		}
 		if !r.Delivered {
-			result = fmt.Sprintf("NOT DELIVERED: %s. %s", strings.TrimSuffix(r.Failure, "."), r.Remedy)
+			if !strings.HasSuffix(r.Failure, "?") {
+				r.Failure = strings.TrimSuffix(r.Failure, ".") + "."
+			}
+			result = "NOT DELIVERED: " + r.Failure + " " + r.Remedy
 		}
 		cells = append(cells, []string{cmp.Or(r.Recipient, "all"), r.Node, result})
 	}

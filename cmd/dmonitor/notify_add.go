@@ -32,6 +32,11 @@ func (c notifyCmd) add(a *app) error {
 	if desk.Bus != nil {
 		defer closeBus(desk.Bus)
 	}
+	if desk.Bus != nil && len(c.From) > 0 {
+		if _, err := c.nodes(a.ctx, desk.Bus); err != nil {
+			return fmt.Errorf("nothing was added: %w", err)
+		}
+	}
 	to, err := a.destination(strings.Join(c.Recipients, " "))
 	if err != nil {
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
