@@ -20,7 +20,8 @@ import (
 func BenchmarkPages(b *testing.B) {
 	d, outage := large(b, 20_000)
 	for _, page := range []string{
-		"/", "/?by=host&page=500", "/?find=@group7", "/?find=host19+down", "/api/overview", "/host/host100.example.com", "/check/host100.example.com/http",
+		"/", "/?by=host&page=500", "/?find=@group7", "/?find=host19+down", "/?find=nowhere", "/api/overview",
+		"/host/host100.example.com", "/check/host100.example.com/http",
 		"/why/host100.example.com/http", "/outage/" + outage, "/outages", "/silences", "/oncall", "/reports", "/audit", "/nodes", "/notices", "/add",
 	} {
 		b.Run(page, func(b *testing.B) {
@@ -53,12 +54,13 @@ func large(b *testing.B, hosts int) (d *Dashboard, outage string) {
 	at, ctx, all, nodes, tests := time.Now(), context.Background(), board.New(), []string{"fra", "nyc", "sgp"}, []string{"http", "imap", "ping", "smtp", "ssh"}
 	c, days := events.Contribution{Node: "fra"}, map[int][]events.Summary{}
 	yesterday := at.UTC().Truncate(events.Day.Length()).Add(-events.Day.Length())
+	const note = "The Shop\nRestart the service, and call the people of the database if that doesn't help within minutes."
 	for i := range hosts {
 		host := fmt.Sprintf("host%d.example.com", i)
 		c.Hosts = append(c.Hosts, events.HostFile{Host: host, Groups: []string{fmt.Sprint("group", i%50)}})
 		for _, test := range tests {
 			run := events.Run{Check: events.Check{Host: host, Test: test}, Plugin: test, Timeout: events.Millis(time.Second)}
-			c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Hour), Agree: 2, Edited: at})
+			c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Hour), Agree: 2, Edited: at, Note: note})
 			part := events.SummaryPart(run.Check)
 			days[part] = append(days[part], events.Summary{Period: events.Day, Check: run.Check, From: yesterday, By: "fra", Up: events.Millis(events.Day.Length())})
 		}

@@ -78,3 +78,18 @@ func TestCalendar(t *testing.T) {
 		t.Errorf("now %v, next %v", c.Now, c.Next)
 	}
 }
+
+// Readers find a check by its note, and see the first line. The public list has no notes.
+func TestNoteInTheListOfChecks(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{Public: []string{"nas"}})
+	run := events.Run{Check: events.Check{Host: "nas", Test: "http-4"}, Plugin: "http", Timeout: events.Millis(time.Second)}
+	check := events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: time.Now(), Note: "Jellyfin <TV>\nin the attic"}
+	must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Checks: []events.Definition{check}}))
+	s.until("/?find=nas+jellyfin+ATTIC", ">Jellyfin &lt;TV&gt;</small>")
+	for path, has := range map[string]string{"/?find=cellar": "cellar", "/status": "http-4", "/api/status": "http-4"} {
+		if strings.Contains(s.until(path, has), "Jellyfin") {
+			t.Errorf("%s shows the note", path)
+		}
+	}
+}

@@ -114,7 +114,11 @@ func (w *watcher) read(ctx context.Context) {
 		return w.bus.Remarks(ctx, oldest, func(r events.Remark) error { update(func(b *board.Board) { b.Remark(r) }); return nil })
 	})
 	try("the deliveries", func(ctx context.Context) error {
-		return w.bus.Deliveries(ctx, oldest, func(d events.Delivery) error { update(func(b *board.Board) { b.Delivery(&d) }); return nil })
+		err := w.bus.Deliveries(ctx, oldest, func(d events.Delivery) error { update(func(b *board.Board) { b.Delivery(&d) }); return nil })
+		if err == nil {
+			update((*board.Board).DeliveriesRead)
+		}
+		return err
 	})
 	try("the rounds", func(ctx context.Context) error {
 		return w.bus.Rounds(ctx, since, func(r events.Round) error { update(func(b *board.Board) { b.Round(r) }); return nil })

@@ -38,6 +38,24 @@ func TestUnreadOutagesAreUnknown(t *testing.T) {
 	testkit.Eventually(t, "the board is ready", ready)
 }
 
+func TestUnreadDeliveriesAreUnknown(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, Options{})
+	s.configure(www)
+	o := s.open(www, "refused")
+	log, err := s.bus.JetStream().Stream(t.Context(), events.StreamDeliveries)
+	must(t, err)
+	must(t, s.bus.JetStream().DeleteStream(t.Context(), events.StreamDeliveries))
+	s.d.watch.patience = bustest.Patience
+	s.until("/", "can’t read yet who was notified")
+	s.until("/outage/"+o.Outage, "can’t read yet who was notified")
+
+	_, err = s.bus.JetStream().CreateStream(t.Context(), log.CachedInfo().Config)
+	must(t, err)
+	poke(s.d.watch.missed)
+	s.until("/", "Nobody notified yet")
+}
+
 // Between far nodes, the news of a change may arrive after the next request. Here it never does.
 func TestOwnChangeShowsAtOnce(t *testing.T) {
 	t.Parallel()

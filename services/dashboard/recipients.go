@@ -2,6 +2,9 @@ package dashboard
 
 import (
 	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +24,9 @@ type recipientForms struct {
 	Admin     bool
 	Writable  bool // this node may add recipients to its folder
 	Removable []events.Recipient
-	Link      string // the address to offer as url; empty: there is no offer
+	CanLink   bool   // she may store url in cluster.yaml
+	Stored    string // that url
+	Suggested string // if none is stored
 	Failure   string // why the last form was refused
 }
 
@@ -45,14 +50,26 @@ func (d *Dashboard) recipientForms(r *http.Request) recipientForms {
 			f.Removable = append(f.Removable, recipient)
 		}
 	}
-	linked := d.o.Page != nil && d.o.Page() != ""
-	if ready && !linked && desk.CanLink(known) {
-		f.Link = "http://" + r.Host
-		if access.IsSecure(r) {
-			f.Link = "https://" + r.Host
-		}
+	if known.Cluster != nil {
+		f.Stored = known.Cluster.URL
 	}
+	variableWins := d.o.Page != nil && !slices.Contains([]string{"", f.Stored}, d.o.Page())
+	f.CanLink = ready && !variableWins && desk.CanLink(known)
+	f.Suggested = addressForOthers(r)
 	return f
+}
+
+// addressForOthers returns the address at which a reader has opened the page; empty if it works only on her machine.
+func addressForOthers(r *http.Request) string {
+	u := url.URL{Scheme: "http", Host: strings.ToLower(r.Host)}
+	if access.IsSecure(r) {
+		u.Scheme = "https"
+	}
+	ip, _ := netip.ParseAddr(u.Hostname()) // zero for a name
+	if ip.IsLoopback() || ip.IsUnspecified() || strings.HasSuffix("."+u.Hostname(), ".localhost") {
+		return ""
+	}
+	return u.String()
 }
 
 // changesFolder returns the handler of an admin's form for this node's folder. After a refusal it shows the forms again, but not what was
@@ -112,5 +129,5 @@ func (d *Dashboard) removeRecipient(r *http.Request, who access.Person) (string,
 }
 
 func (d *Dashboard) storeLink(r *http.Request, who access.Person) (string, error) {
-	return "Stored the address as url in cluster.yaml. Notifications now link to it.", d.notifyDesk().Link(detached(r), who, r.PostFormValue("page"))
+	return "Stored the address as url in cluster.yaml. You can change it under Notifications.", d.notifyDesk().Link(detached(r), who, r.PostFormValue("page"))
 }

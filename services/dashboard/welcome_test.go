@@ -71,3 +71,14 @@ func TestAdminGetsTheCommandIfTheNodeCannotWrite(t *testing.T) {
 		t.Errorf("the form: %d", res.code)
 	}
 }
+
+func TestLoopbackIsNotSuggestedForLinks(t *testing.T) {
+	t.Parallel()
+	for host, want := range map[string]string{
+		"localhost:8080": "", "a.localhost": "", "127.0.0.1:8080": "", "[::1]:8080": "", "0.0.0.0:8080": "", "nas:3001": "http://nas:3001", "192.0.2.5": "http://192.0.2.5",
+	} {
+		if got := addressForOthers(&http.Request{Host: host}); got != want {
+			t.Errorf("%s: %q, want %q", host, got, want)
+		}
+	}
+}

@@ -37,6 +37,8 @@ type Board struct {
 	listed   []listedHost                  // see hosts
 	unread   bool                          // see NewUnread
 
+	deliveriesUnread bool
+
 	// A command gets these from a node, instead of thousands of definitions and results.
 	others         map[events.CheckState]int
 	suspectedSince map[events.Check]time.Time
@@ -77,6 +79,7 @@ func New() *Board {
 func NewUnread() *Board {
 	b := New()
 	b.unread = true
+	b.deliveriesUnread = true
 	return b
 }
 
@@ -86,6 +89,9 @@ func (b *Board) OutagesRead() (news bool) {
 	b.unread = false
 	return news
 }
+
+// DeliveriesRead records that the stored deliveries were added.
+func (b *Board) DeliveriesRead() { b.deliveriesUnread = false }
 
 // Unread reports whether open outages may be missing.
 func (b *Board) Unread() bool { return b.unread }

@@ -3,15 +3,19 @@ package board
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+const maxCaption = 100 // bytes
+
 // Entry is a check in a list.
 type Entry struct {
 	events.Check
+	Caption   string // the first line of its note, where an imported check has its old name
 	State     Shown
 	Heartbeat bool
 	Open      *Span
@@ -32,9 +36,10 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 	}
 	return func(c events.Check, state Shown) Entry {
 		def := b.catalog.Checks[c]
+		caption, _, _ := strings.Cut(def.Note, "\n")
 		l := Entry{
 			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
-			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)),
+			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)), Caption: events.Cut(caption, maxCaption),
 		}
 		if s := open[c]; s != nil {
 			l.Open = new(*s)

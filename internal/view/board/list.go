@@ -13,7 +13,7 @@ const foldAbove = 500
 
 // Search selects a page of checks.
 type Search struct {
-	Find string // words: parts of names, patterns, @GROUP, and states (AllShown)
+	Find string // words: parts of names and notes, patterns, @GROUP, and states (AllShown)
 	Host string // only this host
 	Flat bool   // not by group
 	Page int    // from 1
@@ -103,7 +103,7 @@ func (b *Board) sections(l *List, now time.Time) (all []*Section) {
 			c := events.Check{Host: h.name, Test: test}
 			is, quiet := state(c), maintained || silenced[c]
 			l.All.add(is, quiet)
-			if !wanted || !t.matches(c, is, quiet) {
+			if !wanted || !t.matches(&b.catalog, c, is, quiet) {
 				continue
 			}
 			s := byGroup[group]

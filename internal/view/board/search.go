@@ -26,7 +26,7 @@ var AllShown = []Shown{
 type terms struct {
 	groups []string
 	states []Shown
-	names  []string // parts of HOST/TEST in lower case, or patterns
+	names  []string // parts of HOST/TEST or of the note in lower case, or patterns
 }
 
 func parseSearch(text string) (t terms) {
@@ -57,15 +57,21 @@ func (t terms) group(h listedHost) (name string, found bool) {
 	return "", len(t.groups) == 0
 }
 
-func (t terms) matches(c events.Check, state Shown, silenced bool) bool {
+func (t terms) matches(catalog *events.Catalog, c events.Check, state Shown, silenced bool) bool {
 	if len(t.states) > 0 && !slices.Contains(t.states, state) && (!silenced || !slices.Contains(t.states, Silenced)) {
 		return false
 	}
 	for _, name := range t.names {
-		if strings.ContainsAny(name, "*?") && !events.MatchPattern(name, c) ||
-			!strings.ContainsAny(name, "*?") && !strings.Contains(strings.ToLower(c.Host+"/"+c.Test), name) {
+		if !hasWord(catalog, c, name) {
 			return false
 		}
 	}
 	return true
+}
+
+func hasWord(catalog *events.Catalog, c events.Check, word string) bool {
+	if strings.ContainsAny(word, "*?") {
+		return events.MatchPattern(word, c)
+	}
+	return strings.Contains(strings.ToLower(c.Host+"/"+c.Test), word) || strings.Contains(strings.ToLower(catalog.Checks[c].Note), word)
 }

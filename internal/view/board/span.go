@@ -35,8 +35,9 @@ type Span struct {
 	WaitsUntil    time.Time         `json:"waits_until,omitzero"` // nobody is notified before, because of `for`
 	Report
 
-	Together    int  `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
-	WaitIgnored bool `json:"-"` // it would wait, but there is no majority
+	Together         int  `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
+	WaitIgnored      bool `json:"-"` // it would wait, but there is no majority
+	DeliveriesUnread bool `json:"-"` // people may have been notified, although it lists nobody
 
 	diagnosed uint64 // the sequence of the diagnosis; 0: none is known
 	inNet     bool   // see reach.InNet
