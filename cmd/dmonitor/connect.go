@@ -147,8 +147,6 @@ func (a *app) warnOfExpiry(warning string) {
 func whyNot(err error, o bus.Options, e proc.Env) string {
 	unknown := x509.UnknownAuthorityError{}
 	switch {
-	case strings.Contains(err.Error(), "route port"), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.
-		return "this port is for the other nodes; clients use another one, 4222 by default"
 	case errors.Is(err, key.ErrOtherKey) && o.Creds != "":
 		return "the credentials are of another cluster, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, key.ErrOtherKey):
@@ -164,6 +162,8 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 		return "the credentials are revoked, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):
 		return "the node refused the connection; its log has the reason"
+	case strings.Contains(err.Error(), "route port"), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.
+		return "this port is for the other nodes; clients use another one, 4222 by default"
 	case e.BusURL == "" && o.Creds == "" && o.Key == nil && single.HasOtherNodes(&e):
 		path, _ := e.KeyPath()
 		return "is dmonitor running here? With nodes on other machines, it starts only with a cluster key: copy cluster.key from another node to " +

@@ -109,6 +109,25 @@ func TestRevokedReaderEnds(t *testing.T) {
 	})
 }
 
+// A command whose file was renewed in time goes on when its first credentials expire.
+func TestRenewedReaderGoesOn(t *testing.T) {
+	t.Parallel()
+	s := newToolStage(t, rig.NewNodes(t, 1, nil))
+	n := s.nodes[0]
+	s.commit(n, 1)
+	s.start(n) // Compiling must not use up the credentials' time.
+	s.await("with lasting credentials")
+	s.stop()
+	run(t, n, "creds", "reader", "tickets", "--expires", "1m", "--force", "-o", s.creds)
+	s.start(n)
+	s.commit(n, 1)
+	s.await("before the renewal")
+	run(t, n, "creds", "reader", "tickets", "--force", "-o", s.creds)
+	rig.Until(t, "the first credentials expire", func() bool { return strings.Contains(s.read("python.err"), "lost the connection") })
+	s.commit(n, 1)
+	s.await("after the renewal")
+}
+
 // toolStage is nodes with a key, and the two examples with a reader's credentials.
 type toolStage struct {
 	t          *testing.T

@@ -25,6 +25,8 @@ const (
 const (
 	retryPause   = time.Second
 	leastRetries = 3
+	// After a refusal, the connection pauses for some seconds. Then it reads the credentials again, which somebody may have renewed.
+	refusedPatience = 20 * time.Second
 )
 
 // ErrOlderNode means that a node has refused a reader's request.
@@ -62,7 +64,7 @@ func (f *Follower) Since(ctx context.Context, since time.Time) (history []bus.Co
 // CatchUp passes on the events that are stored by now.
 func (f *Follower) CatchUp(ctx context.Context) error { return f.onAnyNode(ctx, f.read) }
 
-// Run passes on events until ctx ends, or the nodes refuse the credentials.
+// Run passes on events until ctx ends, or the nodes keep refusing the credentials.
 func (f *Follower) Run(ctx context.Context) error {
 	news := make(chan struct{}, 1)
 	wake := func() {
@@ -78,12 +80,17 @@ func (f *Follower) Run(ctx context.Context) error {
 	}
 	defer sub.Stop()
 	failed := false
+	accepted := time.Now()
 	for pause := shortestPause; ; {
 		err := f.CatchUp(ctx)
+		refused := errors.Is(err, ErrRefused)
+		if !refused {
+			accepted = time.Now()
+		}
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case errors.Is(err, ErrRefused):
+		case refused && time.Since(accepted) > refusedPatience:
 			return err
 		case err != nil && !failed:
 			f.Warn(fmt.Sprintf("can't read the outages: %v; trying again until a node answers", err))
