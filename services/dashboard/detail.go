@@ -118,6 +118,7 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	data.Lacks = all.Lacks
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		data.Span = one.Outages(id)
+		data.DeliveriesUnread = slices.Contains(all.Lacks, "notices")
 		data.NoteWait(b.HasMajority())
 		data.File, data.Wanted = b.Known().Hosts[c.Host], append([]string{}, data.In(b.Known(), c).RecipientsOf(c)...)
 		data.Note = b.Known().Checks[c].Note

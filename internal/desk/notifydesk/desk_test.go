@@ -133,7 +133,7 @@ func TestLinkReplacesOnlyItsLine(t *testing.T) {
 	t.Parallel()
 	d := Desk{Config: t.TempDir()}
 	file := filepath.Join(d.Config, confdir.ClusterFile)
-	const rest = "\n# url: ours\npublic_url: https://jobs.example.com\n"
+	const rest = " # for phones\n# url: ours\npublic_url: https://jobs.example.com\n"
 	must(t, os.WriteFile(file, []byte("url: http://localhost:8080"+rest), 0o640))
 	before, err := os.Stat(file)
 	must(t, err)

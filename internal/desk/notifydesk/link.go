@@ -67,7 +67,7 @@ func (d Desk) Link(ctx context.Context, who access.Person, address string) error
 	return nil
 }
 
-var urlLine = regexp.MustCompile(`(?m)^url *:[^\r\n]*`)
+var urlLine = regexp.MustCompile(`(?m)^url *:([ \t]*[^\s#]\S*)?`) // without its comment
 
 // withURL returns the file's new content. It refuses if that would have a mistake.
 func withURL(file, address string) ([]byte, error) {
