@@ -6,8 +6,11 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
@@ -45,6 +48,11 @@ func TestWarnings(t *testing.T) {
 	rig.WaitClients(t, s.Nodes)
 	results := rig.Subscribe(t, s.Nodes[1].Addr+":4222", "dmonitor.results.>")
 	s.WaitResults(t, results, 3)
+	rig.Until(t, "the restarted node has the results again", func() bool { // A mail doesn't wait for them.
+		info, err := rig.Results(t, s.Nodes[0])
+		isBehind := func(p *jetstream.PeerInfo) bool { return !p.Current }
+		return err == nil && info.Cluster != nil && info.Cluster.Leader != "" && !slices.ContainsFunc(info.Cluster.Replicas, isBehind)
+	})
 	if err := os.WriteFile(fails, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
