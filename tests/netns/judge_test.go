@@ -27,9 +27,11 @@ func (l *lab) run() {
 	}
 	during := "--at=" + time.Now().Format(time.RFC3339)
 	l.mend()
+	l.recovering = true
 	l.untilAll("each host is back", func(f *fault, _ answer) bool {
 		return l.isUp(f) && (f.oneNode || strings.HasSuffix(l.mailsAbout(f, mails), "UP"))
 	})
+	l.recovering = false
 	for _, f := range l.faults {
 		var a answer
 		rig.Until(l.t, "why answers", func() (ok bool) { a, ok = l.why(f, during); return ok })
@@ -143,7 +145,9 @@ func (l *lab) judge(f *fault, source string, w *events.Where) {
 	}
 	l.judgeTruth(f, source, w.Text)
 	isFirst := w.Kind == f.firstKind && f.matches(f.first, w.Text)
+	pingIsBackFirst := l.recovering && w.Kind == events.WherePort && strings.Contains(w.Text, "answers pings")
 	switch {
+	case pingIsBackFirst: // That is true for a moment. After the recovery, the fault's own sentence must be back.
 	case w.Kind != f.kind && !isFirst:
 		l.t.Errorf("%s: %s has the kind %q, want %q: %s %q", f.name, source, w.Kind, f.kind, w.Text, w.Evidence)
 	case w.Shared != nil && slices.Contains([]string{far4, far6}, w.Shared.Router) && (f.kind == events.WherePath || f.kind == events.WhereHost):

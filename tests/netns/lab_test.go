@@ -50,6 +50,8 @@ type lab struct {
 	faults []*fault
 	dir    string      // which everybody may read
 	broken atomic.Bool // the servers play their faults
+
+	recovering bool // the faults are mended, and not all hosts are up yet
 }
 
 // newLab returns when all nodes have found the hosts up.
