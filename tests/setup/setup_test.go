@@ -192,7 +192,7 @@ func TestUpgrade(t *testing.T) {
 	all := w.add("tokyo.test", "fra.test", "nyc.test")
 	tokyo, fra, nyc := all[0], all[1], all[2]
 	nodes := []string{"root@tokyo.test", "root@fra.test", "ann@nyc.test", "--yes"}
-	w.setup(0, with(nodes, "--package", releasedPackage(t)))
+	w.setup(0, with(nodes, "--package", releasedPackage(t)), "tokyo: create secrets.d/ping")
 	for _, m := range all { // The variable is what an installation from before cluster.yaml has.
 		m.run("echo DMONITOR_SMTP_URL=" + w.SMTPURL + " >>/etc/default/dmonitor; systemctl restart dmonitor")
 		m.wantNodes("fra", "nyc", "tokyo")
@@ -223,7 +223,6 @@ func TestUpgrade(t *testing.T) {
 		out, _ := tokyo.try("dmonitor nodes")
 		return strings.Count(out, todaysVersion) == len(all)
 	})
-	w.setup(0, with(today, "--upgrade"), "[1/1] tokyo: create secrets.d/ping") // Only now can the nodes say that none has it.
 	w.setup(0, with(today, "--upgrade"), "Nothing has to be changed")
 
 	w.Host.Up()
