@@ -76,9 +76,12 @@ func giveAway(data, name string) error {
 	}
 	defer root.Close()
 	return fs.WalkDir(root.FS(), name, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil {
-			return err
+		if err == nil {
+			err = root.Lchown(path, int(owner.Uid), int(owner.Gid))
 		}
-		return root.Lchown(path, int(owner.Uid), int(owner.Gid))
+		if errors.Is(err, fs.ErrNotExist) { // The server deletes purged messages in the background, even after it has stopped.
+			return nil
+		}
+		return err
 	})
 }

@@ -1,0 +1,11 @@
+package embed
+
+import "testing"
+
+// A folder that the server has deleted meanwhile doesn't fail a restore. Only root gets as far as that folder.
+func TestGiveAwayPassesOverWhatIsGone(t *testing.T) {
+	t.Parallel()
+	if err := giveAway(t.TempDir(), "purged"); err != nil {
+		t.Error(err)
+	}
+}
