@@ -145,7 +145,8 @@ func (l *lab) judge(f *fault, source string, w *events.Where) {
 	}
 	l.judgeTruth(f, source, w.Text)
 	isFirst := w.Kind == f.firstKind && f.matches(f.first, w.Text)
-	pingIsBackFirst := l.recovering && w.Kind == events.WherePort && strings.Contains(w.Text, "answers pings")
+	stoppedPings := f.kind == events.WhereHost || f.kind == events.WherePath
+	pingIsBackFirst := l.recovering && stoppedPings && w.Kind == events.WherePort && strings.Contains(w.Text, "answers pings")
 	switch {
 	case pingIsBackFirst: // That is true for a moment. After the recovery, the fault's own sentence must be back.
 	case w.Kind != f.kind && !isFirst:
