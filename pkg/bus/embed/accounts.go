@@ -59,8 +59,11 @@ func accounts(node string) string {
 		exports = append(exports, fmt.Sprintf("{stream: %q}", s))
 	}
 	imports := []string{
-		fmt.Sprintf("{stream: {account: %s, subject: %q}, to: %q}", globalAccount, copies, directGet+"*"),
 		fmt.Sprintf("{service: {account: %s, subject: %q}, to: %q}", globalAccount, tools, events.SubjectRead+">"),
+	}
+	// The server would prepare an import with a wildcard at its first use, without a lock, and streams start side by side.
+	for _, stream := range replica.Streams() {
+		imports = append(imports, fmt.Sprintf("{stream: {account: %s, subject: %q}, to: %q}", globalAccount, replica.Address(node, stream), directGet+stream))
 	}
 	return fmt.Sprintf("accounts {\n%s { jetstream: enabled, exports: [%s], imports: [%s] }\n}",
 		globalAccount, strings.Join(exports, ", "), strings.Join(imports, ", "))
