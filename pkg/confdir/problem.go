@@ -15,6 +15,9 @@ type Problem struct {
 	Line    int    `json:"line,omitempty"`   // from 1; 0 if the problem has no line
 	Message string `json:"message"`          // what is wrong
 	Remedy  string `json:"remedy,omitempty"` // what to do about it
+
+	// MissingSecret is the name of a secret, if the problem is that the file names it and no source has it.
+	MissingSecret string `json:"-"`
 }
 
 // missingFolder is the message if there is no directory.

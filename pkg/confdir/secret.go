@@ -121,7 +121,9 @@ func (f *flaws) secrets(file string, names []string, so string) {
 		if meant := Nearest(name, slices.Sorted(maps.Keys(f.catalog.Secrets))); meant != "" && meant != events.BeatSecret && !reservedSecret(meant) {
 			remedy = "did you mean " + meant + "?"
 		}
-		f.report(file, fmt.Sprintf("the secret %s is missing, so %s", name, so), remedy)
+		message := fmt.Sprintf("the secret %s is missing, so %s", name, so)
+		f.report(file, message, remedy)
+		f.problems[f.seen[message]].MissingSecret = name
 	}
 }
 

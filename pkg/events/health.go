@@ -35,6 +35,15 @@ type Problem struct {
 	Node string `json:"node,omitempty"`
 	// Recipient can't be notified from this process: a recipient, or EverybodyByMail.
 	Recipient string `json:"recipient,omitempty"`
+
+	// Code says which problem it is, whatever the text: "disk-full". Newer versions add codes, and nodes of 1.0.0 send none.
+	Code string `json:"code,omitempty"`
+	// Subject is what has the problem, such as a recipient or a file; empty: the node as a whole.
+	Subject string `json:"subject,omitempty"`
+	// Cause is the evidence, such as a server's reply, without the subject. It is only for comparing problems that have the same code.
+	Cause string `json:"cause,omitempty"`
+	// Source has the file that the problem is in, if no node's folder has it.
+	Source string `json:"source,omitempty"`
 }
 
 // Tidy changes a report so that Validate accepts it: it cleans and cuts text, sorts the problems, and drops those beyond
@@ -44,6 +53,9 @@ func (h *Health) Tidy() {
 	for i := range h.Problems {
 		p := &h.Problems[i]
 		p.Text, p.Remedy, p.Since = CleanText(p.Text, MaxReason), CleanText(p.Remedy, MaxReason), stamp(p.Since)
+		for _, fact := range []*string{&p.Code, &p.Subject, &p.Cause, &p.Source} {
+			*fact = CleanText(*fact, MaxReason)
+		}
 	}
 	slices.SortStableFunc(h.Problems, func(a, b Problem) int {
 		if a.Urgent != b.Urgent {
@@ -77,6 +89,10 @@ func (h *Health) Validate() error {
 			validateText("remedy", p.Remedy, MaxReason),
 			validateTime("since", p.Since),
 			validateText("recipient", p.Recipient, MaxReason),
+			validateText("code", p.Code, MaxReason),
+			validateText("subject", p.Subject, MaxReason),
+			validateText("cause", p.Cause, MaxReason),
+			validateText("source", p.Source, MaxReason),
 		); err != nil {
 			return err
 		}

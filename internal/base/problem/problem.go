@@ -1,5 +1,80 @@
-// Package problem names the problems of dmonitor itself that several packages report or look for.
+// Package problem has the one table of the problems that dmonitor's processes report about themselves.
+//
+// A problem's facts are its code, its subject and its cause. Whatever groups problems or decides by them reads those, so a text or a remedy
+// can be reworded freely. A code that the table lacks is from a newer node: such a problem is shown, with a line for each subject.
+// Problems without a code are from older nodes; see legacy.go.
 package problem
 
-// KindJoin is the kind of a problem that keeps a node from being one of the nodes in its nodes.txt.
-const KindJoin = "join"
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// New returns p with a code, and with the kind that the table has for it. The cause must have each fact in which two reports with this code
+// can differ, apart from the subject: people read only one text for each cause. Like the text, it must have no secret.
+func New(code Code, p events.Problem) events.Problem {
+	p.Code = string(code)
+	p.Kind = code.Row().Kind
+	p.Cause = Gist(p.Cause, p.Subject)
+	return p
+}
+
+// Codes returns the codes of the table, sorted.
+func Codes() []Code { return slices.Sorted(maps.Keys(table)) }
+
+// Row returns the row of a code; the zero Row if the table has none.
+func (c Code) Row() Row { return table[c] }
+
+// Same reports whether two reports are about one problem of one subject.
+func Same(a, b events.Problem) bool {
+	if isLegacy(a) || isLegacy(b) {
+		return legacySame(a, b)
+	}
+	return a.Code == b.Code && a.Subject == b.Subject && a.Cause == b.Cause
+}
+
+// Group is equal for the problems that people read in one line.
+type Group struct {
+	code           Code
+	subject, cause string
+}
+
+// GroupOf returns the group of a problem.
+func GroupOf(p events.Problem) Group {
+	if isLegacy(p) {
+		return Group{cause: legacyCause(p)}
+	}
+	row := Code(p.Code).Row()
+	g := Group{code: cmp.Or(row.GroupedWith, Code(p.Code)), cause: p.Cause}
+	if !row.Grouped {
+		g.subject = p.Subject
+	}
+	return g
+}
+
+// FollowsLostMajority reports whether the bus has refused something in the way that it does without a majority.
+func FollowsLostMajority(p events.Problem) bool {
+	if isLegacy(p) {
+		return legacyFollowsLostMajority(p)
+	}
+	return Code(p.Code).Row().NeedsMajority && isUnavailable(p.Cause)
+}
+
+// IsInNoFolder reports whether a problem is in a file that no node has, but an old or an applied source.
+func IsInNoFolder(p events.Problem) bool {
+	if isLegacy(p) {
+		return legacyIsInNoFolder(p)
+	}
+	return p.Source != ""
+}
+
+// IsSecretConflict reports whether the problem is that the copies of a file in secrets.d differ.
+func IsSecretConflict(p events.Problem, file string) bool {
+	if isLegacy(p) {
+		return legacyIsSecretConflict(p, file)
+	}
+	return Code(p.Code) == SecretDiffers && p.Subject == file
+}

@@ -7,23 +7,13 @@ package alike
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 )
 
 // mostNamed is how many names a list has; the others are counted.
 const mostNamed = 20
-
-var (
-	// ownAddress matches the node's end of a connection, and the address of its resolver, in an error of Go's network package.
-	ownAddress = regexp.MustCompile(`\S+:\d+->| on \S+:53\b`)
-	// reply matches what a server has answered, from its code on.
-	reply = regexp.MustCompile(`\b[45]\d\d[ -].*`)
-	// longWord matches what may be the id of a session or a message.
-	longWord = regexp.MustCompile(`[[:alnum:].-]{12,}`)
-	// dottedQuad matches an IPv4 address, also as a part of a name.
-	dottedQuad = regexp.MustCompile(`\b\d{1,3}(?:\.\d{1,3}){3}\b`)
-)
 
 // Groups returns the items by their key. Groups and items keep their order.
 func Groups[T any, K comparable](all []T, key func(T) K) (groups [][]T) {
@@ -39,57 +29,8 @@ func Groups[T any, K comparable](all []T, key func(T) K) (groups [][]T) {
 	return groups
 }
 
-// Gist returns a text without some names, and without what differs from one attempt or node to the next. It is only for comparing.
-func Gist(text string, names ...string) string {
-	for _, name := range names {
-		text = without(text, name)
-	}
-	text = ownAddress.ReplaceAllString(text, "")
-	return reply.ReplaceAllStringFunc(text, func(answer string) string { return longWord.ReplaceAllStringFunc(answer, unlessID) })
-}
-
-// unlessID returns a word, or nothing if it has as many digits as ids have. An address is no id: a blocklist has to drop each one.
-func unlessID(word string) string {
-	const fewestDigits = 6
-	digits := 0
-	for _, c := range word {
-		if '0' <= c && c <= '9' {
-			digits++
-		}
-	}
-	if digits >= fewestDigits && !dottedQuad.MatchString(word) {
-		return ""
-	}
-	return word
-}
-
-// without replaces a name by a star, unless it is a part of a longer word.
-func without(text, name string) string {
-	if name == "" {
-		return text
-	}
-	var out strings.Builder
-	for {
-		before, after, found := strings.Cut(text, name)
-		out.WriteString(before)
-		if !found {
-			return out.String()
-		}
-		continuesWord := before != "" && isAlnum(before[len(before)-1])
-		wordGoesOn := after != "" && isAlnum(after[0])
-		if continuesWord || wordGoesOn {
-			out.WriteString(name)
-		} else {
-			out.WriteString("*")
-		}
-		text = after
-	}
-}
-
-func isAlnum(c byte) bool {
-	isLetter := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
-	return isLetter || '0' <= c && c <= '9'
-}
+// Gist is problem.Gist.
+func Gist(text string, names ...string) string { return problem.Gist(text, names...) }
 
 // List joins names: "fra, nyc and sgp". It shortens a long list.
 func List(names []string) string {

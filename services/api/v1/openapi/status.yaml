@@ -170,6 +170,10 @@ schemas:
             since: {type: string, format: date-time}
             urgent: {type: boolean, description: "An outage may go unnoticed, or people may not be notified."}
             recipient: {type: string, description: Whom the node can't notify.}
+            code: {type: string, description: "Which problem it is, whatever the text, such as disk-full. New releases add codes."}
+            subject: {type: string, description: "What has the problem, such as a recipient or a file."}
+            cause: {type: string, description: "The evidence, without the subject. Only compare it with that of other problems: its form may change."}
+            source: {type: string, description: "The source that has the file, if no node's folder has it."}
       overload:
         type: array
         description: The nodes that drop runs.
