@@ -35,7 +35,7 @@ func (applyCmd) Help() string {
 		"    dmonitor apply ."
 }
 
-// Run exits with 1 if the folder is refused, also in a dry run. What a trial finds doesn't change that.
+// Run exits with 1 if the folder is refused, also in a dry run. What a backtest finds doesn't change that.
 func (c applyCmd) Run(a *app) error {
 	if err := apply.ValidateName(c.As); err != nil {
 		return fmt.Errorf("%w: --as: %w", proc.ErrUsage, err)
@@ -100,7 +100,7 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 		applier.CreatePing = func() ([]string, error) { return a.createPingForApply(&e) }
 	}
 	result, err = applier.Apply(ctx, r)
-	if isNotTried(err) {
+	if isBacktestFailure(err) {
 		return result, unreachableError{err}
 	}
 	if err != nil {

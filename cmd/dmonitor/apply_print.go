@@ -56,7 +56,7 @@ func (c applyCmd) print(a *app, r apply.Result) error {
 	for _, d := range r.Damage {
 		say(a.stdout, "damage: %s", d.Text)
 	}
-	printTrial(a.stdout, r.Trial)
+	printBacktest(a.stdout, r.Backtest)
 	refusal := errors.New("nothing was applied: " + events.CleanText(r.Error, events.MaxReason))
 	switch {
 	case r.Outcome == apply.Unconfirmed:

@@ -20,7 +20,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
-	"github.com/dmonitor/dmonitor/internal/desk/tryout"
+	"github.com/dmonitor/dmonitor/internal/desk/backtestdesk"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	v1 "github.com/dmonitor/dmonitor/services/api/v1"
@@ -117,7 +117,7 @@ func (n remoteNode) apply(ctx context.Context, r apply.Request) (result apply.Re
 	result = apply.Refused(apply.Request{}, nil) // The lists that an older node doesn't send are empty.
 	if json.Unmarshal(body, &result) == nil && result.Source == r.Name && result.Outcome != "" && (result.Error == "") == (answer.StatusCode == http.StatusOK) {
 		result.Ignored = append([]string{}, r.Folder.Ignored...)
-		return result, n.missingTrial(r, result)
+		return result, n.missingBacktest(r, result)
 	}
 	return result, n.refusal(answer, result.Error)
 }
@@ -130,13 +130,13 @@ func queryOf(r apply.Request) url.Values {
 	return query
 }
 
-// missingTrial returns an error if a node has found a folder valid, and has left out the trial. That must not look like no difference.
-func (n remoteNode) missingTrial(r apply.Request, result apply.Result) error {
+// missingBacktest returns an error if a node has found a folder valid, and has left out the backtest. That must not look like no difference.
+func (n remoteNode) missingBacktest(r apply.Request, result apply.Result) error {
 	isValid := result.Outcome != apply.Invalid && result.Outcome != apply.Taken
-	if r.Since.IsZero() || !isValid || result.Trial != nil {
+	if r.Since.IsZero() || !isValid || result.Backtest != nil {
 		return nil
 	}
-	return hintError{notTried(n.page.String() + " has ignored --since"), "does a proxy drop the parameter since? Otherwise, upgrade that node"}
+	return hintError{backtestFailure(n.page.String() + " has ignored --since"), "does a proxy drop the parameter since? Otherwise, upgrade that node"}
 }
 
 // refusal returns the error for an answer that is no result. Text is the error in it, if a node has answered.
@@ -148,8 +148,8 @@ func (n remoteNode) refusal(answer *http.Response, text string) error {
 		to.RawQuery = ""
 		return hintError{err, "nothing was applied, because the token must not follow a redirect. It leads to " + to.Redacted()}
 	case strings.HasPrefix(text, `unknown parameter "since"`):
-		return hintError{notTried("--since needs a newer dmonitor on " + n.page.String()), "use a node that is upgraded, or finish the upgrade"}
-	case strings.HasPrefix(text, tryout.ErrFailed.Error()): // The text has the remedy.
+		return hintError{backtestFailure("--since needs a newer dmonitor on " + n.page.String()), "use a node that is upgraded, or finish the upgrade"}
+	case strings.HasPrefix(text, backtestdesk.ErrFailed.Error()): // The text has the remedy.
 		return unreachableError{err}
 	case code >= http.StatusInternalServerError:
 		return hintError{unreachableError{err}, "try again, or use another node; to apply a folder twice does no harm"}

@@ -78,8 +78,8 @@ func TestOnlyAResultOfANodeIsASuccess(t *testing.T) {
 	}
 }
 
-// An answer without a trial must not look like one without differences.
-func TestATrialThatTheNodeLeavesOutIsAnError(t *testing.T) {
+// An answer without a backtest must not look like one without differences.
+func TestABacktestThatTheNodeLeavesOutIsAnError(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		status       int

@@ -64,7 +64,7 @@ func (c validateCmd) Run(a *app) error {
 	if since.IsZero() {
 		v, err = validate.Folder(a.ctx, o)
 	} else {
-		v, err = a.validateAndTry(o, since)
+		v, err = a.validateAndBacktest(o, since)
 	}
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func printValidation(a *app, v validate.Report, dir string, e *proc.Env) error {
 	for _, note := range v.Notes {
 		fmt.Fprintln(a.stdout, "note: "+note)
 	}
-	printTrialOf(a.stdout, v)
+	printBacktestOf(a.stdout, v)
 	return nil
 }
 

@@ -219,7 +219,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("follow warnings", m.followWarnings)
 	part("write bulletins", m.runBulletins)
 	part("send test notifications", newTrials(m).run)
-	part("try configurations on the past", m.runTryouts)
+	part("try configurations on the past", m.runBacktests)
 	part("run drills", m.drills.run)
 	return group.Wait()
 }

@@ -35,7 +35,7 @@ var purePackages = []string{
 	"services/mailer/digest",
 	"services/mailer/outbox",
 	"services/mailer/quiet",
-	"services/mailer/rerun",
+	"services/mailer/backtester",
 	"services/mailer/told",
 	"services/statuspage/site",
 	"cmd/dmonitor/setup/plan",

@@ -60,8 +60,8 @@ func (s *team) followTeamPage() {
 	}
 	s.startAlertmanager()
 	s.drill("ann")
-	s.wantTrial("true", "no difference")
-	s.wantTrial("echo 'for: 1h' >>hosts.d/shop.example.com/https", "because it was shorter than 1 h; it lasted ")
+	s.wantBacktest("true", "no difference")
+	s.wantBacktest("echo 'for: 1h' >>hosts.d/shop.example.com/https", "because it was shorter than 1 h; it lasted ")
 
 	t.Log("A colleague leaves.")
 	s.wantRefused("rm people.d/ann", "oncall.d/ops")
@@ -253,11 +253,11 @@ func (s *team) await(prompt, command, text string) {
 	})
 }
 
-// wantTrial runs the job for merge requests after a change, and checks the file that the merge request links to.
-func (s *team) wantTrial(change, want string) {
+// wantBacktest runs the job for merge requests after a change, and checks the file that the merge request links to.
+func (s *team) wantBacktest(change, want string) {
 	s.t.Helper()
 	job := strings.Replace(s.job("trial"), "DMONITOR_TOKEN", change+" && DMONITOR_TOKEN", 1)
 	if out := s.mustRun(strings.TrimSuffix(job, ")") + " && cat trial.txt)"); !strings.Contains(out, want) {
-		s.t.Errorf("after %s, the trial lacks %q:\n%s", change, want, out)
+		s.t.Errorf("after %s, the backtest lacks %q:\n%s", change, want, out)
 	}
 }

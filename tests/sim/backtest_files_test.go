@@ -158,7 +158,7 @@ func setRules(d dice, c *events.Contribution) {
 	}
 }
 
-// justWritten returns the same files as a trial may get them: their rota begins next week, in the same rhythm.
+// justWritten returns the same files as a backtest may get them: their rota begins next week, in the same rhythm.
 func justWritten(c events.Contribution) events.Contribution {
 	turn := c.Rotas[0].Turns[0]
 	first, _ := time.Parse(time.DateOnly, turn.First) // It is valid.

@@ -10,18 +10,18 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/backtester"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
-	"github.com/dmonitor/dmonitor/services/mailer/rerun"
 )
 
 var pastSeed = flag.Uint64("past", 0, "try only this edit on its past, and print both worlds")
 
-// leeway is by how much real mailers may be earlier or later than a trial says: they have latencies, and take turns to claim what waits.
+// leeway is by how much real mailers may be earlier or later than a backtest says: they have latencies, and take turns to claim what waits.
 const leeway = 3 * time.Second
 
-// Three mailers live through the same outages twice: with files A, and with files B. The trial of B on the history of A says what has arrived
-// in both worlds, and names the outages whose messages differ. The worlds share nothing with the trial but the outbox.
-func TestTrialNamesTheDifferences(t *testing.T) {
+// Three mailers live through the same outages twice: with files A, and with files B. The backtest of B on the history of A says what has arrived
+// in both worlds, and names the outages whose messages differ. The worlds share nothing with the backtest but the outbox.
+func TestBacktestNamesTheDifferences(t *testing.T) {
 	if *seed != 0 {
 		return
 	}
@@ -52,7 +52,7 @@ var pastMustHappen = []string{
 	"effect: recipients", "effect: later", "effect: people", "effect: steps", "effect: reminders", "effect: earlier", "effect: somebody",
 }
 
-// tryEdit returns what the trial of one edit has got wrong.
+// tryEdit returns what the backtest of one edit has got wrong.
 func tryEdit(seed uint64, stats Stats) []string {
 	d := newDice(seed)
 	before := make([]uint64, len(settings))
@@ -71,7 +71,7 @@ func tryEdit(seed uint64, stats Stats) []string {
 	return e.wrongs
 }
 
-// examiner compares a trial with two worlds.
+// examiner compares a backtest with two worlds.
 type examiner struct {
 	a, b   *lived
 	stats  Stats
@@ -83,7 +83,7 @@ func (e *examiner) wrong(format string, args ...any) {
 }
 
 func (e *examiner) examine() {
-	mailer, goOn := rerun.Mailer{Flapping: quiet.FlapsAfter, Traits: traits}, func() error { return nil }
+	mailer, goOn := backtester.Mailer{Flapping: quiet.FlapsAfter, Traits: traits}, func() error { return nil }
 	h, inForce, proposed := e.a.history(), e.a.fate.catalog(e.a.files), e.a.fate.catalog(justWritten(e.b.files))
 	report, err := mailer.Try(h, inForce, proposed, goOn)
 	if err != nil {
@@ -114,7 +114,7 @@ func (e *examiner) examine() {
 		}
 	}
 	same, _ := mailer.Try(h, inForce, e.a.fate.catalog(justWritten(e.a.files)), goOn)
-	// A rota that was just written begins after the history, and the trial is right to say so.
+	// A rota that was just written begins after the history, and the backtest is right to say so.
 	same.Unknown = slices.DeleteFunc(same.Unknown, func(r backtest.Remark) bool { return strings.HasSuffix(r.Text, ": oncall.d/ops") })
 	if same.Changed+len(same.People)+len(same.Unknown) > 0 {
 		e.wrong("the same files make a difference: %s", same.Lines())

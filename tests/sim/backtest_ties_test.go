@@ -9,8 +9,8 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
-// A trial has one mailer and no latencies. If two things are due together, three real mailers may take them in another order: see the
-// limits of package rerun. The examiner counts such close calls, and fails if there are many.
+// A backtest has one mailer and no latencies. If two things are due together, three real mailers may take them in another order: see the
+// limits of package backtester. The examiner counts such close calls, and fails if there are many.
 
 // isCloseCall reports whether latencies decide about the messages of a failure. Somebody is due just as it ends, or together with another
 // check of its host: then either may be the one whose message waits.
@@ -35,7 +35,7 @@ func isCloseCall(r backtest.Run, name string) bool {
 	return saysDownNear(this, this.Closed, leeway)
 }
 
-// comparison has what a trial says about a failure, and what has arrived in a world.
+// comparison has what a backtest says about a failure, and what has arrived in a world.
 type comparison struct {
 	world   *lived
 	failure *failure
@@ -43,7 +43,7 @@ type comparison struct {
 	inboxes map[string][]backtest.Notification // about all failures, by name
 }
 
-// differByTies reports whether the trial differs from some worlds, and in each the first difference is between two things that were due
+// differByTies reports whether the backtest differs from some worlds, and in each the first difference is between two things that were due
 // together. Any later message about that failure may follow from this one.
 func differByTies(all ...comparison) (differs bool) {
 	for _, c := range all {
@@ -60,7 +60,7 @@ func differByTies(all ...comparison) (differs bool) {
 
 func (c comparison) arrived() []backtest.Notification { return c.inboxes[c.failure.name()] }
 
-// firstDifference returns the earliest message that only the trial has, or only the inboxes.
+// firstDifference returns the earliest message that only the backtest has, or only the inboxes.
 func (c comparison) firstDifference() (n backtest.Notification, found bool) {
 	all := slices.Concat(without(c.said, c.arrived()), without(c.arrived(), c.said))
 	if len(all) == 0 {

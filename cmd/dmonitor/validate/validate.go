@@ -62,7 +62,7 @@ type Report struct {
 	Changes    *Changes `json:"changes"`                // null if the folder isn't valid, or couldn't be compared
 	Uncompared string   `json:"not_compared,omitempty"` // why it couldn't be compared
 
-	Trial *backtest.Report `json:"trial,omitempty"` // the command adds it
+	Backtest *backtest.Report `json:"trial,omitempty"` // the command adds it
 
 	Source events.Contribution `json:"-"` // what the node would publish; zero unless there are Changes
 	Files  fs.FS               `json:"-"` // the folder

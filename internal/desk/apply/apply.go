@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/desk/tryout"
+	"github.com/dmonitor/dmonitor/internal/desk/backtestdesk"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -27,10 +27,10 @@ type Request struct {
 	DryRun  bool
 	Yes     bool // the person accepts what the guard finds
 
-	Since tryout.Since // of a dry run: it also tries a valid folder on the past
+	Since backtestdesk.Since // of a dry run: it also tries a valid folder on the past
 }
 
-func (r Request) wantsTrial() bool { return r.DryRun && !r.Since.IsZero() }
+func (r Request) wantsBacktest() bool { return r.DryRun && !r.Since.IsZero() }
 
 // Vet makes the checks that need more than the files, such as those of the channels. After is the configuration with the folder.
 type Vet func(n Node, folder confdir.Snapshot, after events.Catalog, ring *key.Ring) (problems confdir.Problems, notes []string)
@@ -60,7 +60,7 @@ const (
 	settling
 )
 
-// Apply replaces a source with a folder, unless the result says why not. An error is one of the cluster, or tryout.ErrFailed.
+// Apply replaces a source with a folder, unless the result says why not. An error is one of the cluster, or backtestdesk.ErrFailed.
 func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error) {
 	if len(r.Folder.Problems) > 0 {
 		return Refused(r, r.Folder.Problems), nil
@@ -80,8 +80,8 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 		s.nodes = nodes
 		p := a.plan(r, s, a.Now())
 		result = p.Result
-		if r.wantsTrial() && p.draft != nil {
-			result.Trial, err = tryout.Ask(ctx, a.Bus, tryout.Proposal{Source: p.next, Files: p.tree, Since: r.Since, By: r.By, Node: a.Node.Name, Now: a.Now})
+		if r.wantsBacktest() && p.draft != nil {
+			result.Backtest, err = backtestdesk.Ask(ctx, a.Bus, backtestdesk.Proposal{Source: p.next, Files: p.tree, Since: r.Since, By: r.By, Node: a.Node.Name, Now: a.Now})
 		}
 		if !r.DryRun && result.Error == "" {
 			var inForce store.Version

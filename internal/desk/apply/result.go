@@ -44,7 +44,7 @@ type Result struct {
 	Damage      []guard.Damage     `json:"damage"`        // why it needs Request.Yes, also if it has that
 	OnlyOnNodes []source.NodeFiles `json:"only_on_nodes"` // afterwards
 
-	Trial *backtest.Report `json:"trial,omitempty"` // only with Request.Since
+	Backtest *backtest.Report `json:"trial,omitempty"` // only with Request.Since
 }
 
 // FileCounts compares a folder with the files of the source in force.

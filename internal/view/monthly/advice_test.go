@@ -26,7 +26,7 @@ func TestTheHintFitsTheSource(t *testing.T) {
 		check := events.Check{Host: "www", Test: "ssh"}
 		c.Checks[check] = events.Definition{Run: events.Run{Check: check}, From: x.from}
 		r := monthly.WithAdvice(shifts.Report{Checks: []shifts.Loud{{Check: check, Sender: x.sender, For: 1}}}, c)
-		if hint := r.Trial(); strings.Contains(hint, validate) != x.validate || strings.Contains(hint, apply) != x.apply {
+		if hint := r.BacktestHint(); strings.Contains(hint, validate) != x.validate || strings.Contains(hint, apply) != x.apply {
 			t.Errorf("%+v: got %q", x, hint)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// MostOutages is how many outages and alerts a history may have. It bounds the memory and the time that a mailer spends on a trial.
+// MostOutages is how many outages and alerts a history may have. It bounds the memory and the time that a mailer spends on a backtest.
 const MostOutages = 20_000
 
 // ErrTooMany says that more than MostOutages have happened. It is the asker's to remedy.

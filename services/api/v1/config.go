@@ -8,7 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
-	"github.com/dmonitor/dmonitor/internal/desk/tryout"
+	"github.com/dmonitor/dmonitor/internal/desk/backtestdesk"
 )
 
 // Limits of the requests with a large body.
@@ -59,7 +59,7 @@ func (s *Server) putConfig(ctx context.Context, c *call) (_ reply, err error) {
 	if r.Yes, err = c.flag("yes"); err != nil {
 		return reply{}, err
 	}
-	if r.Since, err = c.trialSince(r.DryRun, s.o.Now()); err != nil {
+	if r.Since, err = c.backtestSince(r.DryRun, s.o.Now()); err != nil {
 		return reply{}, err
 	}
 	if err := apply.ValidateName(r.Name); err != nil {
@@ -73,7 +73,7 @@ func (s *Server) putConfig(ctx context.Context, c *call) (_ reply, err error) {
 	a := s.o.Apply
 	a.Bus, a.Key, a.Now = s.o.Bus, s.o.Key, s.o.Now
 	result, err := a.Apply(ctx, r)
-	if errors.Is(err, tryout.ErrFailed) {
+	if errors.Is(err, backtestdesk.ErrFailed) {
 		return reply{}, fail(http.StatusServiceUnavailable, "%v", err)
 	}
 	if err != nil {
@@ -82,15 +82,15 @@ func (s *Server) putConfig(ctx context.Context, c *call) (_ reply, err error) {
 	return replyJSON(outcomeCodes[result.Outcome], result)
 }
 
-// trialSince returns the parameter since of a dry run; zero if there is none. A time without a zone is UTC, as in call.moment.
-func (c *call) trialSince(dryRun bool, now time.Time) (tryout.Since, error) {
+// backtestSince returns the parameter since of a dry run; zero if there is none. A time without a zone is UTC, as in call.moment.
+func (c *call) backtestSince(dryRun bool, now time.Time) (backtestdesk.Since, error) {
 	if !c.query.Has("since") {
-		return tryout.Since{}, nil
+		return backtestdesk.Since{}, nil
 	}
 	if !dryRun {
-		return tryout.Since{}, fail(http.StatusBadRequest, "since only tries the folder, so it needs dry_run=1")
+		return backtestdesk.Since{}, fail(http.StatusBadRequest, "since only tries the folder, so it needs dry_run=1")
 	}
-	since, err := tryout.ParseSince(c.query.Get("since"), now.UTC())
+	since, err := backtestdesk.ParseSince(c.query.Get("since"), now.UTC())
 	if err != nil {
 		return since, fail(http.StatusBadRequest, "since: %v", err)
 	}

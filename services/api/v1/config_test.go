@@ -78,7 +78,7 @@ func TestASlowUploadArrives(t *testing.T) {
 	}
 }
 
-func TestATrialNeedsADryRunAndAMailer(t *testing.T) {
+func TestABacktestNeedsADryRunAndAMailer(t *testing.T) {
 	t.Parallel()
 	s, folder := newStage(t), tarOf("hosts.d/a/ssh")
 	s.expect("admin", "PUT /config/git?since=30d", folder, 400, "needs dry_run=1")

@@ -1,10 +1,10 @@
 // Package backtest answers what a change of the configuration would have done in the last weeks. It is pure.
 //
-//	History ─► services/mailer/rerun, with the files in force ─► Run ─┐
-//	        └► services/mailer/rerun, with the new files ──────► Run ─┴─► Compare ─► Report
+//	History ─► services/mailer/backtester, with the files in force ─► Run ─┐
+//	        └► services/mailer/backtester, with the new files ──────► Run ─┴─► Compare ─► Report
 //
 // It has no rule about who is notified. The runs come from the code that decides real notifications, and this package only compares them.
-// Users know all this as --since.
+// Users know all this as --since, and the manual and the JSON answers call it a trial. In the code, a trial is only a test notification.
 package backtest
 
 import "time"

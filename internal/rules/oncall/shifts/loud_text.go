@@ -31,8 +31,8 @@ func (*Report) Shortness() string {
 	return "Short outages ended by themselves within " + events.Span(shortBelow) + "."
 }
 
-// Trial says how to try the advice; empty if there is none to take in a folder.
-func (r *Report) Trial() string {
+// BacktestHint says how to try the advice; empty if there is none to take in a folder.
+func (r *Report) BacktestHint() string {
 	const (
 		onNode  = "dmonitor validate DIR --since 30d"
 		applied = "dmonitor apply DIR --dry-run --since 30d"
@@ -69,7 +69,7 @@ func (r *Report) writeChecks(out io.Writer) {
 	}
 	_ = w.Flush() // Writing to memory never fails.
 	fmt.Fprintln(out, "\n"+r.Shortness())
-	if trial := r.Trial(); trial != "" {
-		fmt.Fprintln(out, trial)
+	if hint := r.BacktestHint(); hint != "" {
+		fmt.Fprintln(out, hint)
 	}
 }
