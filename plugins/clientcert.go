@@ -62,8 +62,8 @@ func (c *clientCert) addTo(conf *tls.Config) error {
 	return nil
 }
 
-// acquit records that the certificate can't cause what follows, unless a server asks for it again.
-func (c *clientCert) acquit() { c.atStake.Store(false) }
+// ruleOut records that the certificate can't cause what follows, unless a server asks for it again.
+func (c *clientCert) ruleOut() { c.atStake.Store(false) }
 
 // refusal returns an error of this node's own if the server has ended TLS because of the certificate. It is a refused login.
 func (c *clientCert) refusal(err error) error {
@@ -113,7 +113,7 @@ func (c *clientCert) judge(k *course, o outcome) outcome {
 // succeed, because it shows none. That is no old TLS.
 func (c *clientCert) halfOf(k *course, at string, half *tlsHalfError) outcome {
 	if o, blamed := c.blame(k, fail("%s: the TLS handshake failed", at)); blamed {
-		c.acquit() // It has been named.
+		c.ruleOut() // It has been named.
 		return o
 	}
 	return halfOf(at, half)

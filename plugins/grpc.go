@@ -83,7 +83,7 @@ func (g *grpc) ask(ctx context.Context, conn *talk, req *http.Request) outcome {
 	field := func(name string) string { return cmp.Or(resp.Trailer.Get(name), resp.Header.Get(name)) }
 	code := field("Grpc-Status")
 	if code == "0" || grpcCode(code) == "UNAVAILABLE" {
-		g.tls.client.acquit()
+		g.tls.client.ruleOut()
 	}
 	switch code {
 	case "":

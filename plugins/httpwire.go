@@ -101,7 +101,7 @@ const alertTime = 20 * time.Millisecond
 // connect opens a connection, with TLS if the URL wants that.
 func (x *exchange) connect(ctx context.Context, to *url.URL) (*tlsPeer, error) {
 	x.odd = nil
-	x.web.ownCert.acquit()
+	x.web.ownCert.ruleOut()
 	x.web.waitFor(connection)
 	addr := addressOf(to)
 	conn, err := x.dial(ctx, to.Scheme, addr)

@@ -90,13 +90,13 @@ func (q inquiry) run(ctx context.Context) error {
 	allowed := min(timeLeft(ctx)*19/20, maxInquiry)
 	ctx, cancel := context.WithTimeout(ctx, allowed)
 	defer cancel()
-	testimonies := inParallel(q.resolvers, func(resolver netip.AddrPort) testimony { return q.examine(ctx, resolver, allowed) })
-	return brokenDNS(q.names, testimonies)
+	replies := inParallel(q.resolvers, func(resolver netip.AddrPort) resolverReplies { return q.examine(ctx, resolver, allowed) })
+	return brokenDNS(q.names, replies)
 }
 
 // examine collects the replies of one resolver. The name has four fifths of the time, and the rest is for the last control questions.
-func (q inquiry) examine(ctx context.Context, resolver netip.AddrPort, allowed time.Duration) testimony {
-	t := testimony{resolver: resolver.Addr(), waited: allowed * 4 / 5}
+func (q inquiry) examine(ctx context.Context, resolver netip.AddrPort, allowed time.Duration) resolverReplies {
+	t := resolverReplies{resolver: resolver.Addr(), waited: allowed * 4 / 5}
 	listening, stop := context.WithTimeout(ctx, t.waited)
 	defer stop()
 

@@ -39,8 +39,8 @@ func (r response) fails() bool { return r.says == saysFailure || r.says == saysN
 
 func (r response) answers() bool { return r.says == saysNone || r.says == saysAddress }
 
-// testimony is all that one resolver said in an inquiry.
-type testimony struct {
+// resolverReplies is all that one resolver said in an inquiry.
+type resolverReplies struct {
 	resolver      netip.Addr
 	lookups       []response    // about the host's full names
 	waited        time.Duration // for a lookup without a reply
@@ -60,9 +60,9 @@ func meaningOf(r dnsReply, asked dnsType) meaning {
 	return saysOther
 }
 
-// brokenDNS returns an error if the testimonies prove that the DNS of a host is broken. That takes a resolver which fails for one of
+// brokenDNS returns an error if the replies prove that the DNS of a host is broken. That takes a resolver which fails for one of
 // the host's full names, and works just before and just after. No resolver may know an address for any of the names.
-func brokenDNS(names []string, all []testimony) error {
+func brokenDNS(names []string, all []resolverReplies) error {
 	for _, t := range all {
 		if t.findsAddress() {
 			return nil
@@ -80,12 +80,12 @@ func brokenDNS(names []string, all []testimony) error {
 }
 
 // stillFails reports whether a lookup has failed, and none has found an address.
-func (t *testimony) stillFails() bool {
+func (t *resolverReplies) stillFails() bool {
 	return slices.ContainsFunc(t.lookups, response.fails) && !t.findsAddress()
 }
 
 // update replaces the responses to the lookups with newer ones. Where no newer reply has come, the older response stays.
-func (t *testimony) update(lookups []response) {
+func (t *resolverReplies) update(lookups []response) {
 	for i, r := range lookups {
 		if r.says != saysNothing {
 			t.lookups[i] = r
@@ -93,13 +93,13 @@ func (t *testimony) update(lookups []response) {
 	}
 }
 
-func (t *testimony) findsAddress() bool {
+func (t *resolverReplies) findsAddress() bool {
 	return slices.ContainsFunc(t.lookups, func(r response) bool { return r.says == saysAddress })
 }
 
 // failureOf returns the response that shows best how the resolver fails for a name. It returns false if the resolver doesn't fail, or
 // if that says nothing about the name's DNS.
-func (t *testimony) failureOf(name string) (failure response, failed bool) {
+func (t *resolverReplies) failureOf(name string) (failure response, failed bool) {
 	if isSingleWord(name) { // For a single word, systemd-resolved replies SERVFAIL without asking anybody.
 		return response{}, false
 	}
@@ -117,7 +117,7 @@ func (t *testimony) failureOf(name string) (failure response, failed bool) {
 
 // worksIn reports whether the resolver reached the Internet, and answered for a top-level domain, before and after the lookups. If it
 // fails for the whole top-level domain, it probably forwards that to a server that is dead.
-func (t *testimony) worksIn(zone string) bool {
+func (t *resolverReplies) worksIn(zone string) bool {
 	works := func(controls []response) bool { return reachesOut(controls) && controlIn(controls, zone).answers() }
 	return works(t.before) && works(t.after)
 }
@@ -159,7 +159,7 @@ func topLevelOf(name string) string {
 
 func isSingleWord(name string) bool { return strings.Count(name, ".") == 1 }
 
-func (t *testimony) describe(failure response) error {
+func (t *resolverReplies) describe(failure response) error {
 	seen := "replies SERVFAIL"
 	switch {
 	case failure.says == saysNothing:

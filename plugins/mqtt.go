@@ -95,7 +95,7 @@ func (m *mqtt) run(ctx context.Context) outcome {
 		}
 		conn.understand()
 		if code == 0 || isUnavailable(code) {
-			m.tls.client.acquit()
+			m.tls.client.ruleOut()
 		}
 		if code != 0 {
 			return m.refused(code)

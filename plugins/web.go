@@ -111,7 +111,7 @@ func (r *webRun) run(ctx context.Context) outcome {
 
 // blameCertificate makes a step unknown if this node's certificate may be why it failed.
 func (r *webRun) blameCertificate(s *stepResult) {
-	defer r.client.ownCert.acquit() // The next step may fail before it connects.
+	defer r.client.ownCert.ruleOut() // The next step may fail before it connects.
 	if s.exit() < exitFail {
 		return
 	}

@@ -70,7 +70,7 @@ func (w *webSocket) run(ctx context.Context) outcome {
 		if o := w.upgrade(ctx, conn, s.r, req, key); o.exit != exitOK {
 			return o
 		}
-		w.tls.client.acquit() // The server has let this node in.
+		w.tls.client.ruleOut() // The server has let this node in.
 		if w.send != "" {
 			_ = s.write(opText, []byte(w.send)) // If the server has hung up, its last frame says why.
 		}

@@ -56,12 +56,12 @@ func (c credsShowCmd) Run(a *app) error {
 		}
 		v.Revoked = revokedHere(e, creds.Credential)
 	}
-	unwell := v.Expired || v.Revoked != nil || v.Accepted != nil && !*v.Accepted
+	unhealthy := v.Expired || v.Revoked != nil || v.Accepted != nil && !*v.Accepted
 	if c.JSON {
-		return printJSON(a.stdout, v, exitIf(unwell))
+		return printJSON(a.stdout, v, exitIf(unhealthy))
 	}
 	table(a.stdout, []string{"kind", string(v.Kind)}, v.rows(creds.Credential))
-	return exitIf(unwell)
+	return exitIf(unhealthy)
 }
 
 // revokedHere returns the revocation in this host's revoked.d that applies to these credentials; nil: there is none.

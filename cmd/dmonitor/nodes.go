@@ -37,12 +37,12 @@ func (c nodesListCmd) Run(a *app) error {
 		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
 	unanswered := len(v.Links.Hidden) > 0 || slices.ContainsFunc(v.Nodes, func(r view.Node) bool { return !r.Up })
-	unwell := v.Trouble != "" || len(v.Disagree) > 0 || unanswered
+	unhealthy := v.Trouble != "" || len(v.Disagree) > 0 || unanswered
 	if c.JSON {
-		return printJSON(a.stdout, v, exitIf(unwell))
+		return printJSON(a.stdout, v, exitIf(unhealthy))
 	}
 	printNodeList(a.stdout, &v)
-	return exitIf(unwell)
+	return exitIf(unhealthy)
 }
 
 func printNodeList(w io.Writer, v *view.Nodes) {

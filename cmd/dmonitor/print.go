@@ -50,7 +50,7 @@ func columns(w io.Writer, rows [][]string) {
 	tw.Flush()
 }
 
-// exitIf returns the error for exit code 1, "something is down or invalid", if unwell is true.
+// exitIf returns the error for exit code 1, "something is down or invalid", if unhealthy is true.
 func exitIf(so bool) error {
 	if so {
 		return exitError(proc.ExitFailed)

@@ -50,12 +50,12 @@ func (c statusCmd) Run(a *app) error {
 	if machine.SharesUser(machine.UnitDirs) {
 		s.Notes = append(s.Notes, machine.NoteOnUser)
 	}
-	unwell := exitIf(len(s.Down) > 0 || !s.Well)
+	unhealthy := exitIf(len(s.Down) > 0 || !s.Well)
 	if c.JSON {
-		return printJSON(a.stdout, s, unwell)
+		return printJSON(a.stdout, s, unhealthy)
 	}
 	(&status{s}).print(a.stdout, a.now())
-	return unwell
+	return unhealthy
 }
 
 // printUnjoined prints why nodes haven't joined each other. Until they have, there is no other status.

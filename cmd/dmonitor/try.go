@@ -44,12 +44,12 @@ func (c tryCmd) Run(a *app) error {
 		return err
 	}
 	present := sync.OnceValues(func() ([]events.Presence, error) { return view.ListenForNodes(a.ctx, b) })
-	all, unwell := []tried{}, false
+	all, unhealthy := []tried{}, false
 	for i, check := range checks {
 		nodes, err := runners(a.ctx, b, check, present)
 		if err != nil && c.Target.all() && !errors.Is(err, errBusGone) { // The other checks may have nodes.
 			fmt.Fprintln(a.stderr, "dmonitor:", err)
-			unwell = true
+			unhealthy = true
 			continue
 		}
 		if err != nil {
@@ -62,12 +62,12 @@ func (c tryCmd) Run(a *app) error {
 		if err != nil {
 			return err
 		}
-		all, unwell = append(all, t), unwell || down
+		all, unhealthy = append(all, t), unhealthy || down
 	}
 	if c.JSON {
-		return printTargetJSON(a.stdout, &c.Target, all, exitIf(unwell))
+		return printTargetJSON(a.stdout, &c.Target, all, exitIf(unhealthy))
 	}
-	return exitIf(unwell)
+	return exitIf(unhealthy)
 }
 
 // run runs a check on these nodes. Unless c.JSON is set, it prints the results as they arrive. It reports whether a node reports DOWN, or
@@ -94,9 +94,9 @@ func (c tryCmd) run(a *app, b *bus.Bus, check events.Check, nodes []string) (tri
 		votes[r.Status.Vote()]++
 	}
 	blind := votes[events.Up]+votes[events.Down] == 0
-	unwell := blind || votes[events.Down] > 0
+	unhealthy := blind || votes[events.Down] > 0
 	if c.JSON {
-		return t, unwell, nil
+		return t, unhealthy, nil
 	}
 	for _, n := range t.Silent {
 		fmt.Fprintf(a.stdout, "%-*s  no answer\n", width, n)
@@ -110,7 +110,7 @@ func (c tryCmd) run(a *app, b *bus.Bus, check events.Check, nodes []string) (tri
 	default:
 		fmt.Fprintf(a.stdout, "%s is up on %d of %s\n", check, votes[events.Up], of)
 	}
-	return t, unwell, nil
+	return t, unhealthy, nil
 }
 
 // triedVotes has the text for each vote.

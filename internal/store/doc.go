@@ -21,7 +21,7 @@
 // The stream has 1,056 MiB, and refuses new records when it is full. The notifications that wait are records, too. So each kind has a share in bytes:
 //
 //   - An enforced share is kept by the kind's writers. Subjects and headers come on top, and so does what was written since the last pruning.
-//   - A reckoned share is the number of records in a large cluster, times the size of a usual one. Nothing enforces it.
+//   - An estimated share is the number of records in a large cluster, times the size of a usual one. Nothing enforces it.
 //
 // While every kind keeps to its share, 150,000 usual notifications can wait. That is 200 MiB, and less than their queue has. It is no
 // guarantee: alerts with long texts can fill the stream within their limits, and the totals of months grow for ever.

@@ -30,23 +30,23 @@ type row struct {
 func (k kind[T]) row() row { return row{k.name, k.share} }
 
 // share is how much of the stream the records of a kind take. The stream knows nothing of shares. A share is either enforced by those who
-// write the kind, or only reckoned.
+// write the kind, or only estimated.
 type share struct {
-	bytes int
-	by    string // what enforces it; empty: it is reckoned
-	lots  []lot  // what it is reckoned from
+	bytes  int
+	by     string  // what enforces it; empty: it is estimated
+	usages []usage // what it is estimated from
 }
 
-// lot is a number of records in a large cluster, and what a usual one takes of the stream, with its subject and headers.
-type lot struct{ records, each int }
+// usage is a number of records in a large cluster, and what a usual one takes of the stream, with its subject and headers.
+type usage struct{ records, each int }
 
 // enforced returns a share that the writers keep to. They count only data, so subjects and headers come on top.
 func enforced(bytes int, by string) share { return share{bytes: bytes, by: by} }
 
-// reckoned returns a share that nothing enforces. A cluster with more records, or with larger ones, exceeds it.
-func reckoned(lots ...lot) share {
-	s := share{lots: lots}
-	for _, l := range lots {
+// estimated returns a share that nothing enforces. A cluster with more records, or with larger ones, exceeds it.
+func estimated(usages ...usage) share {
+	s := share{usages: usages}
+	for _, l := range usages {
 		s.bytes += l.records * l.each
 	}
 	return s

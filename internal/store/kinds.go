@@ -29,27 +29,27 @@ var kinds = []row{
 	formatKind.row(), probersKind.row(), countedKind.row(), welcomeKind.row(),
 
 	// A notification that waits. It stays until it is sent or given up. This share never makes way for another one.
-	{events.RecordWaiting, reckoned(lot{promisedWaiting, 1400})},
+	{events.RecordWaiting, estimated(usage{promisedWaiting, 1400})},
 	// A warning, or a partial outage. It stays for a week after its end.
-	{events.RecordFinding, reckoned(
-		lot{mostOpenAlerts, 1700},     // open warnings of other tools
-		lot{7 * mostDailyAlerts, 900}, // those that have ended
-		lot{largeChecks / 10, 1200},   // of checks
+	{events.RecordFinding, estimated(
+		usage{mostOpenAlerts, 1700},     // open warnings of other tools
+		usage{7 * mostDailyAlerts, 900}, // those that have ended
+		usage{largeChecks / 10, 1200},   // of checks
 	)},
 	// Up to when a recipient was notified of findings. It never expires.
-	{events.RecordDigest, reckoned(lot{largePeople, 400})},
+	{events.RecordDigest, estimated(usage{largePeople, 400})},
 	// The outages that one link acknowledges. It stays for 8 days after each write.
-	{events.RecordBundle, reckoned(lot{8 * 1000, 900})}, // a thousand a day, with ten outages each
+	{events.RecordBundle, estimated(usage{8 * 1000, 900})}, // a thousand a day, with ten outages each
 	// A part of the totals of a month, packed. It never expires.
-	{events.RecordMonth, reckoned(lot{12 * largeYears * events.MonthParts, 13 * largeChecks / events.MonthParts})},
+	{events.RecordMonth, estimated(usage{12 * largeYears * events.MonthParts, 13 * largeChecks / events.MonthParts})},
 	// A part of the hour in which a backup was made, packed. It stays for 8 days.
-	{"restored", reckoned(lot{events.SummaryParts, 95 * largeChecks / events.SummaryParts})},
+	{"restored", estimated(usage{events.SummaryParts, 95 * largeChecks / events.SummaryParts})},
 }
 
 // promisedWaiting is how many notifications can wait: one for each check of a large cluster, and a second one for half of them.
 const promisedWaiting = largeChecks + largeChecks/2
 
-// The large cluster for which shares are reckoned. Nothing keeps a cluster from being larger, or older.
+// The large cluster for which shares are estimated. Nothing keeps a cluster from being larger, or older.
 const (
 	largeChecks  = 100_000          // as the manual promises
 	largePeople  = events.MaxPeople // each with a phone, a digest and a feed
@@ -92,7 +92,7 @@ var (
 		encoding:   validJSON[History](),
 		life:       afterTheEnd(keepDeleted, func(h History) bool { return len(h.Versions) == 0 }),
 		unreadable: isError, // Without it, its pieces would seem to be orphans.
-		share:      reckoned(lot{largeSources, 420 * maxVersions}),
+		share:      estimated(usage{largeSources, 420 * maxVersions}),
 	}
 	// A piece of a slot's packed files. To delete one by compare-and-swap, a writer empties it.
 	pieceKind = kind[[]byte]{
@@ -120,9 +120,9 @@ var (
 		encoding:   journalLine[alert.Record](),
 		life:       afterTheEnd(alert.Memory, func(r alert.Record) bool { return r.Over() }),
 		unreadable: isAbsent,
-		share: reckoned(
-			lot{2 * mostOpenAlerts, 1800}, // open outages and warnings
-			lot{2 * mostDailyAlerts, 850}, // those that have ended
+		share: estimated(
+			usage{2 * mostOpenAlerts, 1800}, // open outages and warnings
+			usage{2 * mostDailyAlerts, 850}, // those that have ended
 		),
 	}
 	// Where an outage, or the path of a single node, breaks.
@@ -139,7 +139,7 @@ var (
 		encoding:   verbatim[string](),
 		life:       untilDeleted[string],
 		unreadable: isEmpty,
-		share:      reckoned(lot{largeChecks + mostOpenAlerts, 140}), // everything is down
+		share:      estimated(usage{largeChecks + mostOpenAlerts, 140}), // everything is down
 	}
 )
 
@@ -159,7 +159,7 @@ var (
 		encoding:   validJSON[phone.Log](),
 		life:       afterEachWrite[phone.Log](phone.RepliesFor),
 		unreadable: isAbsent, // The phone must ring.
-		share:      reckoned(lot{largePeople, 1500}),
+		share:      estimated(usage{largePeople, 1500}),
 	}
 	// What has become of a recipient's replies by SMS.
 	repliesKind = kind[phone.Replies]{
@@ -167,7 +167,7 @@ var (
 		encoding:   validJSON[phone.Replies](),
 		life:       afterEachWrite[phone.Replies](2 * phone.RepliesFor),
 		unreadable: isAbsent,
-		share:      reckoned(lot{largePeople, 900}),
+		share:      estimated(usage{largePeople, 900}),
 	}
 	// A person's latest drill, and when she last answered a drill or an outage.
 	drillKind = kind[drill.Record]{
@@ -183,7 +183,7 @@ var (
 		encoding:   packedJSON(marshalLine[shifts.Record]),
 		life:       afterTheEnd(shifts.Kept, func(r shifts.Record) bool { return r.Plan.Removed() }),
 		unreadable: isError,
-		share:      reckoned(lot{largeRotas, 3400}),
+		share:      estimated(usage{largeRotas, 3400}),
 	}
 	// The final report about who was on call in a month.
 	servedKind = kind[shifts.Report]{
@@ -191,7 +191,7 @@ var (
 		encoding:   packedJSON(marshalLine[shifts.Report]),
 		life:       untilDeleted[shifts.Report],
 		unreadable: isError,
-		share:      reckoned(lot{12 * largeYears, 32 * largePeople}),
+		share:      estimated(usage{12 * largeYears, 32 * largePeople}),
 	}
 	// What that report needs of alerts that were removed from the history.
 	prunedKind = kind[Pruned]{
@@ -211,15 +211,15 @@ var (
 		encoding:   packedJSON(func(r customer.Record) ([]byte, error) { return r.Encode(), nil }),
 		life:       untilDeleted[customer.Record], // So no wrong clock can end it.
 		unreadable: isEmpty,                       // The other pages go on, and Facts.Unreadable reports it.
-		share:      reckoned(lot{largePages, 13_000}),
+		share:      estimated(usage{largePages, 13_000}),
 	}
 	// What a person wrote about an incident.
 	updateKind = kind[customer.Update]{
 		name:       events.RecordUpdate,
 		encoding:   validJSON[customer.Update](),
 		life:       untilDeleted[customer.Update],
-		unreadable: isAbsent,                                          // A newer version may have other stages.
-		share:      reckoned(lot{largePages * 365 * largeYears, 600}), // one a day on each page
+		unreadable: isAbsent,                                             // A newer version may have other stages.
+		share:      estimated(usage{largePages * 365 * largeYears, 600}), // one a day on each page
 	}
 	// Public maintenance that has begun. Only nodes of format 3 write it.
 	maintenanceKind = kind[customer.Planned]{
@@ -227,7 +227,7 @@ var (
 		encoding:   validJSON[customer.Planned](),
 		life:       untilDeleted[customer.Planned],
 		unreadable: isAbsent,
-		share:      reckoned(lot{largePages * 52, 900}), // one a week on each page, for a year
+		share:      estimated(usage{largePages * 52, 900}), // one a week on each page, for a year
 	}
 	// The host of an outage has left a group that is on a page. Only nodes of format 3 write it.
 	departureKind = kind[customer.Departure]{
@@ -235,7 +235,7 @@ var (
 		encoding:   validJSON[customer.Departure](),
 		life:       untilDeleted[customer.Departure],
 		unreadable: isAbsent,
-		share:      reckoned(lot{largePages * 52, 250}), // likewise
+		share:      estimated(usage{largePages * 52, 250}), // likewise
 	}
 )
 
@@ -270,7 +270,7 @@ var (
 		encoding:   validJSON[keptSpent](),
 		life:       func(s keptSpent) time.Duration { return s.life }, // given with each write
 		unreadable: isAbsent,
-		share:      reckoned(lot{largePeople * 30, 250}), // one a day for each person, for as long as a session lasts
+		share:      estimated(usage{largePeople * 30, 250}), // one a day for each person, for as long as a session lasts
 	}
 	// The secret of a person's calendar feed. If it stayed longer unused, it would be valid again when the nodes forget that she was removed.
 	feedKind = kind[string]{
@@ -278,7 +278,7 @@ var (
 		encoding:   verbatim[string](),
 		life:       afterEachWrite[string](key.MaxTokenLife),
 		unreadable: isAbsent, // It shows when the caller decrypts it.
-		share:      reckoned(lot{largePeople, 300}),
+		share:      estimated(usage{largePeople, 300}),
 	}
 	// The certificate of a name, or the account, of https: auto.
 	certificateKind = kind[SealedCertificate]{
@@ -286,7 +286,7 @@ var (
 		encoding:   sealedText(),
 		life:       func(c SealedCertificate) time.Duration { return c.Life }, // given with each write
 		unreadable: isAbsent,                                                  // It shows when the caller decrypts it.
-		share:      reckoned(lot{largeNodes + largePages, 7000}),
+		share:      estimated(usage{largeNodes + largePages, 7000}),
 	}
 	// The credentials that are in use, and how full RECORDS is.
 	expiryKind = kind[expiry.Record]{
@@ -306,7 +306,7 @@ var (
 		encoding:   decimal(),
 		life:       untilDeleted[int],
 		unreadable: isAbsent,
-		share:      reckoned(lot{largeNodes, 140}),
+		share:      estimated(usage{largeNodes, 140}),
 	}
 	// The names of the remote probers, until people forget them.
 	probersKind = kind[[]string]{

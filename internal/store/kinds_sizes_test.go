@@ -19,8 +19,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Each size from which a share is reckoned is what a usual record takes of a real stream, rounded up.
-func TestReckonedSizesAreThoseOfUsualRecords(t *testing.T) {
+// Each size from which a share is estimated is what a usual record takes of a real stream, rounded up.
+func TestEstimatedSizesAreThoseOfUsualRecords(t *testing.T) {
 	t.Parallel()
 	ctx, b := t.Context(), bustest.New(t, 1).Bus(0)
 	used := func() int {
@@ -32,17 +32,17 @@ func TestReckonedSizesAreThoseOfUsualRecords(t *testing.T) {
 	}
 	samples := usual{rand.New(rand.NewPCG(1, 2))}.samples(t) //nolint:gosec // no secret
 	for _, r := range kinds {
-		if len(samples[r.name]) != len(r.share.lots) {
-			t.Errorf("%s has %d samples, want one for each of its %d lots", r.name, len(samples[r.name]), len(r.share.lots))
+		if len(samples[r.name]) != len(r.share.usages) {
+			t.Errorf("%s has %d samples, want one for each of its %d usages", r.name, len(samples[r.name]), len(r.share.usages))
 			continue
 		}
-		for i, l := range r.share.lots {
+		for i, l := range r.share.usages {
 			before := used()
 			if err := samples[r.name][i](ctx, b); err != nil {
 				t.Errorf("%s: %v", r.name, err)
 			}
 			if size := used() - before; size > l.each || size < l.each*3/4 {
-				t.Errorf("%s: sample %d takes %d bytes, but the table reckons with %d", r.name, i+1, size, l.each)
+				t.Errorf("%s: sample %d takes %d bytes, but the table estimates %d", r.name, i+1, size, l.each)
 			}
 		}
 	}
@@ -64,7 +64,7 @@ type usual struct{ *rand.Rand }
 
 const aDay = 24 * time.Hour
 
-// samples returns one sample for each lot of each kind, in the order of the lots.
+// samples returns one sample for each usage of each kind, in the order of the usages.
 func (u usual) samples(t *testing.T) map[events.RecordKind][]sample {
 	t.Helper()
 	openAlert, endedAlert := u.alerts()

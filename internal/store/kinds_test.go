@@ -141,7 +141,7 @@ func TestNoFurtherKindGrowsWithoutALimit(t *testing.T) {
 		"replies", "restored", "served", "shifts", "source", "spent", "update", "waiting",
 	}
 	for _, r := range kinds {
-		if isReckoned := r.share.by == ""; isReckoned != slices.Contains(known, r.name) {
+		if isEstimated := r.share.by == ""; isEstimated != slices.Contains(known, r.name) {
 			t.Errorf("%s: give a new kind an enforced share, and take a kind that has got one off this list", r.name)
 		}
 	}
@@ -168,7 +168,7 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 	var others []row
 	left := int(records.MaxBytes)
 	for _, r := range kinds {
-		t.Logf("%-12s %6.1f MiB  %s", r.name, float64(r.share.bytes)/(1<<20), cmp.Or(r.share.by, "reckoned"))
+		t.Logf("%-12s %6.1f MiB  %s", r.name, float64(r.share.bytes)/(1<<20), cmp.Or(r.share.by, "estimated"))
 		if r.share.bytes == 0 {
 			t.Errorf("%s has no share", r.name)
 		}
@@ -180,8 +180,8 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 		left -= r.share.bytes
 	}
 	// The figure is spelled out here, so that nobody finds room for a new kind by lowering it in the table.
-	if promised := 150_000; waiting.lots[0].records < promised {
-		t.Fatalf("only %d notifications can wait, but the package's comment promises %d", waiting.lots[0].records, promised)
+	if promised := 150_000; waiting.usages[0].records < promised {
+		t.Fatalf("only %d notifications can wait, but the package's comment promises %d", waiting.usages[0].records, promised)
 	}
 	t.Logf("the other shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
 	if left < waiting.bytes {
@@ -199,7 +199,7 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 			t.Fatalf("fill the share of %s: %v", r.name, err)
 		}
 	}
-	wanted := waiting.lots[0].records / scale
+	wanted := waiting.usages[0].records / scale
 	for i := range wanted {
 		if err := b.PutWaiting(ctx, usualWaiting(fmt.Sprintf("r%d@example.com", i))); err != nil {
 			t.Fatalf("the stream took %d notifications, want %d: %v", i, wanted, err)

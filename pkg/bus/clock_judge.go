@@ -51,12 +51,12 @@ type clockJudge struct {
 	behind  time.Duration // with clockBehind and clockSetBack: by how much the clock is earlier than expected
 	reached time.Time     // with clockLeapt and clockSetBack: the time before the leap; zero: unknown
 
-	compared bool          // another member has reported its time since the clock was last set
-	agreed   bool          // most members agree on the time
-	disputed bool          // they don't, and one of them differs by more than clockDispute
-	quarrel  time.Duration // up, when that began
-	later    bool          // in that dispute, this clock is ahead of another one
-	outvoted time.Duration // by how much the clock is ahead of that of most members
+	compared     bool          // another member has reported its time since the clock was last set
+	agreed       bool          // most members agree on the time
+	disputed     bool          // they don't, and one of them differs by more than clockDispute
+	disputeBegan time.Duration // up, when that began
+	later        bool          // in that dispute, this clock is ahead of another one
+	outvoted     time.Duration // by how much the clock is ahead of that of most members
 }
 
 // judgeAtStart compares the clock with the time at which the member last ran, and with the time before a leap that wasn't confirmed by
@@ -169,7 +169,7 @@ func (j *clockJudge) hear(me string, members int, reports []memberReport) {
 		j.agreed, j.disputed = true, false
 	case len(witnesses) > 0: // One late answer doesn't end a correction.
 		if !j.disputed {
-			j.quarrel = j.up
+			j.disputeBegan = j.up
 		}
 		j.disputed = far && j.outvoted == 0
 		j.later = slices.ContainsFunc(witnesses, func(r memberReport) bool { return r.offset > clockDispute })
@@ -216,7 +216,7 @@ func (j *clockJudge) unsettled() bool {
 
 // confirmed reports whether nothing speaks against the best time that is known.
 func (j *clockJudge) confirmed() bool {
-	waitsForDispute := j.disputed && (j.later || j.up-j.quarrel < disputePatience)
+	waitsForDispute := j.disputed && (j.later || j.up-j.disputeBegan < disputePatience)
 	return j.agreed || j.doubt == noDoubt && !waitsForDispute
 }
 

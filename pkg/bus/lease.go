@@ -195,8 +195,8 @@ func (l *lease) warn(err error, now time.Time) {
 	l.b.log.WithLevel(level).Err(err).Msgf("can't compete for the lease %q; trying again", l.name)
 }
 
-// tenancy is the state of a lease in its bucket.
-type tenancy struct {
+// leaseState is the state of a lease in its bucket.
+type leaseState struct {
 	rev  uint64 // of the latest message, 0 if there is none; a take-over expects it
 	held bool   // neither given up nor lapsed
 	ours bool   // held, and written by this competitor
@@ -205,13 +205,13 @@ type tenancy struct {
 	quiet  bool   // see headerQuiet
 }
 
-func (l *lease) readHolder(ctx context.Context) (tenancy, error) {
+func (l *lease) readHolder(ctx context.Context) (leaseState, error) {
 	m, err := l.b.lastFromLeader(ctx, kvStream+events.BucketLeases, kvKey(events.BucketLeases, l.name))
 	if errors.Is(err, ErrNotFound) {
-		return tenancy{}, nil
+		return leaseState{}, nil
 	}
 	held, tenant := !m.deleted() && !l.isOrphaned(m), m.header.Get(headerTenant)
-	return tenancy{rev: m.seq, held: held, ours: held && tenant == l.tenant, tenant: tenant, quiet: m.header.Get(headerQuiet) != ""}, err
+	return leaseState{rev: m.seq, held: held, ours: held && tenant == l.tenant, tenant: tenant, quiet: m.header.Get(headerQuiet) != ""}, err
 }
 
 // isOrphaned reports whether the holder was in a former process of this lone member.

@@ -20,7 +20,7 @@ type lapse struct {
 	heard atomic.Pointer[time.Time] // when the lease was last renewed, or may have been
 	wake  chan struct{}             // has room for one
 
-	read    func(context.Context) (tenancy, error)
+	read    func(context.Context) (leaseState, error)
 	answers func(ctx context.Context, tenant string) bool
 	free    func(ctx context.Context, rev uint64) error
 }
@@ -39,7 +39,7 @@ func (m *member) watchQuietLease() {
 		w.ttl, reconnected = aloneTTL, func() {}
 		w.heard.Store(new(time.Now().Add(-aloneTTL)))
 	}
-	stop, err := l.overhear(func(string) { w.hear() }, func(tenant string) {
+	stop, err := l.subscribeToRenewals(func(string) { w.hear() }, func(tenant string) {
 		if tenant != "" {
 			w.hear()
 			_ = m.nc.Publish(l.tenantSubject(tenant), []byte(m.o.Node)) // Without it, the next renewal is stored, too.
@@ -84,7 +84,7 @@ func (w *lapse) run(ctx context.Context) {
 }
 
 // end frees a quiet lease when its time is up, unless its holder is alive: it may be this process that was frozen or cut off.
-func (w *lapse) end(ctx context.Context, t tenancy, heard *time.Time) {
+func (w *lapse) end(ctx context.Context, t leaseState, heard *time.Time) {
 	ask, stop := context.WithTimeout(ctx, w.ttl/askPart)
 	defer stop()
 	if w.answers(ask, t.tenant) {

@@ -44,11 +44,11 @@ func TestQuietLeaseLapsesInTime(t *testing.T) {
 				defer stop()
 				start, reads := time.Now(), 0
 				w := &lapse{ttl: quietTTL, wake: make(chan struct{}, 1)}
-				w.read = func(context.Context) (tenancy, error) {
+				w.read = func(context.Context) (leaseState, error) {
 					if reads++; time.Since(start) < c.leaderless {
-						return tenancy{}, errors.New("no leader")
+						return leaseState{}, errors.New("no leader")
 					}
-					return tenancy{held: true, quiet: time.Since(start) >= c.unquiet}, nil
+					return leaseState{held: true, quiet: time.Since(start) >= c.unquiet}, nil
 				}
 				w.answers = func(ctx context.Context, _ string) bool {
 					if c.frozen {

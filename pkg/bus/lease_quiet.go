@@ -43,8 +43,8 @@ func (l *lease) renewalSubject() string { return events.SubjectLeases + l.name }
 // that holder still has the lease.
 func (l *lease) tenantSubject(tenant string) string { return l.renewalSubject() + "." + tenant }
 
-// overhear calls renewed for each plain renewal, and written for each attempt to write. That has no tenant if it frees the lease.
-func (l *lease) overhear(renewed, written func(tenant string), reconnected func()) (stop func(), err error) {
+// subscribeToRenewals calls renewed for each plain renewal, and written for each attempt to write. That has no tenant if it frees the lease.
+func (l *lease) subscribeToRenewals(renewed, written func(tenant string), reconnected func()) (stop func(), err error) {
 	unsubscribe, err := subscribeAll(
 		func() (*Subscription, error) {
 			return l.b.subscribe(l.renewalSubject(), func(msg *nats.Msg) error {
@@ -73,7 +73,7 @@ func (l *lease) listen() (stop func(), err error) {
 			l.quiet.doubted.Store(true)
 		}
 	}
-	return l.overhear(func(tenant string) {
+	return l.subscribeToRenewals(func(tenant string) {
 		written(tenant)
 		if tenant != l.tenant {
 			l.renewal.Store(new(time.Now()))

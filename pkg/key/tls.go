@@ -26,7 +26,7 @@ func RouteTLS(s Source, node string, verified func(conn net.Conn, keyID string))
 	own := &ownCertificate{node: node, of: func(k *derived) authority { return k.routes }}
 	check := func(conn net.Conn, use x509.ExtKeyUsage) func(tls.ConnectionState) error {
 		return func(cs tls.ConnectionState) error {
-			id, err := vouched(s(), cs.PeerCertificates, own.of, use)
+			id, err := signingKeyOf(s(), cs.PeerCertificates, own.of, use)
 			if err == nil && verified != nil {
 				verified(conn, id)
 			}
@@ -83,7 +83,7 @@ func (r *Ring) DialTLS() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
 		VerifyConnection: func(cs tls.ConnectionState) error {
-			_, err := vouched(r, cs.PeerCertificates, func(k *derived) authority { return k.clients }, x509.ExtKeyUsageServerAuth)
+			_, err := signingKeyOf(r, cs.PeerCertificates, func(k *derived) authority { return k.clients }, x509.ExtKeyUsageServerAuth)
 			return err
 		},
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies the chain; names prove nothing here
@@ -93,9 +93,9 @@ func (r *Ring) DialTLS() *tls.Config {
 // ErrOtherKey is wrapped by the error of a handshake with a peer whose certificate belongs to no accepted key.
 var ErrOtherKey = errors.New("the other side's certificate is of no cluster key that is accepted here")
 
-// vouched returns the fingerprint of the key whose authority signed the peer's certificate. It ignores the time: whoever
+// signingKeyOf returns the fingerprint of the key whose authority signed the peer's certificate. It ignores the time: whoever
 // could use an old certificate has had the key itself.
-func vouched(r *Ring, peer []*x509.Certificate, of func(*derived) authority, use x509.ExtKeyUsage) (string, error) {
+func signingKeyOf(r *Ring, peer []*x509.Certificate, of func(*derived) authority, use x509.ExtKeyUsage) (string, error) {
 	if r == nil {
 		return "", errNoKey
 	}

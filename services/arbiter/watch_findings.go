@@ -30,7 +30,7 @@ type findingWatch struct {
 	next time.Time // when to look again
 
 	calm bool   // there was nothing to see
-	odd  uint64 // round.Oddities then
+	odd  uint64 // round.UnusualChanges then
 }
 
 // updateFindings does what is due, without waiting for the bus.
@@ -45,10 +45,10 @@ func (a *Arbiter) updateFindings(ctx context.Context, now time.Time) {
 		a.tasks.Go(func() { a.readFindings(ctx) })
 		return
 	}
-	if w.calm && w.odd == round.Oddities(a.state) {
+	if w.calm && w.odd == round.UnusualChanges(a.state) {
 		return
 	}
-	w.calm, w.odd = w.book.Empty(), round.Oddities(a.state)
+	w.calm, w.odd = w.book.Empty(), round.UnusualChanges(a.state)
 	changes := w.book.Look(now, a.reports(w.book), func(c events.Check) bool { return round.IsConfigured(a.state, c) })
 	a.metrics.findings(w.book)
 	if len(changes) > 0 {

@@ -15,7 +15,7 @@ func TestReporterIsNotBlamed(t *testing.T) {
 	s := newStage(t, Options{})
 	s.configure(events.Check{Host: "db1", Test: "ssh"})
 	now := time.Now()
-	s.unwell(
+	s.reportProblems(
 		events.Problem{Kind: string(events.TroubleMajority), Text: "No majority", Urgent: true, Since: now},
 		events.Problem{Kind: "config", Text: "A flaw (the file is in the source git)", Since: now},
 		events.Problem{Kind: "disk", Text: "Almost full", Since: now},

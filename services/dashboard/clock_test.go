@@ -45,7 +45,7 @@ func TestExpiryHasOneDate(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, Options{})
 	s.configure(events.Check{Host: "db1", Test: "ssh"})
-	s.unwell(events.Problem{Kind: "expiry", Text: "the token of deploy expires in 12 days", Since: time.Now()})
+	s.reportProblems(events.Problem{Kind: "expiry", Text: "the token of deploy expires in 12 days", Since: time.Now()})
 	_, line, _ := strings.Cut(s.until("/nodes", "expires in 12 days"), `data-problem="expiry"`)
 	if line, _, _ = strings.Cut(line, "</li>"); line == "" || strings.Contains(line, "since") {
 		t.Errorf("got %q", line)

@@ -23,7 +23,7 @@ func (s *stage) night() (open, ended string) {
 	s.t.Helper()
 	ctx, now := s.t.Context(), time.Now()
 	s.configure(shop, mail, db, www, gateway)
-	s.unwell(events.Problem{Kind: "mail", Text: "the mail server refuses the login: 535 5.7.8", Remedy: "check DMONITOR_SMTP_URL", Urgent: true, Since: now},
+	s.reportProblems(events.Problem{Kind: "mail", Text: "the mail server refuses the login: 535 5.7.8", Remedy: "check DMONITOR_SMTP_URL", Urgent: true, Since: now},
 		events.Problem{Kind: "config", Text: "hosts.d/www.example.com/http:3: unknown key", Remedy: "repair the file", Since: now})
 	s.present("sgp", nil)
 	go func() {
@@ -95,8 +95,8 @@ func (s *stage) night() (open, ended string) {
 	return down.Outage, was.Outage
 }
 
-// unwell answers as a process of the node fra with these problems, until the test ends.
-func (s *stage) unwell(problems ...events.Problem) {
+// reportProblems answers as a process of the node fra with these problems, until the test ends.
+func (s *stage) reportProblems(problems ...events.Problem) {
 	s.t.Helper()
 	sub, err := s.bus.AnswerHealth(func() events.Health { return events.Health{Node: "fra", Problems: problems} })
 	must(s.t, err)

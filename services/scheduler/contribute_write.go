@@ -191,7 +191,7 @@ func (c *contributor) noteVanished(ctx context.Context, old confdir.Snapshot) {
 
 // next returns the contribution that the bus should have: the directory's content and, for bad files, what the bus has
 // already from this directory. The bus remembers that longer than this process does.
-func (c *contributor) next(ctx context.Context, last *events.Contribution, how descent, names source.Spelling) (events.Contribution, error) {
+func (c *contributor) next(ctx context.Context, last *events.Contribution, how lineage, names source.Spelling) (events.Contribution, error) {
 	f := source.Folder{Name: c.node, Source: events.Source{Folder: c.identity.Folder}, Snapshot: c.want.Snapshot, Accepted: c.lists.isAccepted}
 	if how == continued || how == partlyEmptied {
 		f.Before, f.Stored = confdir.Stored(*last), c.stored

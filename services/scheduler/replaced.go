@@ -38,18 +38,18 @@ func (c *contributor) noteLoss(before, now confdir.Snapshot, problems confdir.Pr
 	return true
 }
 
-// descent is how the directory is related to what the bus has from this node.
-type descent int
+// lineage is how the directory is related to what the bus has from this node.
+type lineage int
 
 const (
-	continued     descent = iota // it is the same directory, so what it lacks was removed
+	continued     lineage = iota // it is the same directory, so what it lacks was removed
 	partlyEmptied                // likewise, except for folders in it that have become empty, and of which other sources have files
 	emptied                      // it is the same directory, and it has become empty
 	unrelated                    // it is another directory, or it is missing, or the bus has nothing
 )
 
 // predecessor returns what the bus has from this node, under its present name or a former one; nil if there is nothing.
-func (c *contributor) predecessor(ctx context.Context) (*events.Contribution, descent, error) {
+func (c *contributor) predecessor(ctx context.Context) (*events.Contribution, lineage, error) {
 	last := cmp.Or(c.stored, c.inherited)
 	if last == nil || !c.adopted && !c.identity.Published(last) {
 		return last, unrelated, nil
@@ -77,7 +77,7 @@ func (c *contributor) predecessor(ctx context.Context) (*events.Contribution, de
 }
 
 // setAside keeps what the directory has lost of a contribution in force as an old source, unless nothing would be lost without it.
-func (c *contributor) setAside(ctx context.Context, last, next events.Contribution, how descent) (err error) {
+func (c *contributor) setAside(ctx context.Context, last, next events.Contribution, how lineage) (err error) {
 	if how == partlyEmptied {
 		last, err = source.Within(last, confdir.Vanished(confdir.Stored(last), c.want.Snapshot), c.secrets)
 		if err != nil {

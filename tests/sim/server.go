@@ -212,7 +212,7 @@ func (n *node) probe() {
 	if len(w.servers) == 0 || !n.up || !n.health.IsDue(smtp.DefaultLimits.Probe, w.now) {
 		return
 	}
-	m, begun := n.health.Rehearsal(w.mailAddresses())
+	m, begun := n.health.DryRunMail(w.mailAddresses())
 	to := strings.Trim(m.To, "<>")
 	if !begun {
 		to = "nobody@example.com"
@@ -224,7 +224,7 @@ func (n *node) probe() {
 	switch {
 	case !begun && n.health.Login(f, w.now):
 		n.step(outbox.Recovered{})
-	case begun && n.health.Rehearsed(m, f, w.now):
+	case begun && n.health.RecordDryRun(m, f, w.now):
 		n.step(outbox.Recovered{Recipient: to})
 	}
 }

@@ -8,7 +8,7 @@ import (
 // On a machine with one core, Go lets a busy goroutine run for 10 ms before it looks at the network, and a notification needs the network
 // dozens of times. So a backtest stops more often than that.
 const (
-	stint       = 2 * time.Millisecond   // how long a backtest works without a pause
+	timeSlice   = 2 * time.Millisecond   // how long a backtest works without a pause
 	shortPause  = 200 * time.Microsecond // enough for all that waits to get its turn
 	mostYielded = 100 * time.Millisecond // for how long a backtest stands still while the mailer is busy; it must also end in a storm
 )
@@ -17,7 +17,7 @@ const (
 type pace struct {
 	ctx   context.Context // of the one backtest that it paces
 	busy  func() bool
-	began time.Time // the present stint
+	began time.Time // the present time slice
 }
 
 func newPace(ctx context.Context, busy func() bool) *pace {
@@ -26,13 +26,13 @@ func newPace(ctx context.Context, busy func() bool) *pace {
 
 // goOn pauses if the backtest has worked for a while, and returns an error if it must end.
 func (p *pace) goOn() error {
-	if time.Since(p.began) < stint {
+	if time.Since(p.began) < timeSlice {
 		return nil
 	}
 	stopped := time.Now()
 	p.pause(shortPause)
 	for p.busy() && time.Since(stopped) < mostYielded && p.ctx.Err() == nil {
-		p.pause(stint)
+		p.pause(timeSlice)
 	}
 	p.began = time.Now()
 	return p.ctx.Err()

@@ -147,17 +147,17 @@ func TestAPanicEndsOnlyTheBacktest(t *testing.T) {
 func TestABacktestPausesForNotifications(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ worked, busyFor, want time.Duration }{
-		"not within a stint":         {stint - 1, time.Hour, 0},
-		"briefly after each stint":   {stint, 0, shortPause},
-		"while the mailer is busy":   {stint, 10 * stint, shortPause + 10*stint},
-		"but not for ever in storms": {stint, time.Hour, shortPause + mostYielded},
+		"not within a time slice":       {timeSlice - 1, time.Hour, 0},
+		"briefly after each time slice": {timeSlice, 0, shortPause},
+		"while the mailer is busy":      {timeSlice, 10 * timeSlice, shortPause + 10*timeSlice},
+		"but not for ever in storms":    {timeSlice, time.Hour, shortPause + mostYielded},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			stopped := time.Now().Add(c.worked)
 			p := newPace(t.Context(), func() bool { return time.Since(stopped) < c.busyFor })
 			time.Sleep(c.worked)
 			must(t, p.goOn())
-			must(t, p.goOn()) // A new stint has begun.
+			must(t, p.goOn()) // A new time slice has begun.
 			if got := time.Since(stopped); got != c.want {
 				t.Errorf("%s: paused for %s, want %s", name, got, c.want)
 			}

@@ -89,7 +89,7 @@ func endless(begin func()) Try {
 			if err := goOn(); err != nil {
 				return backtest.Report{}, err
 			}
-			<-time.After(stint) // Other tests need the processor.
+			<-time.After(timeSlice) // Other tests need the processor.
 		}
 	}
 }

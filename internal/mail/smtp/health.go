@@ -133,8 +133,8 @@ func (h *Health) Login(f *Failure, now time.Time) (recovered bool) {
 	return recovered
 }
 
-// Rehearsed records the result of a mail that was begun and reset. It reports whether that ends a failure.
-func (h *Health) Rehearsed(m Message, f *Failure, now time.Time) (recovered bool) {
+// RecordDryRun records the result of a mail that was begun and reset. It reports whether that ends a failure.
+func (h *Health) RecordDryRun(m Message, f *Failure, now time.Time) (recovered bool) {
 	if f != nil && f.Step != RcptTo {
 		return h.Login(f, now)
 	}
@@ -156,10 +156,10 @@ func (h *Health) Rehearsed(m Message, f *Failure, now time.Time) (recovered bool
 	return recovered
 }
 
-// Rehearsal returns an envelope that tests whether the server now accepts what it has refused: the sender, or one of these
+// DryRunMail returns an envelope that tests whether the server now accepts what it has refused: the sender, or one of these
 // recipients. It prefers a recipient who was not refused, since the fault may be one recipient's alone; then the one who was
 // refused the longest time ago.
-func (h *Health) Rehearsal(recipients []string) (m Message, ok bool) {
+func (h *Health) DryRunMail(recipients []string) (m Message, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	failsAtOtherStep := h.server != nil && h.server.Step != MailFrom && h.server.Step != RcptTo

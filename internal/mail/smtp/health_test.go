@@ -77,7 +77,7 @@ func TestHealth(t *testing.T) {
 			began := time.Unix(1_800_000_000, 0)
 			for _, s := range c.steps {
 				if m := (Message{From: "<dmonitor@example.com>", To: "<" + s.to + ">"}); s.heard {
-					h.Rehearsed(m, s.f, began.Add(s.at))
+					h.RecordDryRun(m, s.f, began.Add(s.at))
 				} else if s.to == "" {
 					h.Login(s.f, began.Add(s.at))
 				} else {
@@ -271,18 +271,18 @@ func TestRecovered(t *testing.T) {
 	sender, gone := &Failure{Step: MailFrom, Code: 553, Text: "5.7.1 not yours"}, &Failure{Step: RcptTo, Code: 550, Text: "5.1.1 no such user"}
 	now := time.Unix(1_800_000_000, 0)
 	var h Health
-	if h.Login(nil, now) || h.Rehearsed(ann, nil, now) {
+	if h.Login(nil, now) || h.RecordDryRun(ann, nil, now) {
 		t.Error("nothing had failed")
 	}
 	h.Mail(ann, sender, now)
 	if h.Login(nil, now) {
 		t.Error("a login says nothing about a sender")
 	}
-	if h.Rehearsed(ann, sender, now) || !h.Rehearsed(ann, nil, now) || h.Rehearsed(ann, nil, now) {
+	if h.RecordDryRun(ann, sender, now) || !h.RecordDryRun(ann, nil, now) || h.RecordDryRun(ann, nil, now) {
 		t.Error("the sender is accepted with the second try")
 	}
 	h.Mail(ann, gone, now)
-	if h.Rehearsed(ann, gone, now) || !h.Rehearsed(ann, nil, now) {
+	if h.RecordDryRun(ann, gone, now) || !h.RecordDryRun(ann, nil, now) {
 		t.Error("the recipient is accepted with the second try")
 	}
 	h.Login(&Failure{Step: Connect, Text: "refused"}, now)

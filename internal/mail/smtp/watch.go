@@ -118,10 +118,10 @@ func (h *Health) IsDue(every time.Duration, now time.Time) bool {
 func (c *Client) probe(ctx context.Context, recipients []string, recovered func(recipient string)) {
 	s, f := c.acquire(ctx, nil)
 	var mail Message
-	rehearsed := false
+	isDryRun := false
 	if f == nil {
-		if mail, rehearsed = c.health.Rehearsal(recipients); rehearsed {
-			f = s.rehearse(ctx, mail.From, mail.To)
+		if mail, isDryRun = c.health.DryRunMail(recipients); isDryRun {
+			f = s.dryRun(ctx, mail.From, mail.To)
 		}
 		if f == nil {
 			c.release(s)
@@ -131,15 +131,15 @@ func (c *Client) probe(ctx context.Context, recipients []string, recovered func(
 	}
 	switch {
 	case ctx.Err() != nil:
-	case rehearsed && c.health.Rehearsed(mail, f, time.Now()):
+	case isDryRun && c.health.RecordDryRun(mail, f, time.Now()):
 		recovered(mail.address())
-	case !rehearsed && c.health.Login(f, time.Now()):
+	case !isDryRun && c.health.Login(f, time.Now()):
 		recovered("")
 	}
 }
 
-// rehearse begins a mail and resets it.
-func (s *session) rehearse(ctx context.Context, from, to string) *Failure {
+// dryRun begins a mail and resets it.
+func (s *session) dryRun(ctx context.Context, from, to string) *Failure {
 	stop := context.AfterFunc(ctx, func() { s.conn.Close() })
 	defer stop()
 	for _, x := range []struct {

@@ -130,7 +130,7 @@ func (s *sender) settle(w *world) {
 	s.waiting = nil
 	if w.rand.IntN(2) == 0 {
 		i := slices.IndexFunc(s.sent, func(r told) bool { return r.Action == alert.Resolve && r.firing >= late.firing })
-		w.insist(s.sent[i].Report)
+		w.retry(s.sent[i].Report)
 		s.hear(s.sent[i], w.received)
 		return
 	}
@@ -141,8 +141,8 @@ func (s *sender) settle(w *world) {
 	w.pass(7*time.Minute, 5*time.Second)
 }
 
-// insist sends a report to any node until it is accepted.
-func (w *world) insist(r alert.Report) {
+// retry sends a report to any node until it is accepted.
+func (w *world) retry(r alert.Report) {
 	for !w.send(w.nodes[w.rand.IntN(len(w.nodes))], r) {
 		w.disturb()
 		w.pass(time.Second, time.Second)
@@ -205,7 +205,7 @@ func simulate(t *testing.T, seed uint64) (extra uint64) {
 		w.now = w.now.Add(time.Millisecond)
 		r := s.next(w)
 		now := turn{told: r, from: w.now}
-		w.insist(r.Report)
+		w.retry(r.Report)
 		for s.hear(r, w.received); w.rand.IntN(3) == 0; {
 			if w.send(w.nodes[w.rand.IntN(len(w.nodes))], r.Report) {
 				s.hear(r, w.received)

@@ -97,7 +97,7 @@ func reconsidered(old *events.Where, found Finding, pathChanged bool) *events.Wh
 		return better(old, found)
 	}
 	// If votes are missing or the host is coming back, the finding says too little about the fault to speak against a conclusion.
-	if old == nil || found.Partial || found.Mending {
+	if old == nil || found.Partial || found.Recovering {
 		return old
 	}
 	refuted := slices.Contains(found.Refuted, old.Kind)
@@ -124,7 +124,7 @@ func better(old *events.Where, found Finding) *events.Where {
 	}
 	lacksVotes := found.Partial && w.Kind != events.WherePath
 	saysLess := strings.HasPrefix(sentence(old), sentence(w)+" ")
-	restRefuted := len(found.Refuted) > 0 && !found.Mending
+	restRefuted := len(found.Refuted) > 0 && !found.Recovering
 	if lacksVotes || saysLess && !restRefuted {
 		w = old
 	}

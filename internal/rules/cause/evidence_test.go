@@ -121,7 +121,7 @@ func TestOfGoodResultsTheLastDuringTheFailureAndTheFirstAfterItAreKept(t *testin
 	}
 }
 
-func TestTheHostIsMendingIfItAnswersAfterTheLastFailure(t *testing.T) {
+func TestTheHostIsRecoveringIfItAnswersAfterTheLastFailure(t *testing.T) {
 	for _, s := range []story{
 		{name: "a trace", traces: traced(events.TraceConnected, gateway).by("fra"), want: "mending"},
 		{name: "another check", results: results{sibling("ssh", ok("fra", 16, port(22)))}, want: "mending"},
@@ -129,7 +129,7 @@ func TestTheHostIsMendingIfItAnswersAfterTheLastFailure(t *testing.T) {
 		{name: "silence is no answer", results: results{sibling("ssh", silent("fra", 16, port(22)))}},
 	} {
 		s.votes = timeouts()
-		if got := s.locate().Mending; got != (s.want != "") {
+		if got := s.locate().Recovering; got != (s.want != "") {
 			t.Errorf("%s: mending is %v", s.name, got)
 		}
 	}

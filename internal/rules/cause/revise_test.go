@@ -44,7 +44,7 @@ func TestAConclusionGivesWayOnlyToABetterOneOrToEvidence(t *testing.T) {
 		"missing evidence refutes nothing":             {up, finding{Symptom: same}, nil, up, false},
 		"evidence against it does":                     {up, finding{Symptom: same, Refuted: against}, nil, nil, true},
 		"not while a vote is pending":                  {up, finding{Symptom: same, Refuted: against, Partial: true}, nil, up, false},
-		"nor while the host comes back":                {up, finding{Symptom: same, Refuted: against, Mending: true}, nil, up, false},
+		"nor while the host comes back":                {up, finding{Symptom: same, Refuted: against, Recovering: true}, nil, up, false},
 		"what rests on a trace goes with a new path":   {far, finding{Symptom: same}, newPath, nil, true},
 		"a host that is off stays off with a new path": {gone, finding{Symptom: same}, newPath, gone, true},
 	} {

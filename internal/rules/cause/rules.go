@@ -33,13 +33,13 @@ var rules = []rule{
 
 // Finding is what follows from the evidence.
 type Finding struct {
-	Where   *events.Where      // nil if the evidence allows no conclusion
-	Symptom string             // how the nodes fail, and which of them work, in a form to compare; empty if that isn't known now
-	Since   time.Time          // since when
-	Partial bool               // a vote is pending, or the arbiter hears fewer nodes than an outage needs
-	Mending bool               // the host has answered since the last failure, or a trace has reached it
-	Refuted []events.WhereKind // the kinds against which the evidence speaks, if no rule fits
-	Keep    []Result           // to be added to the next evidence about the check
+	Where      *events.Where      // nil if the evidence allows no conclusion
+	Symptom    string             // how the nodes fail, and which of them work, in a form to compare; empty if that isn't known now
+	Since      time.Time          // since when
+	Partial    bool               // a vote is pending, or the arbiter hears fewer nodes than an outage needs
+	Recovering bool               // the host has answered since the last failure, or a trace has reached it
+	Refuted    []events.WhereKind // the kinds against which the evidence speaks, if no rule fits
+	Keep       []Result           // to be added to the next evidence about the check
 
 	// Unjudged has the beginnings of sentences that rest on what this arbiter may have missed, because it has started later.
 	Unjudged []string
@@ -53,7 +53,7 @@ func Locate(e Evidence) Finding {
 	f := sift(e)
 	found := Finding{
 		Symptom: f.symptom(), Since: f.Since, Partial: f.lacksVotes(), Keep: f.worthKeeping(),
-		Mending: f.anyPath(reached) || len(f.signsThat(func(s sign) bool { return s.late })) > 0,
+		Recovering: f.anyPath(reached) || len(f.signsThat(func(s sign) bool { return s.late })) > 0,
 	}
 	if len(f.failing) == 0 || f.unclear {
 		return found

@@ -168,11 +168,11 @@ func (l list) worstSeverity(ofGroup string) string {
 	for _, a := range l.members {
 		all = append(all, cmp.Or(a.Labels["severity"], ofGroup))
 	}
-	return slices.MaxFunc(all, func(a, b string) int { return cmp.Compare(gravity(a), gravity(b)) })
+	return slices.MaxFunc(all, func(a, b string) int { return cmp.Compare(severityRank(a), severityRank(b)) })
 }
 
-// gravity is higher for a worse severity.
-func gravity(severity string) int {
+// severityRank is higher for a worse severity.
+func severityRank(severity string) int {
 	switch {
 	case strings.EqualFold(severity, "critical"):
 		return 3

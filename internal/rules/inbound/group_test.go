@@ -83,7 +83,7 @@ func TestTheOrderOfSeverities(t *testing.T) {
 	t.Parallel()
 	order := []string{"info", "Warning", "error", "Critical"}
 	for i := 1; i < len(order); i++ {
-		if gravity(order[i-1]) >= gravity(order[i]) {
+		if severityRank(order[i-1]) >= severityRank(order[i]) {
 			t.Errorf("%s is not worse than %s", order[i], order[i-1])
 		}
 	}

@@ -143,10 +143,10 @@ func (m *Mailing) Next(updates []Update, l List, most int, now time.Time) (Batch
 		most = 1
 	}
 	underWay := m.underWay(updates)
-	for _, thrives := range []bool{true, false} {
+	for _, makesProgress := range []bool{true, false} {
 		for _, u := range underWay {
 			p := &m.Positions[m.index(u.Topic)]
-			if p.thrives() != thrives {
+			if p.makesProgress() != makesProgress {
 				continue
 			}
 			if to := p.next(l, most, now); len(to) > 0 {

@@ -88,8 +88,8 @@ func (p *Position) dueAgain(l List, now time.Time) iter.Seq[Entry] {
 // goesOn reports whether the round has further first attempts, and room for their retries.
 func (p *Position) goesOn() bool { return !p.Done && len(p.Retries)+MostAtOnce <= mostRetries }
 
-// thrives reports whether the round goes on, and the server takes its mails. A filter may refuse the text of one update.
-func (p *Position) thrives() bool { return p.goesOn() && p.Failed < longRow }
+// makesProgress reports whether the round goes on, and the server takes its mails. A filter may refuse the text of one update.
+func (p *Position) makesProgress() bool { return p.goesOn() && p.Failed < longRow }
 
 // next returns who gets an attempt now. First attempts and retries take turns, because a server may put every new recipient off.
 func (p *Position) next(l List, most int, now time.Time) []Entry {

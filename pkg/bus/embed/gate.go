@@ -131,7 +131,7 @@ func (g *gate) verify(c server.ClientAuthentication) (key.Credential, error) {
 func (g *gate) enter(id uint64, c key.Credential) (first bool, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := g.unwelcome(c); err != nil {
+	if err := g.whyRejected(c); err != nil {
 		return false, err
 	}
 	before, known := g.in[id]
@@ -167,8 +167,8 @@ func (s *Server) Clients(since time.Time) (all []key.Credential) {
 	return all
 }
 
-// unwelcome returns why a credential that was valid when it was made is no longer accepted. The caller holds the lock.
-func (g *gate) unwelcome(c key.Credential) error {
+// whyRejected returns why a credential that was valid when it was made is no longer accepted. The caller holds the lock.
+func (g *gate) whyRejected(c key.Credential) error {
 	if !g.source().Accepts(c.KeyID) {
 		return key.ErrIssuer
 	}
@@ -192,7 +192,7 @@ func (g *gate) sweep() {
 	who := map[uint64]key.Credential{}
 	g.mu.Lock()
 	for id, c := range g.in {
-		if err := g.unwelcome(c); err != nil {
+		if err := g.whyRejected(c); err != nil {
 			out[id], who[id] = err, c
 			delete(g.in, id)
 		}

@@ -66,7 +66,7 @@ var (
 // host that only checks whether the port is open is not worth a line.
 func (l *serverLog) explainHandshake(line string) bool {
 	if m := uninvited.FindStringSubmatch(line); m != nil {
-		if l.attempts.insists(hostOf(m[1]), time.Now()) {
+		if l.attempts.keepsRetrying(hostOf(m[1]), time.Now()) {
 			l.stranger(m[1], errNoKeyHere.Error())
 		}
 		return true

@@ -100,7 +100,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{o: o, nodes: o.Nodes, lock: lock, log: o.Log, crossing: newCrossing(), keyChecks: newThrottle(insistWithin), failed: make(chan error, 1)}
+	s := &Server{o: o, nodes: o.Nodes, lock: lock, log: o.Log, crossing: newCrossing(), keyChecks: newThrottle(retriesWithin), failed: make(chan error, 1)}
 	if err := s.start(ctx, conf, client, cluster); err != nil {
 		s.closeOld()
 		return nil, errors.Join(err, lock.Unlock())

@@ -54,8 +54,8 @@ func hostOf(addr string) string {
 // A member with a key tries again every second. A host that tries less often only checked whether there is a key, as members do
 // when one answers late.
 const (
-	insistTimes  = 4
-	insistWithin = 10 * time.Second
+	retryTimes    = 4
+	retriesWithin = 10 * time.Second
 )
 
 // attempts records when each host last tried to connect.
@@ -66,19 +66,19 @@ type attempts struct {
 
 func newAttempts() *attempts { return &attempts{last: map[string][]time.Time{}} }
 
-// insists records an attempt, and reports whether the host keeps trying.
-func (a *attempts) insists(host string, now time.Time) bool {
+// keepsRetrying records an attempt, and reports whether the host keeps trying.
+func (a *attempts) keepsRetrying(host string, now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	maps.DeleteFunc(a.last, func(_ string, at []time.Time) bool { return now.Sub(at[len(at)-1]) >= insistWithin })
+	maps.DeleteFunc(a.last, func(_ string, at []time.Time) bool { return now.Sub(at[len(at)-1]) >= retriesWithin })
 	at := a.last[host]
 	if len(at) == 0 && len(a.last) >= sayOf {
 		return false
 	}
-	if len(at) == insistTimes {
+	if len(at) == retryTimes {
 		at = at[1:]
 	}
 	at = append(at, now)
 	a.last[host] = at
-	return len(at) == insistTimes && now.Sub(at[0]) < insistWithin
+	return len(at) == retryTimes && now.Sub(at[0]) < retriesWithin
 }

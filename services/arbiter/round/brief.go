@@ -57,8 +57,8 @@ func (s *State) change(c *check) {
 	}
 }
 
-// Oddities returns a higher number after each input that may have made a check unusual.
-func Oddities(s *State) uint64 { return s.odd }
+// UnusualChanges returns a higher number after each input that may have made a check unusual.
+func UnusualChanges(s *State) uint64 { return s.odd }
 
 // noteResult notes the next result of a node.
 func (s *State) noteResult(w *lastResult, r *events.Result) {

@@ -19,7 +19,7 @@ type measured struct {
 	response, name, connect, tls, answer micros
 	port                                 uint16
 	transport                            uint8 // its place in transports, from 1, if the probe is taken apart; else 0
-	unrest                               uint8 // grows when address changes, and shrinks with each run that works
+	addressChurn                         uint8 // grows when address changes, and shrinks with each run that works
 }
 
 // changeWeight is for how many runs a change of the address is remembered.
@@ -29,7 +29,7 @@ const changeWeight = 100
 func (m *measured) apart() bool { return m.transport > 0 }
 
 // roams reports whether the check has lately changed its address more than once, as it does with a CDN.
-func (m *measured) roams() bool { return m.unrest > changeWeight }
+func (m *measured) roams() bool { return m.addressChurn > changeWeight }
 
 // workedAddress returns the address with which the check, as it is now, last worked; zero if there is none.
 func (m *measured) workedAddress() netip.Addr {
@@ -44,9 +44,9 @@ func (m *measured) noteAddress(a netip.Addr) {
 	changed := m.address.IsValid() && m.address.BitLen() == a.BitLen() && m.address != a
 	switch {
 	case changed:
-		m.unrest = uint8(min(int(m.unrest)+changeWeight, math.MaxUint8))
-	case m.unrest > 0:
-		m.unrest--
+		m.addressChurn = uint8(min(int(m.addressChurn)+changeWeight, math.MaxUint8))
+	case m.addressChurn > 0:
+		m.addressChurn--
 	}
 	m.address = a
 }

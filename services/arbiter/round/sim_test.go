@@ -120,7 +120,7 @@ func (w *world) reread(a *simArbiter) {
 func (w *world) apply(a *simArbiter, in round.Input) {
 	a.checker.before(in)
 	round.Changed(a.state)
-	odd, briefs, unusual := round.Oddities(a.state), maps.Collect(round.Briefs(a.state)), countUnusual(a.state)
+	odd, briefs, unusual := round.UnusualChanges(a.state), maps.Collect(round.Briefs(a.state)), countUnusual(a.state)
 	out := round.Apply(a.state, in, w.now)
 	a.checker.after(in, out)
 	if changed, all := round.Changed(a.state); !all {
@@ -129,7 +129,7 @@ func (w *world) apply(a *simArbiter, in round.Input) {
 			w.t.Fatalf("%T changed the checks to %v, but Changed makes it %v", in, now, briefs)
 		}
 	}
-	if now := countUnusual(a.state); now > unusual && odd == round.Oddities(a.state) {
+	if now := countUnusual(a.state); now > unusual && odd == round.UnusualChanges(a.state) {
 		w.t.Fatalf("%T: %d unusual checks, and Oddities is the same as with %d", in, now, unusual)
 	}
 	checkTally(w.t, a.state)

@@ -27,7 +27,7 @@ type State struct {
 	out        []Decision
 	changed    []events.Check // see Changed
 	allChanged bool
-	odd        uint64 // see Oddities
+	odd        uint64 // see UnusualChanges
 
 	reasons reasons // the wording
 }

@@ -40,7 +40,7 @@ func threadsOf(rows []*row) (all []thread) {
 
 // shown returns the row whose notice the message shows: the end, or else that it flaps, the beginning, or the latest reminder.
 func (t thread) shown() *row {
-	for _, is := range []role{steadies, ends, flaps, begins, repeats} {
+	for _, is := range []role{stopsFlapping, ends, flaps, begins, repeats} {
 		if r := lastOf(t, func(r *row) bool { return r.role() == is }); r != nil {
 			return r
 		}

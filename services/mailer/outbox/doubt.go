@@ -50,7 +50,7 @@ func (s *State) doubt(threads []thread, over []bool) {
 			r.doubt = d
 		case passed, s.now.Sub(r.hand.taken) >= s.Timing.Claim*9/10, r.hand.began.Before(s.thawed): // Its permit may have ended, or its words be old.
 			r.doubt = d
-			s.dispel(r, d)
+			s.recheck(r, d)
 		case r.hand.turn != nil, r.hand.blind:
 			r.doubt, d.margin, d.queued = d, 0, r.hand.turn == nil
 		default:
@@ -69,15 +69,15 @@ func (s *State) doubtMeanwhile(r *row, own []*row) {
 	}
 }
 
-// dispel asks the leaders whether a slow message is still true now that it has arrived. Then whatever follows comes after it.
-func (s *State) dispel(r *row, d *doubt) {
+// recheck asks the leaders whether a slow message is still true now that it has arrived. Then whatever follows comes after it.
+func (s *State) recheck(r *row, d *doubt) {
 	x := r.story
 	s.find(x.topic, []string{r.id}, time.Time{}, func(found map[string]Found) {
 		line := x.topic.line(r.key)
 		switch {
 		case r.doubt != d:
 		case found == nil && !r.byTurn() && s.now.Sub(d.at) < fresh: // Its copy of the log may lack what makes the message stale.
-			s.whenLed(func() { s.dispel(r, d) })
+			s.whenLed(func() { s.recheck(r, d) })
 		case r.state == absent: // Nothing else says that it may have arrived, and needs an end.
 		case found != nil && x == x.topic.last() && d.open != x.over() && len(line) > 0 && line[len(line)-1] == r:
 			r.doubt = nil

@@ -41,7 +41,7 @@ func (s *State) watchWait(t *topic) (next time.Time, waits bool) {
 		return next, true
 	}
 	// An election must not end the wait, so the bus has all of Timing.Stuck, however long the outage has waited.
-	if at := moment.Later(failing.Add(s.Timing.Stuck), x.wait.urged.Add(told.Turn)); s.now.Before(at) {
+	if at := moment.Later(failing.Add(s.Timing.Stuck), x.wait.turnAsked.Add(told.Turn)); s.now.Before(at) {
 		return at, true
 	}
 	return s.askForTurns(x.wait), true

@@ -18,13 +18,13 @@ type news struct {
 	catalog *events.Catalog // from its leader; nil: this node's copy counts
 	handed  []handed
 
-	history bool      // the log was read for people who were notified without the queue
-	asked   time.Time // when that was last tried
-	led     bool      // the leaders have answered then
-	ready   bool      // this mailer knows enough to decide
-	looked  bool      // the parents were checked
-	done    bool      // all that the event calls for is stored
-	urged   time.Time // when this mailer last asked for a turn
+	history   bool      // the log was read for people who were notified without the queue
+	asked     time.Time // when that was last tried
+	led       bool      // the leaders have answered then
+	ready     bool      // this mailer knows enough to decide
+	looked    bool      // the parents were checked
+	done      bool      // all that the event calls for is stored
+	turnAsked time.Time // when this mailer last asked for a turn
 }
 
 type handed struct {
@@ -172,14 +172,14 @@ func (s *State) watch(t *topic) (next time.Time) {
 			}
 			return true
 		})
-		if n.done && !n.isUnsent() || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.urged)) > fresh {
+		if n.done && !n.isUnsent() || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.turnAsked)) > fresh {
 			return true
 		}
 		if at := s.stuckSince(n).Add(s.Timing.stepIn()); s.now.Before(at) {
 			next = moment.Sooner(next, at)
 			return false
 		}
-		overdue, next = true, moment.Sooner(moment.Sooner(next, s.urge(t, n)), moment.Later(n.heard, n.urged).Add(fresh))
+		overdue, next = true, moment.Sooner(moment.Sooner(next, s.askIfOverdue(t, n)), moment.Later(n.heard, n.turnAsked).Add(fresh))
 		return false
 	})
 	if again, waits := s.watchWait(t); waits {

@@ -12,18 +12,18 @@ import (
 // reader knows how complete the table is. A mailer hears what concerns it at once. It reads the logs at its start and after each Gap, and
 // now and then for what it may have missed.
 type reader struct {
-	gap      time.Time // the start, the last reconnection or the end of the last pause
-	read     bool      // the logs were read since
-	whole    bool      // the next reading has to go back to the beginning
-	reading  bool
-	lagging  bool      // the leaders were away when everything was read, so the copy that has answered may have lacked anything
-	readTo   time.Time // when the last complete reading began
-	records  int       // how many records were known then
-	reread   alarm
-	busy     int       // calls that are under way to find and store what is owed
-	unstored time.Time // since when they fail, and no notice was stored
-	silent   time.Time // when the leaders last failed to answer
-	unled    []func()  // what waits until they do
+	gap         time.Time // the start, the last reconnection or the end of the last pause
+	read        bool      // the logs were read since
+	whole       bool      // the next reading has to go back to the beginning
+	reading     bool
+	lagging     bool      // the leaders were away when everything was read, so the copy that has answered may have lacked anything
+	readTo      time.Time // when the last complete reading began
+	records     int       // how many records were known then
+	reread      alarm
+	busy        int       // calls that are under way to find and store what is owed
+	unstored    time.Time // since when they fail, and no notice was stored
+	silent      time.Time // when the leaders last failed to answer
+	needLeaders []func()  // what waits until they do
 }
 
 // overlap is how far each reading goes back before the last one, because clocks differ and copies lag.
@@ -114,8 +114,8 @@ func (s *State) leadersAnswer(probe Result) {
 
 // whenLed does something when the leaders answer again. One probe finds that out for all that waits.
 func (s *State) whenLed(do func()) {
-	s.unled = append(s.unled, do)
-	if len(s.unled) == 1 {
+	s.needLeaders = append(s.needLeaders, do)
+	if len(s.needLeaders) == 1 {
 		s.awaitLeaders()
 	}
 }
@@ -127,8 +127,8 @@ func (s *State) awaitLeaders() {
 				s.awaitLeaders()
 				return
 			}
-			all := s.unled
-			s.unled = nil
+			all := s.needLeaders
+			s.needLeaders = nil
 			for _, do := range all {
 				do()
 			}

@@ -52,7 +52,7 @@ func (s *State) learnRemovals() {
 // noteFile records whether the recipient of a row that has failed lacks its file.
 func (s *State) noteFile(r *row) {
 	switch {
-	case !s.lacksFile(r.to), r.role() == steadies:
+	case !s.lacksFile(r.to), r.role() == stopsFlapping:
 		r.fileless = time.Time{}
 	case r.fileless.IsZero():
 		r.fileless = s.now

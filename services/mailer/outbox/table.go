@@ -136,14 +136,14 @@ const (
 	repeats
 	acknowledges
 	ends
-	steadies
+	stopsFlapping
 	alone // a bulletin
 )
 
 // opens reports whether the recipient believes afterwards that something is wrong.
 func (r role) opens() bool { return r <= repeats }
 
-func (r role) closes() bool { return r == ends || r == steadies }
+func (r role) closes() bool { return r == ends || r == stopsFlapping }
 
 // row is one notice. There may be 100,000, so their texts stay on the bus.
 type row struct {
@@ -214,7 +214,7 @@ func (r *row) role() role {
 		case events.Flapping:
 			return flaps
 		case events.Steady:
-			return steadies
+			return stopsFlapping
 		case events.Acknowledged:
 			return acknowledges
 		default:

@@ -309,8 +309,8 @@ func (s *State) endTurn(t *turn) {
 
 func (Progress) apply(s *State) { s.told.Answered(s.now) }
 
-// urge asks the mailers to take turns, if the bus has given no permit for an event's notices for so long. It returns when to ask again.
-func (s *State) urge(t *topic, n *news) time.Time {
+// askIfOverdue asks the mailers to take turns, if the bus has given no permit for an event's notices for so long. It returns when to ask again.
+func (s *State) askIfOverdue(t *topic, n *news) time.Time {
 	failing := s.failing
 	if !t.failing.Before(s.gap) {
 		failing = moment.Sooner(failing, t.failing)
@@ -322,7 +322,7 @@ func (s *State) urge(t *topic, n *news) time.Time {
 		return time.Time{}
 	}
 	at := moment.Later(s.stuckSince(n).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
-	if at = moment.Later(at, n.urged.Add(told.Turn)); s.now.Before(at) {
+	if at = moment.Later(at, n.turnAsked.Add(told.Turn)); s.now.Before(at) {
 		return at
 	}
 	return s.askForTurns(n)
@@ -335,10 +335,10 @@ func (s *State) askForTurns(n *news) time.Time {
 	if len(s.unnotified(u)) == 0 || n.Outage != nil && n.Outage.Event == events.Removed { // That can wait.
 		return s.now.Add(told.Turn)
 	}
-	if n.urged.IsZero() {
+	if n.turnAsked.IsZero() {
 		s.do(note(Warning, n.story, "%s: the notifications can't be queued, so people are notified without the queue", n.name()))
 	}
-	n.urged = s.now
+	n.turnAsked = s.now
 	s.report(QueueProblem, 2*time.Minute, events.Problem{
 		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue: " + s.refusal,
 		Remedy: "See what else dmonitor status reports, such as nodes that are gone or a full disk",

@@ -175,7 +175,7 @@ func (s *sender) sendUpdate(ctx, lease context.Context, st *state) (rest time.Du
 func accepted(r subscriber.Result) bool { return r.Outcome == subscriber.Accepted }
 
 func (s *sender) storeMailing(ctx context.Context, st *state) error {
-	err := s.insist(ctx, func(ctx context.Context) error { return s.lists.Mailing(s.name).Put(ctx, st.mailing, st.seq) })
+	err := s.retry(ctx, func(ctx context.Context) error { return s.lists.Mailing(s.name).Put(ctx, st.mailing, st.seq) })
 	if err == nil && st.givenUp > 0 {
 		s.o.Log.Warn().Msgf("the status page %s has given up %s to subscribers, after trying for too long", s.name, events.Count(st.givenUp, "mail"))
 	}
@@ -183,14 +183,14 @@ func (s *sender) storeMailing(ctx context.Context, st *state) error {
 }
 
 func (s *sender) storeEdits(ctx context.Context, decide func(subscriber.List) subscriber.Edits) error {
-	return s.insist(ctx, func(ctx context.Context) error {
+	return s.retry(ctx, func(ctx context.Context) error {
 		_, err := s.lists.Change(ctx, s.name, func(_ subscriber.Secret, l subscriber.List) (subscriber.Edits, error) { return decide(l), nil })
 		return err
 	})
 }
 
-// insist repeats a write until it is stored, another node was first, or ctx ends.
-func (s *sender) insist(ctx context.Context, write func(context.Context) error) error {
+// retry repeats a write until it is stored, another node was first, or ctx ends.
+func (s *sender) retry(ctx context.Context, write func(context.Context) error) error {
 	defer s.stuck.Store(nil)
 	for {
 		attempt, stop := context.WithTimeout(ctx, busWait)

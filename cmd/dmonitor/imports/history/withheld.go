@@ -8,9 +8,9 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
-// rehearsal finds out of which outages people are notified. As long as there are no recipients, as in a comparison with another tool, the
+// simulation finds out of which outages people are notified. As long as there are no recipients, as in a comparison with another tool, the
 // mailers decide nothing. So it applies their rules to the log of outages, with the configuration that is in force now.
-type rehearsal struct {
+type simulation struct {
 	book     *quiet.Book
 	checks   []events.Check // that the book knows
 	clock    time.Time
@@ -26,7 +26,7 @@ func Withheld(log []events.Outage, catalog events.Catalog, silences []events.Sil
 	if len(log) == 0 {
 		return nil
 	}
-	r := &rehearsal{book: quiet.New("rehearsal", flaps), clock: log[0].Time, withheld: map[string]events.Cause{}}
+	r := &simulation{book: quiet.New("rehearsal", flaps), clock: log[0].Time, withheld: map[string]events.Cause{}}
 	r.book.Catalog(catalog, r.clock)
 	for _, s := range silences {
 		r.book.Silence(s, r.clock)
@@ -74,7 +74,7 @@ func Withheld(log []events.Outage, catalog events.Catalog, silences []events.Sil
 
 // event decides about an event. Before people are notified of a host with parents, these are checked at once. Whether they were down then is
 // in the log: their outages follow soon.
-func (r *rehearsal) event(o events.Outage, next []events.Outage) {
+func (r *simulation) event(o events.Outage, next []events.Outage) {
 	if i, known := slices.BinarySearchFunc(r.checks, o.Check, events.Check.Compare); !known {
 		r.checks = slices.Insert(r.checks, i, o.Check)
 	}
@@ -97,7 +97,7 @@ func (r *rehearsal) event(o events.Outage, next []events.Outage) {
 }
 
 // wait lets time pass until a moment, and does what is due meanwhile.
-func (r *rehearsal) wait(until time.Time) {
+func (r *simulation) wait(until time.Time) {
 	for r.clock.Before(until) {
 		next := until
 		for _, c := range r.checks {
@@ -114,7 +114,7 @@ func (r *rehearsal) wait(until time.Time) {
 	}
 }
 
-func (r *rehearsal) carryOut(d quiet.Decision) {
+func (r *simulation) carryOut(d quiet.Decision) {
 	switch {
 	case d.Remark == nil:
 		return

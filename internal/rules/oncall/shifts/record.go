@@ -54,7 +54,7 @@ type Member struct {
 func PlansOf(c *events.Catalog, now time.Time) map[string]Plan {
 	all := map[string]Plan{}
 	for name, r := range c.Rotas {
-		p := Plan{Rota: r, Ties: r.Ties}.essence(now)
+		p := Plan{Rota: r, Ties: r.Ties}.normalized(now)
 		for _, recipient := range p.Rota.Everybody() {
 			person, _ := c.PersonOf(recipient)
 			m := Member{Recipient: recipient, Zone: cmp.Or(person.Zone, r.Zone)}
@@ -68,21 +68,21 @@ func PlansOf(c *events.Catalog, now time.Time) map[string]Plan {
 	return all
 }
 
-// essence returns the plan with only what decides who is on call from a moment on. Ties matter only while somebody is away.
-func (p Plan) essence(now time.Time) Plan {
-	e := Plan{Rota: essence(p.Rota, now)}
+// normalized returns the plan with only what decides who is on call from a moment on. Ties matter only while somebody is away.
+func (p Plan) normalized(now time.Time) Plan {
+	e := Plan{Rota: normalized(p.Rota, now)}
 	if len(e.Rota.Away) == 0 {
 		return e
 	}
 	e.Ties = events.Ties{Owners: p.Ties.Owners, Peers: p.Ties.Peers}
 	for _, other := range p.Ties.Others {
-		e.Ties.Others = append(e.Ties.Others, essence(other, now))
+		e.Ties.Others = append(e.Ties.Others, normalized(other, now))
 	}
 	return e
 }
 
-// essence returns what decides who is on call from a moment on, so that a new comment or a file's new date is no change.
-func essence(r events.Rota, now time.Time) events.Rota {
+// normalized returns what decides who is on call from a moment on, so that a new comment or a file's new date is no change.
+func normalized(r events.Rota, now time.Time) events.Rota {
 	e := events.Rota{Name: r.Name}
 	for _, t := range r.Turns {
 		t.Because, t.Line, t.Window.Because = "", 0, ""
@@ -106,8 +106,8 @@ func (p Plan) Removed() bool { return p.Rota.Name == "" }
 
 // Same reports whether two plans say the same from a moment on.
 func (p Plan) Same(q Plan, now time.Time) bool {
-	a, _ := json.Marshal(p.essence(now)) // They came from JSON, and this compares times by their meaning.
-	b, _ := json.Marshal(q.essence(now))
+	a, _ := json.Marshal(p.normalized(now)) // They came from JSON, and this compares times by their meaning.
+	b, _ := json.Marshal(q.normalized(now))
 	return string(a) == string(b) && slices.EqualFunc(p.Members, q.Members, Member.same)
 }
 
