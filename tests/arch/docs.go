@@ -30,7 +30,11 @@ func packageDoc(t *Tree) []Finding {
 }
 
 // guides are the pages that lead people to files.
-var guides = []string{"ARCHITECTURE.md", "CONTRIBUTING.md"}
+var guides = []string{
+	"ARCHITECTURE.md", "CONTRIBUTING.md", "tests/README.md", testingPage, "docs/development/recipes.md", "docs/development/releasing.md",
+}
+
+const testingPage = "docs/development/testing.md"
 
 // inline matches inline code. A word in it that has a slash, or that ends like one of our files, is a path of this tree unless
 // notPath matches it.

@@ -30,6 +30,9 @@ func sound() files {
 		"ARCHITECTURE.md": "The bus is `pkg/bus`, see `pkg/events/doc.go` and `/etc/dmonitor`, `hosts.d/www.example.com/ssh`.\n\n" +
 			"```tree\npkg/         what all share\n    bus/embed/   the server\n    events/\nservices/arbiter\n```\n\n```\nnot/a/path\n```\n",
 	}
+	for _, page := range guides {
+		tree[page] += "\n"
+	}
 	for _, entry := range purePackages {
 		dir := strings.Replace(entry, "...", "alert", 1)
 		if name := path.Base(dir); name != "round" {

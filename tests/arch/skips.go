@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// namedSkips finds tests that may skip themselves, and whose files CONTRIBUTING.md doesn't name under "Skipped tests".
+// namedSkips finds tests that may skip themselves, and whose files testingPage doesn't name under "Skipped tests".
 func namedSkips(t *Tree) []Finding {
-	text, _ := fs.ReadFile(t.FS, "CONTRIBUTING.md") // The rule about paths reports a missing file.
-	_, section, _ := strings.Cut(string(text), "### Skipped tests\n")
+	text, _ := fs.ReadFile(t.FS, testingPage) // The rule about paths reports a missing file.
+	_, section, _ := strings.Cut(string(text), "## Skipped tests\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	var found []Finding
 	for _, f := range t.Files {
@@ -23,7 +23,7 @@ func namedSkips(t *Tree) []Finding {
 				return !slices.Contains(fieldTypes(n.Type.Params), "*rapid.T")
 			case *ast.SelectorExpr:
 				if slices.Contains([]string{"Skip", "Skipf", "SkipNow"}, n.Sel.Name) {
-					found = append(found, Finding{f.at(f.line(n.Pos())), `skips a test: let it fail, or say when under "Skipped tests" in CONTRIBUTING.md`})
+					found = append(found, Finding{f.at(f.line(n.Pos())), `skips a test: let it fail, or say when under "Skipped tests" in ` + testingPage})
 				}
 			}
 			return true

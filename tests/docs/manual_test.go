@@ -72,6 +72,9 @@ func TestPagesAreAManual(t *testing.T) {
 		if inDocs, ok := strings.CutPrefix(name, "docs/"); ok && inDocs != "README.md" && !strings.Contains(pages["docs/README.md"], "]("+inDocs+")") {
 			t.Errorf("%s is not in the index", name)
 		}
+		if path.Dir(name) == "docs/development" { // Contributors need both.
+			continue
+		}
 		if found := test.FindString(text); found != "" {
 			t.Errorf("%s names %s; that belongs in tests/PROMISES.md", name, found)
 		}

@@ -53,7 +53,11 @@ func TestPromisesAreListed(t *testing.T) {
 	for _, p := range []struct {
 		page, section string // without a section, the whole page counts
 		least         int
-	}{{"SECURITY.md", "", 30}, {"docs/operations/operating.md", "What happens when", 20}, {"docs/guides/remote.md", "What happens when", 10}} {
+	}{
+		{"docs/operations/threat-model.md", "", 30},
+		{"docs/operations/operating.md", "What happens when", 20},
+		{"docs/guides/remote.md", "What happens when", 10},
+	} {
 		text := readPage(t, p.page)
 		if p.section != "" {
 			text = section(text, p.section)
