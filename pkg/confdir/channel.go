@@ -11,6 +11,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -95,9 +96,9 @@ func parseChannelRecipient(file string, data []byte, mode fs.FileMode, name, zon
 	r := l.recipient(others, name, edited)
 	r.Secrets = names
 	_, hasTries := s.Values["tries"]
-	r.RingsAgain = hasTries && strings.HasPrefix(name, "call/")
+	r.RingsAgain = hasTries && strings.HasPrefix(name, trait.CallChannel+"/")
 	_, hasUser := s.Values["user"]
-	r.HasAPIKey = hasUser && (strings.HasPrefix(name, "call/") || strings.HasPrefix(name, "twilio/"))
+	r.HasAPIKey = hasUser && trait.OfRecipient(name).Phone
 	return r, s, l.problems
 }
 

@@ -1,10 +1,10 @@
 package oncall
 
 import (
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -95,22 +95,13 @@ func Fallback(c events.Catalog, check *events.Check, person string, at time.Time
 	return Once(to)
 }
 
-// smsChannel sends SMS, and learns whether they were delivered.
-const smsChannel = "twilio"
-
 // IsPhone reports whether an address gets calls or SMS. If one of those fails, somebody has missed it.
-func IsPhone(address string) bool {
-	channel, _ := events.ChannelOf(address)
-	return slices.Contains([]string{callChannel, smsChannel}, channel)
-}
+func IsPhone(address string) bool { return trait.OfRecipient(address).Phone }
 
 // IsMachine reports whether a program reads what goes to an address. It accepts every message, whether or not anybody is awake.
-func IsMachine(address string) bool {
-	channel, _ := events.ChannelOf(address)
-	return channel == "webhook" || channel == "mqtt"
-}
+func IsMachine(address string) bool { return trait.OfRecipient(address).Machine }
 
 func isCall(address string) bool {
 	channel, _ := events.ChannelOf(address)
-	return channel == callChannel
+	return channel == trait.CallChannel
 }

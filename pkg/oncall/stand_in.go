@@ -1,25 +1,16 @@
 package oncall
 
 import (
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// sharedChannels are those that a whole team may read, and that dmonitor can't tell from a person's own: chats, incident managers and machines.
-var sharedChannels = []string{
-	"discord", "googlechat", "matrix", "mattermost", "rocketchat", "signal", "slack", "teams", "telegram", "zulip",
-	"goalert", "pagerduty", "mqtt", "webhook",
-}
-
 // isShared reports whether an address may be the team's, although only one person has it as a step. Her absence never takes such an
 // address away, except from a rota's line.
-func isShared(address string) bool {
-	channel, _ := events.ChannelOf(address)
-	return slices.Contains(sharedChannels, channel)
-}
+func isShared(address string) bool { return trait.OfRecipient(address).Shared }
 
 // named returns who is notified if a file names a recipient that is no rota, and when that may change. Somebody who is away is replaced by
 // the first of these that has more than machines: her else, that of the address, the operators. If none has, she is notified herself.

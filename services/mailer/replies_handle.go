@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -106,7 +107,7 @@ func (m *Mailer) samePhone(one string) (all, reading []string) {
 		return nil, nil
 	}
 	for _, to := range slices.Sorted(slices.Values(m.recipients())) {
-		if channel := channelOf(to); channel != phone.Channel && channel != phone.SMSChannel {
+		if !trait.OfRecipient(to).Phone {
 			continue
 		}
 		way, err := m.channels.route(to)

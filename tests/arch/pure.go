@@ -17,6 +17,7 @@ var purePackages = []string{
 	"internal/base/problem",
 	"internal/base/rotatext",
 	"internal/base/setting",
+	"internal/base/trait",
 	"internal/base/words",
 	"internal/mail/letter",
 	"internal/rules/...",

@@ -3,8 +3,9 @@ package destination
 import (
 	"net/url"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 )
 
 // Ntfy is the one channel that a server is asked about, because people run it at any address.
@@ -12,8 +13,8 @@ const Ntfy = "ntfy"
 
 const mqtt = "mqtt"
 
-// URLChannels are the included channels that need nothing but a URL. A test of the channels compares this list with them.
-var URLChannels = []string{"discord", "goalert", "googlechat", "mattermost", Ntfy, "rocketchat", "slack", "teams", "webhook"}
+// URLChannels are the included channels that need nothing but a URL.
+var URLChannels = trait.Channels(func(s trait.Set) bool { return s.OnlyURL })
 
 // signs are the URLs that say their channel. Mattermost and Rocket.Chat have none: any program may have a path /hooks/.
 var signs = []struct{ channel, domain, path string }{
@@ -62,5 +63,5 @@ func (d Destination) NtfyHealth() string {
 
 // Complete reports whether the destination needs no further settings.
 func (d Destination) Complete() bool {
-	return d.IsMail() || d.Settings.URL != "" && slices.Contains(URLChannels, d.Channel)
+	return d.IsMail() || d.Settings.URL != "" && trait.Of(d.Channel).OnlyURL
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -30,11 +31,9 @@ type service struct {
 	keys        []key
 	check       func(Settings) error // what the fields above can't express; may be nil
 
-	apart   bool // each outage has an incident of its own, or a sound that ends with it
-	manages bool // it is an incident manager: see ManagesIncidents
 	threads bool // one can reply to its messages
 
-	whole bool // a program reads the notification: it is never shortened, nor given up for its text
+	whole bool // the notification is never shortened, nor given up for its text
 
 	address func(string) string // corrects the url; may be nil
 	agent   string              // the User-Agent that it wants; empty: any
@@ -73,17 +72,17 @@ func services() map[string]service {
 func Names() []string { return slices.Sorted(maps.Keys(services())) }
 
 // KeepsApart reports whether each outage should have a message of its own in a channel, so that notifications don't wait for others.
-func KeepsApart(channel string) bool { return services()[channel].apart }
+func KeepsApart(channel string) bool { return trait.Of(channel).Loud }
 
 // Sounds reports whether a channel may make a sound that goes on until somebody reacts.
 func Sounds(channel string) bool { return KeepsApart(channel) && !ManagesIncidents(channel) }
 
 // ManagesIncidents reports whether a channel is an included incident manager. Only these get acknowledgements and the ends of warnings.
-func ManagesIncidents(channel string) bool { return services()[channel].manages }
+func ManagesIncidents(channel string) bool { return trait.Of(channel).Incidents }
 
 // HasNoPauses reports whether a storm must not delay a channel's messages: a program reads them, or they are calls, which have their own limits.
 func HasNoPauses(channel string) bool {
-	return channel == phone.Channel || ManagesIncidents(channel) || services()[channel].whole
+	return trait.Of(channel).Rings || trait.Of(channel).Machine
 }
 
 // Validate returns an error with the remedy if a setting is missing or can't be right. The error contains no values.

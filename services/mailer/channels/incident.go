@@ -98,8 +98,6 @@ func (c *call) manage(ctx context.Context, lacks string, about func(c *call, i i
 }
 
 var pagerduty = service{
-	apart:   true,
-	manages: true,
 	url:     "https://events.pagerduty.com",
 	example: "https://events.eu.pagerduty.com, for accounts in Europe",
 	keys: []key{
@@ -155,8 +153,6 @@ func (c *call) pagerdutyPayload(s events.Subject) object {
 }
 
 var goalert = service{
-	apart:   true,
-	manages: true,
 	example: "https://goalert.example.com/api/v2/generic/incoming?token=...",
 	success: []string{"AlertID", "="}, // Older ones reply nothing.
 	send: func(ctx context.Context, c *call) (string, *Failure) {

@@ -15,7 +15,6 @@ import (
 // pushover repeats a message of priority 2 until somebody confirms it, or its outage has ended. Each such message is a siren of its
 // own, so it is tagged with the keys of its incidents, and the end cancels all messages with the tag.
 var pushover = service{
-	apart:   true,
 	url:     "https://api.pushover.net",
 	example: "https://api.pushover.net",
 	keys: []key{

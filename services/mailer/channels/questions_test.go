@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/destination"
 )
 
-// The web page can't import this package, so it has its own list of the channels that fit its one field.
+// The trait OnlyURL says which channels fit the one field on the web page.
 func TestChannelsThatNeedOnlyAURL(t *testing.T) {
 	t.Parallel()
 	want := slices.DeleteFunc(Names(), func(channel string) bool {
@@ -15,6 +15,6 @@ func TestChannelsThatNeedOnlyAURL(t *testing.T) {
 		return len(asked) != 1 || asked[0].Name != QuestionURL
 	})
 	if !slices.Equal(destination.URLChannels, want) {
-		t.Errorf("destination.URLChannels is %v, want %v", destination.URLChannels, want)
+		t.Errorf("OnlyURL is set for %v, want %v", destination.URLChannels, want)
 	}
 }

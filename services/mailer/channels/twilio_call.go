@@ -53,7 +53,6 @@ var twilioCall = service{
 		return cmp.Or(checkTwilioLogin(s), startsWith(s, "from", "+", "a number with the country: a name or a messaging service can't call"),
 			startsWith(s, "to", "+", "a number with the country, such as +491701234567"))
 	},
-	apart:   true, // It gathers outages itself, also of several hosts.
 	success: []string{"sid", "calls", "messages"},
 	replies: slices.Concat(refusedNumbers, refusedLogins, []saying{
 		{`"code":21210`, badSetting, "the number in from is not one of this account: correct it"},

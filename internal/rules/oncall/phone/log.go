@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Channel is the name of the channel that calls.
-const Channel = "call"
+const Channel = trait.CallChannel
 
 // The durations of a call.
 const (

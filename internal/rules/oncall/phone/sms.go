@@ -4,13 +4,15 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 )
 
 // Twilio accepts an SMS at once, and learns later what the carrier has done with it. The SMS counts as sent meanwhile. Its delivery has
 // Twilio's name for it, so every node can ask for the verdict.
 
 // SMSChannel is the name of the channel that sends SMS.
-const SMSChannel = "twilio"
+const SMSChannel = trait.SMSChannel
 
 // SMSStatus is what Twilio says about an SMS.
 type SMSStatus string

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -28,18 +28,12 @@ func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
 	return false
 }
 
-// ManagesIncidents reports whether an address is at an incident manager: it rings, but is no call. A test of the channels compares this
-// with their table.
-func ManagesIncidents(address string) bool {
-	channel, _ := events.ChannelOf(address)
-	return oncall.Rings(address) && channel != phone.Channel
-}
+// ManagesIncidents reports whether an address is at an incident manager.
+func ManagesIncidents(address string) bool { return trait.OfRecipient(address).Incidents }
 
 // WarningMode returns how a recipient is notified of warnings. Where they would open an incident or make a noise, its file has to ask for them.
 func WarningMode(r events.Recipient) events.WarningMode {
-	channel, _ := events.ChannelOf(r.Address)
-	isLoud := oncall.Rings(r.Address) || channel == "pushover"
-	if isLoud && r.Warnings == "" {
+	if trait.OfRecipient(r.Address).Loud && r.Warnings == "" {
 		return events.WarningsOff
 	}
 	return r.WarningsWanted()
