@@ -178,13 +178,11 @@ type reply struct {
 	End     bool            `json:"end,omitempty"`
 	Nothing bool            `json:"nothing,omitempty"` // ErrNotFound
 	Error   string          `json:"error,omitempty"`
+	Cause   orderCause      `json:"cause,omitempty"` // of Error
 }
 
 // maxDo is the longest time for an order: the longest timeout of a check, and some calls.
 const maxDo = events.MaxTimeout + tryGrace + 4*callWait
-
-// tooManyOrders is the reply of a member that hasn't begun with an order. Released members send it too, so it must never change.
-const tooManyOrders = "too many orders at the same time; try again in a moment"
 
 // requestOrder asks a member to carry out an order, and returns its answer. A member of format 6 takes only 32 orders at a time, which is
 // less than one command may send. So a change waits for its turn.
@@ -197,7 +195,7 @@ func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(even
 			return Done{}, err
 		}
 		mayWait := o.Kind != events.OrderTry && time.Since(began) < 4*callWait
-		if r.Error != tooManyOrders || !mayWait {
+		if r.cause(o.Kind) != causeBusy || !mayWait {
 			return r.done(o)
 		}
 		if err := sleep(ctx, busyPause); err != nil {
@@ -240,9 +238,9 @@ func (r reply) done(o events.Order) (d Done, err error) {
 	switch {
 	case r.Nothing:
 		return d, fmt.Errorf("%s: %w", o.Kind, ErrNotFound)
-	case strings.Contains(r.Error, fmt.Sprintf("order %q: want one of", o.Kind)):
+	case r.cause(o.Kind) == causeUnknownKind:
 		return d, fmt.Errorf("%s: %w", o.Kind, ErrOldMember)
-	case strings.HasSuffix(r.Error, context.DeadlineExceeded.Error()):
+	case r.cause(o.Kind) == causeTimeout:
 		return d, fmt.Errorf("%s: the history did not store it in time", o.Kind)
 	case r.Error != "":
 		return d, fmt.Errorf("%s: a node refused: %s", o.Kind, events.CleanText(r.Error, events.MaxReason))
@@ -283,7 +281,7 @@ func (m *member) answerOrders() error {
 	_, err := m.nc.QueueSubscribe(events.SubjectDo+"*", "members", func(msg *nats.Msg) {
 		o, err := events.Decode[events.Order](msg.Subject, msg.Data)
 		if err != nil {
-			m.answer(msg, reply{End: true, Error: err.Error()})
+			m.answer(msg, invalidOrder(msg.Data, err))
 			return
 		}
 		running := changes
@@ -294,7 +292,7 @@ func (m *member) answerOrders() error {
 		case running <- struct{}{}:
 			m.background(func() { defer func() { <-running }(); m.carryOut(msg, o) }) // It may take long, and other orders must not wait.
 		default:
-			m.answer(msg, reply{End: true, Error: tooManyOrders})
+			m.answer(msg, tooManyOrders())
 		}
 	})
 	return err
@@ -313,7 +311,7 @@ func (m *member) carryOut(msg *nats.Msg, o events.Order) {
 		m.answer(msg, reply{End: true, Nothing: true})
 		return
 	case err != nil:
-		m.answer(msg, reply{End: true, Error: err.Error()})
+		m.answer(msg, failedOrder(err))
 		return
 	}
 	m.log.Info().Msgf("carried out an order of the operator %s: %s %s", o.By, o.Kind, orderTarget(o))
