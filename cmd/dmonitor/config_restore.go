@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store/files"
@@ -52,6 +53,9 @@ func (c configRestoreCmd) Run(a *app) error {
 			fmt.Fprintf(a.stdout, "; the folder had %d already", len(plan.Same))
 		}
 		fmt.Fprintln(a.stdout, ".")
+		if setup.IsCaller(a.environ) {
+			plan.Nodes = false // Setup has just written that list, so it needs no note.
+		}
 		printUnrestored(a.stdout, plan)
 		if c.Version == 0 && e.Published != nil {
 			printFiles(a.stdout, "These files are in force, but this version lacks them or their last edit (try an earlier one: dmonitor config log "+e.Name+")",

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -53,6 +54,7 @@ func (f operatorFlag) classic(a *app, e proc.Env, name string) (bool, error) {
 	if meant := confdir.Nearest(name, names); meant != "" {
 		hint = "did you mean " + meant + "? Otherwise " + hint
 	}
+	setup.NoPerson.Report(a.stderr, a.environ)
 	return false, hintError{fmt.Errorf("%w: no node has the file %s", proc.ErrUsage, confdir.PersonFile(name)), hint}
 }
 

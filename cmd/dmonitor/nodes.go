@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -138,6 +139,7 @@ func (c forgetCmd) Run(a *app) error {
 	}
 	switch {
 	case errors.Is(err, bus.ErrNotFound):
+		setup.NothingToForget.Report(a.stderr, a.environ)
 		return hintError{
 			fmt.Errorf("forget node %s: it has no stored configuration", c.Node),
 			"nor is it reported as gone (yet): dmonitor status lists nodes that are; forget it then",

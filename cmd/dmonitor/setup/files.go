@@ -14,7 +14,7 @@ import (
 // relay shows what a command has printed on a machine, except that it has kept the list which setup has written.
 func (s *Setup) relay(out string) {
 	for line := range strings.Lines(printable(out)) {
-		if !strings.Contains(line, "another nodes.txt") {
+		if !isLegacyNodesNote(line) {
 			s.o.Progress("  " + strings.TrimRight(line, "\n"))
 		}
 	}

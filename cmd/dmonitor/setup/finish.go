@@ -61,7 +61,7 @@ func (s *Setup) Login(ctx context.Context, p *plan.Plan) (link, tunnel string, e
 		name, _, _ = strings.Cut(s.o.Notify[0], "@")
 	}
 	a, err := m.run(ctx, `link=$(dmonitor login -- "$1"); printf %s "$link" | say link`, proc.NodeName(name))
-	if err != nil && strings.Contains(err.Error(), "no node has the file") {
+	if causeOf(err) == NoPerson {
 		return "", "", ErrNoPerson
 	}
 	if err != nil {

@@ -97,6 +97,12 @@ func TestArgumentsTravelAsInput(t *testing.T) {
 	if _, err := m.run(t.Context(), "exit 255"); err == nil || !strings.Contains(err.Error(), "connection to tokyo was lost") {
 		t.Errorf("ssh ends without a word: %v", err)
 	}
+	var reported strings.Builder
+	seen, _ := m.run(t.Context(), "env | grep DMONITOR | say environ")
+	NoPerson.Report(&reported, strings.Fields(seen["environ"]))
+	if _, err := m.run(t.Context(), `echo "$1nonsense" >&2; exit 2`, reported.String()); causeOf(err) != NoPerson || err.Error() != "nonsense" {
+		t.Errorf("a command reports a cause: %#v", err)
+	}
 	const odd = "it's \"$HOME\" `a` $(b) \\n;\n*"
 	a, err := m.send(t.Context(), strings.NewReader("a\x00file"), `printf %s "$1" | say argument; say input`, odd)
 	if err != nil || a["argument"] != odd || a["input"] != "a\x00file" {

@@ -197,7 +197,7 @@ func (m *machine) send(ctx context.Context, input io.Reader, text string, args .
 	case m.sudo == "" && strings.Contains(said, "sudo") && strings.Contains(strings.ToLower(said), "passw"):
 		return nil, errSudo
 	default:
-		return nil, errors.New(cmp.Or(said, err.Error()))
+		return nil, newScriptError(cmp.Or(said, err.Error()))
 	}
 }
 

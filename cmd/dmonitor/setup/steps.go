@@ -244,7 +244,7 @@ func (s *Setup) forget(ctx context.Context, m *machine, name string, prober bool
 		a, err := m.run(ctx, `out=$(dmonitor nodes forget -- "$1" 2>&1) || { printf '%s\n' "$out" >&2; exit 1; }
 			printf %s "$out" | say out`, name)
 		s.relay(a["out"])
-		if err != nil && !prober && strings.Contains(err.Error(), "it has no stored configuration") {
+		if !prober && causeOf(err) == NothingToForget {
 			return nil
 		}
 		return err

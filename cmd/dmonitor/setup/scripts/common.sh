@@ -20,6 +20,8 @@ if [ -r /etc/default/dmonitor ]; then
 fi
 # With the level debug, log lines would come before the answers of commands.
 unset DMONITOR_LOG_LEVEL
+# Commands then report why they have failed: see cause.go. The name doesn't begin with DMONITOR_, because it is no setting.
+export IN_DMONITOR_SETUP=1
 data=${DMONITOR_DATA:-/var/lib/dmonitor}
 
 # say NAME prints its input as one line of the answer.
