@@ -46,13 +46,13 @@ func (r *redis) talk(ctx context.Context, conn *talk) outcome {
 			words = []string{"AUTH", r.login.password}
 		}
 		if _, err := t.do(words...); err != nil {
-			return r.refused(ctx, conn, "before it answered AUTH", err)
+			return r.refused(ctx, conn, "AUTH", err)
 		}
 		conn.understand()
 	}
 	pong, err := t.do("PING")
 	if err != nil {
-		return r.refused(ctx, conn, "before it answered PING", err)
+		return r.refused(ctx, conn, "PING", err)
 	}
 	if pong != "PONG" {
 		return fail("%s is not Redis: it answered PING with %s", portOf(conn), quote(pong))
@@ -65,14 +65,14 @@ func (r *redis) talk(ctx context.Context, conn *talk) outcome {
 			return o // a proxy, which knows no replication; nobody asked for it
 		}
 		if err != nil {
-			return r.refused(ctx, conn, "before it answered INFO", err)
+			return r.refused(ctx, conn, "INFO", err)
 		}
 		o = r.replication(o, redisInfo(text))
 	}
 	if r.memory.asked() {
 		text, err := t.do("INFO", "memory")
 		if err != nil {
-			return unlessFailed(o, r.refused(ctx, conn, "before it answered INFO", err))
+			return unlessFailed(o, r.refused(ctx, conn, "INFO", err))
 		}
 		info := redisInfo(text)
 		used, err := strconv.ParseFloat(info["used_memory"], 64)
@@ -86,10 +86,10 @@ func (r *redis) talk(ctx context.Context, conn *talk) outcome {
 }
 
 // refused returns the outcome of an error from the server, or of a lost connection.
-func (r *redis) refused(ctx context.Context, conn *talk, when string, err error) outcome {
+func (r *redis) refused(ctx context.Context, conn *talk, command string, err error) outcome {
 	reply, ok := errors.AsType[redisError](err)
 	if !ok {
-		return r.call.lost(ctx, conn, "Redis", when, err)
+		return r.call.lost(ctx, conn, "Redis", "before it answered "+command, err)
 	}
 	asked := r.login.given() || r.role.value != "" || r.lag.asked() || r.memory.asked()
 	switch {
@@ -99,9 +99,9 @@ func (r *redis) refused(ctx context.Context, conn *talk, when string, err error)
 		return unknown("redis is up, but doesn't answer that without --login-file: %v", reply)
 	case reply.is("NOPERM"):
 		return unknown("redis is up, but this node's login lacks the right: %v", reply)
-	case when == "before it answered INFO" && reply.lacksCommand():
+	case command == "INFO" && reply.lacksCommand():
 		return unknown("redis is up, but doesn't answer that (it may be a proxy): %v", reply)
-	case reply.is("WRONGPASS", "NOAUTH"), when == "before it answered AUTH" && reply.aboutLogin():
+	case reply.is("WRONGPASS", "NOAUTH"), command == "AUTH" && reply.aboutLogin():
 		return unknown("redis is up, but refuses the login of this node: %v", reply)
 	}
 	return fail("redis says %v", reply)

@@ -43,6 +43,8 @@ type limits struct {
 type NotAllowedError struct {
 	What string // such as "the option ca-file is not allowed"
 	Key  string // of editors.yaml, under which an admin could allow it; empty: nobody can
+
+	Option string // such as ca-file; empty if the error is about something else
 }
 
 func (e *NotAllowedError) Error() string {
@@ -107,7 +109,7 @@ func (l *limits) allowsOptions(c *call, args []string) error {
 	}
 	for _, name := range used {
 		if !strings.Contains(listedOptions, " "+name+" ") && !slices.Contains(l.options, name) {
-			return &NotAllowedError{What: "the option " + name + " is not allowed", Key: "options"}
+			return &NotAllowedError{What: "the option " + name + " is not allowed", Key: "options", Option: name}
 		}
 	}
 	return nil

@@ -127,7 +127,7 @@ func printChanges(w io.Writer, v *validate.Changes) {
 	} else {
 		describeChanges(w, "this changes", v.Source, v.Changes, v.Waits)
 	}
-	if !v.Empty() && !strings.HasSuffix(v.Source, "in force") {
+	if !v.Empty() && !v.InForce {
 		fmt.Fprintf(w, "  compared with %s\n", v.Source)
 	}
 	printConflicts(w, v)

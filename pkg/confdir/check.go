@@ -146,7 +146,7 @@ func (l *lines) note(f field) string {
 	case len(text) > events.MaxNote:
 		l.report(s.line, fmt.Sprintf("%s: %d bytes", f.key, len(text)), fmt.Sprintf("at most %d are allowed", events.MaxNote))
 	case events.CleanText(text, events.MaxNote) != text:
-		l.report(s.line, f.key+": holds control characters, or marks that turn the direction of writing", "remove them")
+		l.reportAsIs(s.line, f.key+": holds control characters, or marks that turn the direction of writing", "remove them")
 	}
 	return text
 }

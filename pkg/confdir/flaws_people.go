@@ -41,7 +41,7 @@ func missingSteps(c events.Catalog) (problems Problems) {
 	for _, p := range c.Logins.People {
 		for _, s := range p.Steps {
 			if message, remedy := missing(c, s.To); message != "" {
-				problems = append(problems, Problem{File: PersonFile(p.Name), Line: s.Line, Message: "notify: " + message, Remedy: remedy})
+				problems = append(problems, Problem{File: PersonFile(p.Name), Line: s.Line, Message: "notify: " + message, Remedy: remedy, Needs: neededFile(s.To)})
 			}
 		}
 	}

@@ -51,7 +51,7 @@ func (l *lines) asItLooks(f *field, s scalar, kind token.Type) bool {
 	case unicode.IsSpace(r) && (f.key == "when" || f.key == "expect"): // Any space separates their words.
 	default:
 		found, remedy, _ := strings.Cut(invisibleIn(s.text), ": ")
-		l.report(s.line, f.key+": "+found, remedy)
+		l.reportAsIs(s.line, f.key+": "+found, remedy)
 		return false
 	}
 	return true

@@ -37,11 +37,14 @@ func parseMaintenance(file string, data []byte, zone string) ([]events.Window, P
 		if err := w.Validate(); err != nil { // whatever the rules here accept must also be valid on the bus
 			p.fail(err.Error(), "")
 		}
-		if p.message != "" {
+		switch {
+		case p.aboutInvisible:
+			l.reportAsIs(n, p.message, p.remedy)
+		case p.message != "":
 			l.report(n, p.message, p.remedy)
-			continue
+		default:
+			windows = append(windows, w)
 		}
-		windows = append(windows, w)
 	}
 	if len(l.problems) > 0 {
 		return nil, l.problems

@@ -16,16 +16,6 @@ import (
 // file. Another node may have the file. A mail address needs none.
 func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 	catalog := s.Catalog("")
-	defer func() { // A file with a mistake is in no catalog, but it is there.
-		problems = slices.DeleteFunc(problems, func(p Problem) bool {
-			_, file, _ := strings.Cut(p.Message, "there is no ")
-			_, err := fs.Stat(fsys, file)
-			if name, isPerson := strings.CutPrefix(file, PeopleDir+"/"); isPerson && err != nil { // It may be for a program named person.
-				_, err = fs.Stat(fsys, recipientFile(events.PersonRecipient(name)))
-			}
-			return err == nil
-		})
-	}()
 	seen := map[string]bool{} // All hosts of a group have one file.
 	for _, d := range catalog.Sorted() {
 		file := FileOf(d)
@@ -35,7 +25,9 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		seen[file] = true
 		for _, r := range d.Recipients {
 			if message, remedy := missing(catalog, r); message != "" {
-				problems = append(problems, Problem{File: file, Line: lineNamingRecipient(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
+				problems = append(problems, Problem{
+					File: file, Line: lineNamingRecipient(fsys, file, r), Message: "recipients: " + message, Remedy: remedy, Needs: neededFile(r),
+				})
 			}
 		}
 	}
@@ -43,31 +35,62 @@ func MissingRecipients(fsys fs.FS, s Snapshot) (problems Problems) {
 		for _, other := range r.Else {
 			if message, remedy := missingElse(catalog, other); message != "" {
 				file := recipientFile(r.Address)
-				problems = append(problems, Problem{File: file, Line: lineNamingRecipient(fsys, file, other), Message: "else: " + message, Remedy: remedy})
+				problems = append(problems, Problem{
+					File: file, Line: lineNamingRecipient(fsys, file, other), Message: "else: " + message, Remedy: remedy, Needs: neededFile(other),
+				})
 			}
 		}
 	}
 	for _, r := range catalog.Recipients {
 		if message, remedy := missing(catalog, r.Address); message != "" {
-			problems = append(problems, Problem{File: recipientFile(r.Address), Message: message, Remedy: remedy})
+			problems = append(problems, Problem{File: recipientFile(r.Address), Message: message, Remedy: remedy, Needs: neededFile(r.Address)})
 		}
 	}
 	for _, in := range s.Inbound {
 		for _, r := range in.Everybody() {
 			if message, remedy := missing(catalog, r); message != "" {
 				file := inboundFile(in.Name)
-				problems = append(problems, Problem{File: file, Line: lineNamingRecipient(fsys, file, r), Message: "recipients: " + message, Remedy: remedy})
+				problems = append(problems, Problem{
+					File: file, Line: lineNamingRecipient(fsys, file, r), Message: "recipients: " + message, Remedy: remedy, Needs: neededFile(r),
+				})
 			}
 		}
 	}
 	for _, r := range s.Rotas {
 		for _, p := range r.Everybody() {
 			if message, remedy := missing(catalog, p); message != "" {
-				problems = append(problems, Problem{File: rotaFile(r.Name), Line: lineNaming(&r, p), Message: message, Remedy: remedy})
+				problems = append(problems, Problem{File: rotaFile(r.Name), Line: lineNaming(&r, p), Message: message, Remedy: remedy, Needs: neededFile(p)})
 			}
 		}
 	}
-	return append(problems, missingSteps(catalog)...)
+	problems = append(problems, missingSteps(catalog)...)
+	return slices.DeleteFunc(problems, func(p Problem) bool { return hasMistake(fsys, catalog, p.Needs) })
+}
+
+// hasMistake reports whether the file of a missing recipient is there, but not in the catalog. Its mistake is reported instead.
+func hasMistake(fsys fs.FS, c events.Catalog, file string) bool {
+	_, err := fs.Stat(fsys, file)
+	name, isPerson := strings.CutPrefix(file, PeopleDir+"/")
+	if !isPerson {
+		return err == nil
+	}
+	if _, known := c.Logins.Person(name); known { // She only lacks steps.
+		return false
+	}
+	_, programErr := fs.Stat(fsys, recipientFile(events.PersonRecipient(name))) // It may be for a program named person.
+	return err == nil || programErr == nil
+}
+
+// neededFile returns the file that says how to reach a recipient.
+func neededFile(recipient string) string {
+	switch channel, name := events.ChannelOf(recipient); channel {
+	case events.PersonChannel:
+		return PersonFile(events.PersonName(recipient))
+	case events.RotaChannel:
+		return rotaFile(name)
+	default:
+		return path.Join(AlertDir, recipient)
+	}
 }
 
 // missingElse is missing for the recipient of last resort, and for people in a rota. Nobody notices a typo there before it matters, so a mail address that is almost

@@ -16,6 +16,9 @@ type Problem struct {
 	Message string `json:"message"`          // what is wrong
 	Remedy  string `json:"remedy,omitempty"` // what to do about it
 
+	// Needs is the file that would say how to reach a recipient, in the problems of MissingRecipients.
+	Needs string `json:"-"`
+
 	// MissingSecret is the name of a secret, if the problem is that the file names it and no source has it.
 	MissingSecret string `json:"-"`
 }

@@ -67,7 +67,7 @@ func (l *lines) because(f field) string {
 	case len(text) > events.MaxBecause:
 		l.report(s.line, fmt.Sprintf("because: %d bytes", len(text)), fmt.Sprintf("at most %d are allowed", events.MaxBecause))
 	case events.CleanText(text, events.MaxBecause) != text:
-		l.report(s.line, "because: holds control characters, or marks that turn the direction of writing", "remove them")
+		l.reportAsIs(s.line, "because: holds control characters, or marks that turn the direction of writing", "remove them")
 	}
 	return text
 }

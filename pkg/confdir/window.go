@@ -43,6 +43,7 @@ func (p *windowParser) window() events.Window {
 	case len(w.Because) > events.MaxBecause:
 		p.fail(fmt.Sprintf("the reason has %d bytes", len(w.Because)), fmt.Sprintf("at most %d are allowed", events.MaxBecause))
 	case events.CleanText(w.Because, len(w.Because)) != w.Because:
+		p.aboutInvisible = p.message == ""
 		p.fail("the reason holds marks that turn the direction of writing", "remove them")
 	case firstInvisible(next) != 0 && next[0] != '#':
 		p.fail(quoted(next)+" may be a time zone or the reason", "")

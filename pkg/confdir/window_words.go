@@ -16,6 +16,7 @@ type windowParser struct {
 	bareDays        string // days that may be those of hand-overs, if the line has turns
 	halfDay         string // an end such as 5:00 that is read as the next morning, and may be meant as the afternoon
 	message, remedy string
+	aboutInvisible  bool // the message is about an invisible character
 }
 
 // newWindowParser returns a parser for a text. Zone is the time zone if the text names none.

@@ -28,12 +28,18 @@ type lines struct {
 }
 
 func (l *lines) report(line int, message, remedy string) {
-	switch n := len(l.problems); {
-	case n < maxPerFile:
-		if cause := l.invisibleCause(line); cause != "" && !strings.Contains(message, "direction of writing") && // These name it already.
-			!strings.Contains(message, "(U+") {
+	if len(l.problems) < maxPerFile { // The search reads the whole file.
+		if cause := l.invisibleCause(line); cause != "" {
 			remedy = strings.TrimSuffix(cause+"; "+remedy, "; ")
 		}
+	}
+	l.reportAsIs(line, message, remedy)
+}
+
+// reportAsIs is report for a message that is about an invisible character already.
+func (l *lines) reportAsIs(line int, message, remedy string) {
+	switch n := len(l.problems); {
+	case n < maxPerFile:
 		l.problems = append(l.problems, Problem{File: l.file, Line: line, Message: message, Remedy: remedy})
 	case n == maxPerFile:
 		l.problems = append(l.problems, Problem{File: l.file, Message: "has more problems than these", Remedy: "see whether it is the right file"})

@@ -133,9 +133,16 @@ func (m *Mailer) letterOptions() letter.Options {
 	return letter.Options{From: m.mailRoute().from, Now: m.now(), Page: cmp.Or(m.routes.page, file.URL)}
 }
 
-// inClusterFile rewrites what package smtp says about the variables.
-var inClusterFile = strings.NewReplacer("DMONITOR_SMTP_URL", "smtp_url in "+confdir.ClusterFile,
-	"the file that DMONITOR_SMTP_PASSWORD_FILE names", "smtp_password", "DMONITOR_SMTP_PASSWORD_FILE", "smtp_password")
+// Package smtp names variables in its errors. These replace them with the keys of a file.
+var (
+	inClusterFile = withPasswordKey("DMONITOR_SMTP_URL", "smtp_url in "+confdir.ClusterFile)
+	inPageFile    = withPasswordKey("DMONITOR_SMTP_URL: ", "", "DMONITOR_SMTP_URL", "smtp_url")
+)
+
+func withPasswordKey(pairs ...string) *strings.Replacer {
+	return strings.NewReplacer(append(pairs,
+		"the file that DMONITOR_SMTP_PASSWORD_FILE names", "smtp_password", "DMONITOR_SMTP_PASSWORD_FILE", "smtp_password")...)
+}
 
 // beyondVariable completes the advice to use smtp_oauth, for a node that has its mail server from the variable.
 func beyondVariable(text string) string {

@@ -22,9 +22,14 @@ func CheckSettings(e *proc.Env) error {
 }
 
 // CheckServer returns what is wrong with the mail server in cluster.yaml, once it has its secrets. It connects to nothing.
-func CheckServer(server named.MailServer) error {
+func CheckServer(server named.MailServer) error { return checkServer(server, inClusterFile) }
+
+// CheckPageServer is CheckServer for a status page. The caller names the key smtp_url before the error.
+func CheckPageServer(server named.MailServer) error { return checkServer(server, inPageFile) }
+
+func checkServer(server named.MailServer, keys *strings.Replacer) error {
 	if _, err := smtp.New(smtp.Options{}.WithServer(server)); err != nil {
-		return errors.New(inClusterFile.Replace(err.Error()))
+		return errors.New(keys.Replace(err.Error()))
 	}
 	return nil
 }

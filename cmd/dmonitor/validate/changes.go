@@ -18,6 +18,8 @@ type Changes struct {
 	Source string             `json:"compared_with"`   // what was compared: "the configuration in force", or a copy of it
 	Waits  []events.GroupList `json:"waits,omitempty"` // lists that lack so many hosts that these stay in force for an hour
 
+	InForce bool `json:"-"` // Source is the configuration in force, and no copy
+
 	Copied *change.Changes `json:"if_copied,omitempty"` // what changes if the files are copied into the folder in use; null: this is that folder
 
 	As        string            `json:"as"`        // the source that the folder is
@@ -31,7 +33,7 @@ func (m *mergedFolder) changes(s confdir.Snapshot, another bool) (*Changes, erro
 	s = source.Spelled(s, m.now)
 	v := &Changes{
 		Changes: change.Between(m.now, m.next, now), Source: "the configuration in force", Waits: waitingLists(m.own, s, now),
-		As: m.own.Name(), Conflicts: change.Conflicts(m.next),
+		As: m.own.Name(), Conflicts: change.Conflicts(m.next), InForce: m.live,
 	}
 	if !m.live {
 		v.Source = "the configuration that this node read last"

@@ -81,11 +81,12 @@ func (m *mergedFolder) stillMissing(missing confdir.Problems) confdir.Problems {
 	}
 	recipients, rotas := change.Files(m.next, change.Recipient), change.Files(m.next, change.Rota)
 	return slices.DeleteFunc(missing, func(p confdir.Problem) bool {
-		_, file, _ := strings.Cut(strings.ToLower(p.Message), "there is no ")
-		_, person, _ := strings.Cut(p.Message, confdir.PeopleDir+"/")
-		person, _, _ = strings.Cut(person, " ")
-		_, hasSteps := m.next.PersonOf(events.PersonRecipient(person))
-		return recipients[file].Path != "" || rotas[file].Path != "" || hasSteps
+		if person, ok := strings.CutPrefix(p.Needs, confdir.PeopleDir+"/"); ok {
+			_, hasSteps := m.next.PersonOf(events.PersonRecipient(person))
+			return hasSteps
+		}
+		file := strings.ToLower(p.Needs)
+		return recipients[file].Path != "" || rotas[file].Path != ""
 	})
 }
 

@@ -92,9 +92,8 @@ func (j *pageMail) server(p *events.StatusPage) {
 	if unreadable != nil { // A checkout lacks the secrets, and most notes don't need them.
 		server = named.PageMailServerAsWritten(p.Mail)
 		server.Secret = events.NewSecretValue("not known here")
-	} else if err := mailer.CheckServer(server); err != nil {
-		why := strings.ReplaceAll(err.Error(), " in "+confdir.ClusterFile, "")
-		j.refuse(p, "smtp_url: with its secrets: "+strings.TrimPrefix(why, "smtp_url: "), "")
+	} else if err := mailer.CheckPageServer(server); err != nil {
+		j.refuse(p, "smtp_url: with its secrets: "+err.Error(), "")
 	}
 	for _, note := range mailer.NotesOnServer(server, p.Mail.From) {
 		j.note(p, note)

@@ -2,6 +2,7 @@ package editor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -204,10 +205,8 @@ func (v *vetting) plugin() {
 		return
 	}
 	keys := []string{"secrets", "args", "address", "url", "plugin"}
-	for _, option := range confdir.EditorOptions() {
-		if strings.HasPrefix(err.Error(), "the option "+option+" ") {
-			keys = slices.Insert(keys, 0, option)
-		}
+	if refused, ok := errors.AsType[*plugins.NotAllowedError](err); ok && slices.Contains(confdir.EditorOptions(), refused.Option) {
+		keys = slices.Insert(keys, 0, refused.Option)
 	}
 	i := slices.IndexFunc(keys, func(key string) bool { return v.Lines[key] > 0 })
 	remedy := ""

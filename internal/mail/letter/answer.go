@@ -67,16 +67,16 @@ func (o Options) answerAll(lines []*outageLine, alone bool) (token string, outag
 }
 
 // answers returns the address that acknowledges all outages of a letter about many, or else one for each, and the words before them.
-func answers(lines []*outageLine, o Options) (ask string, out []fact) {
+func answers(lines []*outageLine, o Options) (ask string, out []fact, forAll bool) {
 	if token, outages := o.answerAll(lines, false); o.answerPage(token) != "" {
-		return "To acknowledge these outages and stop their reminders:", []fact{buttonForAll(outages, o.answerPage(token))}
+		return "To acknowledge these outages and stop their reminders:", []fact{buttonForAll(outages, o.answerPage(token))}, true
 	}
 	for _, x := range lines {
 		if to := o.answerPage(x.answer(o)); to != "" && len(out) < maxAnswers {
 			out = append(out, fact{x.name, to})
 		}
 	}
-	return "To acknowledge an outage and stop its reminders:", out
+	return "To acknowledge an outage and stop its reminders:", out, false
 }
 
 // offerAnswer says how to acknowledge the outage of a letter with one notice, with the others that it names.

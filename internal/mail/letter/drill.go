@@ -59,6 +59,7 @@ func WriteDrill(d Drill, o Options) Letter {
 	}
 	if page := o.answerPage(d.Token); page != "" {
 		s.Answers = []fact{{"Acknowledge the drill", page}}
+		s.forAll = true
 	}
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l

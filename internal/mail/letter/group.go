@@ -103,7 +103,7 @@ func WriteGroup(items []Item, o Options) Letter {
 	if slices.ContainsFunc(lines, func(x *outageLine) bool { return x.alert }) {
 		s.Heading = "Each outage, and who reports it:"
 	}
-	s.Ask, s.Answers = answers(lines, o)
+	s.Ask, s.Answers, s.forAll = answers(lines, o)
 	if o.Host != nil && o.Host.ack(lines) != "" {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}

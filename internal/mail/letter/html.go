@@ -127,10 +127,11 @@ func (s *sheet) Button() fact {
 	if len(s.Answers) != 1 {
 		return fact{openPage, s.Page}
 	}
-	if a := s.Answers[0]; !strings.HasPrefix(a.Name, "Acknowledge ") {
-		return fact{"Acknowledge " + a.Name, a.Value}
+	a := s.Answers[0]
+	if !s.forAll {
+		a.Name = "Acknowledge " + a.Name
 	}
-	return s.Answers[0]
+	return a
 }
 
 const openPage = "Open dmonitor"

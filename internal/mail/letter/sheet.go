@@ -22,6 +22,7 @@ type sheet struct {
 	Notes     []note
 	Ask       string // the words before the answers
 	Answers   []fact // addresses that acknowledge outages, with their names
+	forAll    bool   // the one answer is for the whole letter, and its name is a button's label
 	Effect    string // of the only answer; empty: it stops the reminders
 	Page      string // with more about it; empty: none
 	Commands  []string
