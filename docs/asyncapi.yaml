@@ -702,6 +702,8 @@ components:
         prober: {type: boolean, description: 'For the kind node: it is a remote prober, which is no member of the bus.'}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
+        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, gone or never_seen. Treat any other value as plain. Old messages lack it.'}
+        quotes: {type: string, maxLength: 256, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
     BlindCheck:
       type: object
       required: [host, test, able, agree, reason]
@@ -1045,6 +1047,7 @@ components:
         attempts: {type: integer, minimum: 0}
         answer: {type: string, maxLength: 8192, description: 'The mail server''s reply, or the reason why the notification was given up.'}
         by: {type: string, maxLength: 256, description: The mailer.}
+        code: {type: string, maxLength: 256, description: 'What answer says, for programs: plain, without_majority, needless, overtaken, recipient_removed, no_call, unproven, undelivered or never_left. Treat any other value as plain. Old messages lack it.'}
         in_vain: {type: string, maxLength: 256, description: 'Of a failed call: whether the phone rang, and woke nobody. One of no, unanswered, unacknowledged and not_repeated. Treat any other value as unanswered. Old deliveries lack it.'}
 
     Contribution:
@@ -1401,6 +1404,8 @@ components:
         time: {type: string, format: date-time}
         by: {type: string, maxLength: 256, description: "The operator, the recipient who was notified, or the mailer."}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
+        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, first, sms or with_earlier. Treat any other value as plain. Old messages lack it.'}
+        for_ms: {type: number, description: 'If the cause for suppresses an opening: how long the outage has to last.'}
     Silence:
       type: object
       required: [v, id, pattern, from, until, by]

@@ -180,9 +180,9 @@ func TestStatusRepeatsNothing(t *testing.T) {
 	s, began := statusOf("fra", "nyc"), time.Now().Add(-time.Hour)
 	why := "node tokyo is down: no message from it since " + moment(began)
 	s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Began: began, Reason: why}}
-	s.Blind = []board.BlindCheck{{Check: blind, Able: 1, Agree: 2, Why: []string{
-		"fra is down", "nyc is down", "osaka reports UNKNOWN (no key)", "paris has no check_x it can run", "rome has no check_x it can run",
-	}}}
+	s.Blind = []board.BlindCheck{board.BlindCheck{Check: blind, Able: 1, Agree: 2}.With(
+		board.NodeDown("fra"), board.NodeDown("nyc"), board.NoVote("osaka", events.Unknown, "no key"), board.NoPlugin("paris", "x"), board.NoPlugin("rome", "x"),
+	)}
 	out := screen(s)
 	for _, want := range []string{
 		"  TROUBLE  " + why + "\n", ": 1 of 2 nodes: fra, nyc are down; osaka reports UNKNOWN (no key); paris, rome have no check_x they can run\n",

@@ -37,7 +37,7 @@ const (
 	AuditSource    AuditKind = "source"    // target: the source that somebody has applied or dropped
 )
 
-// AuditAsFile is the detail of a change to a file that was made for a person. The entry for the edited file is then left out.
+// AuditAsFile is the detail of an entry with AsFile. Older nodes read these words.
 const AuditAsFile = "as a file"
 
 // AuditKinds lists every kind.
@@ -57,6 +57,9 @@ type AuditEntry struct {
 	Detail string    `json:"detail,omitempty"` // never a secret
 	Node   string    `json:"node,omitempty"`   // where it was done, if that is known
 	Source string    `json:"source,omitempty"` // instead of Node: the applied or old source that has the file
+
+	// AsFile says that dmonitor has changed a file for the person. The entry for the edited file is then left out.
+	AsFile bool `json:"as_file,omitempty"`
 }
 
 // Who returns who did it, for people.
@@ -223,7 +226,7 @@ func (a Audit) recorded(ctx context.Context, since time.Time, keep func(AuditEnt
 				delete(named, what)
 				continue
 			}
-			if e.Detail == AuditAsFile {
+			if e.AsFile || saysAsFile(e.Detail) {
 				named[what] = e.Time
 			}
 			keep(e)

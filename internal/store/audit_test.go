@@ -125,7 +125,7 @@ func TestAuditOfOrders(t *testing.T) {
 		ID: events.RemarkID(outage, events.Acknowledged, 1), Outage: outage, Check: events.Check{Host: "www", Test: "ssh"}, Kind: events.Acknowledged, Step: 1,
 		Time: time.Now().Add(time.Second), By: "kim@example.com", Reason: "on it",
 	}))
-	form := AuditEntry{ID: "x", Time: time.Now().Add(2 * time.Second), Kind: AuditCheck, By: "ann", Action: "added", Target: "db1/ssh", Detail: AuditAsFile}
+	form := AuditEntry{ID: "x", Time: time.Now().Add(2 * time.Second), Kind: AuditCheck, By: "ann", Action: "added", Target: "db1/ssh", AsFile: true, Detail: AuditAsFile}
 	ok(NewAudit(b).Record(ctx, form))
 	ok(NewAudit(b).Record(ctx, form))
 	see(t, filesOf(map[string]int{"db1": 1}), NewFileAudit(b, filesOf(nil), time.Now()))

@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -151,7 +151,7 @@ func (k *Known) Overloads() []events.DroppedRuns {
 				continue
 			}
 			o.Checks++
-			if r.Status == events.Unknown && strings.HasPrefix(r.Output, events.OutputDropped) {
+			if troublecode.OfResult(r.Status, r.Output) == troublecode.Overload {
 				o.Dropped++
 			}
 		}

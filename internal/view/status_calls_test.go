@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -58,7 +57,7 @@ func TestMissedCallIsNoProblemOnceSomebodyIsReached(t *testing.T) {
 }
 
 func TestARemovedRecipientIsNoProblem(t *testing.T) {
-	s := Status{Failed: []events.Delivery{{Outcome: events.Failed, Recipient: "slack/ops", Answer: delivery.RecipientRemoved}}}
+	s := Status{Failed: []events.Delivery{{Outcome: events.Failed, Recipient: "slack/ops", Answer: "the recipient was removed from the configuration"}}}
 	if found := s.findFailed(time.Time{}); len(found) > 0 {
 		t.Errorf("status lists %+v", found)
 	}

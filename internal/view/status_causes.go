@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -51,7 +52,7 @@ func (s *Status) troublesOnce(time.Time) (found []Finding) {
 		case t.Kind == events.TroubleBlind && len(s.Blind) > 0:
 		case slices.ContainsFunc(causes, func(c alike.Cause) bool { return c.Repeats(t) }):
 		default:
-			t.Reason = alike.Reason(t)
+			t.Reason = troublecode.Reason(t)
 			found = append(found, s.troubleFinding(t))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -81,8 +82,8 @@ func (s *Status) noMajority() Finding {
 
 func (s *Status) troubleFinding(t events.Trouble) Finding {
 	text := t.Reason
-	if about := t.TroubleKey.String(); !strings.HasPrefix(text, about+" ") || !strings.Contains(text, Moment(t.Began)) {
-		text = fmt.Sprintf("%s, since %s: %s", about, Moment(t.Began), text)
+	if began := Moment(t.Began); !troublecode.SaysSince(t, began) {
+		text = fmt.Sprintf("%s, since %s: %s", t.TroubleKey, began, text)
 	}
 	if t.Kind == events.TroubleBlind && s.lacksOthers() {
 		return Finding{What: "TROUBLE", Text: text, Remedy: board.JoinFirst}

@@ -9,7 +9,7 @@ import (
 )
 
 // acknowledge acknowledges the open outage of a check, for good or for some time, or undoes that. If outage isn't empty, it must be the open one.
-func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, now time.Time) (Done, error) {
+func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage, code string, now time.Time) (Done, error) {
 	undo := o.Kind == events.OrderUnacknowledge
 	fail := func(err error) (Done, error) {
 		if undo {
@@ -25,7 +25,7 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage string, no
 		return fail(err)
 	}
 	r := events.Remark{
-		Outage: last.Outage.Outage, Check: *o.Check, Kind: events.Acknowledged, Step: 1, Time: now, By: o.By, Reason: o.Because,
+		Outage: last.Outage.Outage, Check: *o.Check, Kind: events.Acknowledged, Step: 1, Time: now, By: o.By, Reason: o.Because, Code: code,
 	}
 	if o.Kind == events.OrderRemind {
 		r.Ends = now.Add(o.For.Duration())

@@ -1,11 +1,13 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -14,6 +16,7 @@ type Answer struct {
 	Outage  string
 	By      string // the recipient who was notified; needn't be an operator
 	Because string
+	Code    string        // for events.Remark.Code; may be empty
 	Time    time.Time     // when it was given
 	For     time.Duration // "remind me": the acknowledgement ends after this time; 0: it doesn't
 }
@@ -95,7 +98,7 @@ func (b *Bus) answer(ctx context.Context, is Answered, a Answer) (Answered, erro
 	if a.For != 0 {
 		o.Kind, o.For = events.OrderRemind, events.Millis(a.For)
 	}
-	done, err := b.acknowledge(ctx, o, a.Outage, b.o.Clock.Now())
+	done, err := b.acknowledge(ctx, o, a.Outage, cmp.Or(a.Code, remarkcode.Plain), b.o.Clock.Now())
 	is.By = done.Remark
 	return is, err
 }

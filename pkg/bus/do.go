@@ -13,6 +13,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -54,7 +55,7 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 	now := b.o.Clock.Now()
 	switch o.Kind {
 	case events.OrderAcknowledge, events.OrderRemind, events.OrderUnacknowledge:
-		return b.acknowledge(ctx, o, "", now)
+		return b.acknowledge(ctx, o, "", remarkcode.Plain, now)
 	case events.OrderSilence, events.OrderPlan:
 		from := cmp.Or(o.From, now)
 		s := events.Silence{

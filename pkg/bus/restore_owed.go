@@ -15,7 +15,10 @@ import (
 // Nobody gets old notifications after a restore. Mailers work out from the logs what they owe, so it isn't enough to empty the queue:
 // each notice gets a delivery, which makes it final.
 
-// droppedAnswer begins with the words by which mailers know a notice that needs neither a retry nor a substitute.
+// droppedCode is the code by which mailers know a notice that needs neither a retry nor a substitute.
+const droppedCode = "needless"
+
+// droppedAnswer begins with the words by which older mailers know that.
 const droppedAnswer = "not sent separately: dropped when a backup was restored"
 
 // endsOwedFor is longer than mailers notify of an end that somebody has missed.
@@ -33,6 +36,7 @@ func dropOwed(ctx context.Context, b *Bus) (int, error) {
 	drop := func(d events.Delivery) {
 		if !final[d.Notice] {
 			d.Outcome, d.Time, d.Answer, d.By = events.Sent, time.Now(), droppedAnswer, "restore"
+			d.Code = droppedCode
 			all, final[d.Notice] = append(all, d), true
 		}
 	}

@@ -259,7 +259,7 @@ func (g gen) messages() []sample {
 		{"delivery", &events.Delivery{
 			Notice: g.from(lower, 32, 32), Outcome: pick(g, events.Outcomes), Outage: g.id(), Event: pick(g, events.Events), Check: g.check(),
 			Recipient: recipient, Time: g.time(), After: g.time(), Attempts: g.IntN(9), Answer: g.text(10_000), By: g.text(300),
-			InVain: g.from(lower, 0, 20),
+			Code: g.from(lower, 0, 20), InVain: g.from(lower, 0, 20),
 		}, decoder[events.Delivery]},
 		{"remark", g.remark(), decoder[events.Remark]},
 		{"silence", g.silence(), decoder[events.Silence]},
@@ -283,7 +283,7 @@ func (g gen) bulletin(to string) *events.Notice {
 func (g gen) remark() *events.Remark {
 	r := &events.Remark{
 		Outage: g.from(lower, 1, 100), Check: g.check(), Kind: pick(g, events.RemarkKinds), Step: 1 + g.IntN(9),
-		Time: g.time(), By: g.text(300), Reason: g.text(3000),
+		Time: g.time(), By: g.text(300), Reason: g.text(3000), Code: g.from(lower, 0, 20), For: events.Millis(g.IntN(1e9)),
 	}
 	if r.Kind == events.Suppressed {
 		r.Event, r.Cause, r.Until = pick(g, events.Events), pick(g, events.Causes), g.time()
@@ -406,7 +406,7 @@ func (g gen) trouble() *events.Trouble {
 	}
 	t := &events.Trouble{
 		ID: events.TroubleEventID(id, step), Trouble: id, Step: step, TroubleKey: k, Event: event, Time: g.time(), Began: g.time(),
-		Reason: g.text(3000), By: g.text(300),
+		Reason: g.text(3000), By: g.text(300), Code: g.from(lower, 0, 20), Quotes: g.from(lower, 0, 20),
 	}
 	if k.Kind == events.TroubleBlind && event == events.Began {
 		for range 1 + g.IntN(300) {

@@ -63,6 +63,11 @@ type Remark struct {
 	Time   time.Time  `json:"time"`
 	By     string     `json:"by"`     // the operator, the recipient who was notified, or the mailer
 	Reason string     `json:"reason"` // one sentence for people
+
+	// Code says to programs what Reason says to people, such as "first" for a reminder that is the first notification. "plain" adds
+	// nothing to Kind, and readers treat a value that they don't know like that. It is empty in the remarks of older nodes.
+	Code string `json:"code,omitempty"`
+	For  Millis `json:"for_ms,omitempty"` // of an opening that is suppressed ByFor: how long the outage has to last
 }
 
 // RemarkID returns the id of a remark.
@@ -128,12 +133,14 @@ func (r *Remark) Validate() error {
 		validateTime("until", r.Until),
 		validateTime("ends", r.Ends),
 		validateText("by", r.By, maxShortText),
+		validateText("code", r.Code, maxShortText),
 		validateText("reason", r.Reason, MaxReason),
 	)
 }
 
 func (r *Remark) tidy() {
 	r.Time, r.Until, r.Ends = stamp(r.Time), stamp(r.Until), stamp(r.Ends)
+	r.For = r.For.round()
 	r.By, r.Reason = CleanText(r.By, maxShortText), CleanText(r.Reason, MaxReason)
 }
 

@@ -1,7 +1,5 @@
 package events
 
-import "strings"
-
 // Role is what a node does on the bus.
 type Role uint8
 
@@ -14,10 +12,17 @@ const (
 
 // Remedy is that of the trouble's key, unless checks are blind because of an overload. Further nodes would be overloaded, too.
 func (t Trouble) Remedy(role Role) string {
-	if t.Kind == TroubleBlind && strings.Contains(t.Reason, OutputDropped) {
+	if t.Kind == TroubleBlind && t.isOverload() {
 		return "the OVERLOAD lines of dmonitor status say which checks take too much, and what to do"
 	}
 	return t.TroubleKey.Remedy(role)
+}
+
+func (t Trouble) isOverload() bool {
+	if t.Code == "" {
+		return saysOverload(t.Reason)
+	}
+	return t.Code == "overload"
 }
 
 // Remedy returns what to do about a trouble. Role is the role of the node that the trouble is about.

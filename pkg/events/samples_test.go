@@ -81,7 +81,7 @@ func sampleBlind() *events.Trouble {
 	return &events.Trouble{
 		ID: events.TroubleEventID(id, 1), Trouble: id, Step: 1, TroubleKey: k, Event: events.Began, Time: noon, Began: at(-2 * time.Minute),
 		Checks: []events.BlindCheck{{Check: ssh, Able: 1, Agree: 2, Reason: "only tokyo can run this check; 2 sites needed; frankfurt-1 is down"}},
-		Total:  1, Reason: "too few nodes can run www.example.com/ssh: only tokyo can run this check; 2 sites needed; frankfurt-1 is down", By: "tokyo-1",
+		Code:   "plain", Total: 1, Reason: "too few nodes can run www.example.com/ssh: only tokyo can run this check; 2 sites needed; frankfurt-1 is down", By: "tokyo-1",
 	}
 }
 
@@ -145,7 +145,7 @@ func sampleRemark() *events.Remark {
 	return &events.Remark{
 		ID: events.RemarkID(outage, events.Suppressed, 1), Outage: outage, Check: ssh, Kind: events.Suppressed, Step: 1,
 		Event: events.Opened, Cause: events.BySilence, Until: at(time.Hour), Time: at(150 * ms), By: "virginia-1",
-		Reason: "ann silenced www.example.com/* until 13:00 UTC: new firewall",
+		Code: "plain", Reason: "ann silenced www.example.com/* until 13:00 UTC: new firewall",
 	}
 }
 
@@ -356,6 +356,6 @@ func sampleDelivery() *events.Delivery {
 	n := sampleNotice()
 	return &events.Delivery{
 		Notice: n.ID, Outcome: events.Sent, Outage: n.Outage.Outage, Event: n.Outage.Event, Check: n.Outage.Check,
-		Recipient: n.Recipient, Time: at(190 * ms), Attempts: 1, Answer: "250 2.0.0 queued as 4F1C2", By: "virginia-1",
+		Recipient: n.Recipient, Time: at(190 * ms), Attempts: 1, Code: "plain", Answer: "250 2.0.0 queued as 4F1C2", By: "virginia-1",
 	}
 }

@@ -38,9 +38,10 @@ type TrialResult struct {
 	Node      string `json:"node"`
 	Recipient string `json:"recipient,omitempty"`
 	Elapsed   Millis `json:"elapsed_ms"`
-	Failure   string `json:"failure,omitempty"` // why the recipient didn't get it; empty: delivered
-	Remedy    string `json:"remedy,omitempty"`  // what to do about the failure
-	Left      int    `json:"left"`              // how many results of this node are still to come
+	Failure   string `json:"failure,omitempty"`  // why the recipient didn't get it; empty: delivered
+	Remedy    string `json:"remedy,omitempty"`   // what to do about the failure
+	Left      int    `json:"left"`               // how many results of this node are still to come
+	TooSoon   bool   `json:"too_soon,omitempty"` // it wasn't tried, because the node has just sent this recipient a test
 }
 
 // Tidy changes a result so that Validate accepts it: it cleans and cuts text.

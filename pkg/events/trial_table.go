@@ -15,7 +15,8 @@ type TrialRow struct {
 	Elapsed   Millis `json:"elapsed_ms"`
 	Failure   string `json:"failure,omitempty"`
 	Remedy    string `json:"remedy,omitempty"`
-	Pending   bool   `json:"pending,omitempty"` // the node hasn't answered yet
+	Pending   bool   `json:"pending,omitempty"`  // the node hasn't answered yet
+	TooSoon   bool   `json:"too_soon,omitempty"` // it wasn't tried, because the node has just sent this recipient a test
 }
 
 // OnlyAccepted reports whether the row's service replies before it tries to deliver a message, and can't be asked how that ended.
@@ -47,7 +48,9 @@ func (t *TrialTable) Add(r TrialResult) {
 	defer t.mu.Unlock()
 	t.began[r.Node] = true
 	if r.Recipient != "" {
-		t.rows = append(t.rows, TrialRow{Recipient: r.Recipient, Node: r.Node, Delivered: r.Failure == "", Elapsed: r.Elapsed, Failure: r.Failure, Remedy: r.Remedy})
+		t.rows = append(t.rows, TrialRow{
+			Recipient: r.Recipient, Node: r.Node, Delivered: r.Failure == "", Elapsed: r.Elapsed, Failure: r.Failure, Remedy: r.Remedy, TooSoon: r.TooSoon,
+		})
 	}
 }
 

@@ -120,6 +120,12 @@ type Trouble struct {
 	Prober bool   `json:"prober,omitempty"`
 	Reason string `json:"reason"` // one sentence for people
 	By     string `json:"by"`     // the arbiter whose proposal was committed
+
+	// Code says to programs what Reason says to people, such as "overload" for checks that are blind because nodes drop them. "plain"
+	// adds nothing to Kind, and readers treat a value that they don't know like that. It is empty in the events of older arbiters.
+	Code string `json:"code,omitempty"`
+	// Quotes is a fingerprint of the Problem that Reason quotes; empty if there is none, or if an older node took part.
+	Quotes string `json:"quotes,omitempty"`
 }
 
 // BlindCheck is a check that too few sites can run.
@@ -182,6 +188,8 @@ func (t *Trouble) Validate() error {
 		validateTime("began", t.Began),
 		validateText("reason", t.Reason, MaxReason),
 		validateText("by", t.By, maxShortText),
+		validateText("code", t.Code, maxShortText),
+		validateText("quotes", t.Quotes, maxShortText),
 	)
 }
 

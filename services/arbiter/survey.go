@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -218,7 +219,7 @@ func (s *survey) count(c round.Standing) {
 			s.runs[r.Node] = n
 		}
 		n.Checks++
-		if r.Status == events.Unknown && strings.HasPrefix(r.Output, events.OutputDropped) {
+		if troublecode.OfResult(r.Status, r.Output) == troublecode.Overload {
 			n.Dropped++
 		}
 	}

@@ -125,5 +125,5 @@ func (a *Arbiter) blindness(ctx context.Context, d round.Decision) {
 		a.applyTrouble(ctx, trouble.NotBlind{Check: d.Check})
 		return
 	}
-	a.applyTrouble(ctx, trouble.Blind{Check: events.BlindCheck{Check: d.Check, Able: d.Able, Agree: d.Agree, Reason: d.Reason}})
+	a.applyTrouble(ctx, trouble.Blind{Check: events.BlindCheck{Check: d.Check, Able: d.Able, Agree: d.Agree, Reason: d.Reason}, Code: d.Code})
 }

@@ -119,7 +119,7 @@ func (d *Dashboard) addChecks(w http.ResponseWriter, r *http.Request, name strin
 		return
 	}
 	for _, c := range done.Created {
-		d.access.Record(store.AuditEntry{Kind: store.AuditCheck, By: name, Action: "added", Target: c.String(), Detail: store.AuditAsFile})
+		d.access.Record(store.AuditEntry{Kind: store.AuditCheck, By: name, Action: "added", Target: c.String(), AsFile: true, Detail: store.AuditAsFile})
 	}
 	d.goBack(w, r, name, added(done))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -74,11 +75,11 @@ func spokenWhere(text string) string {
 }
 
 // call is send for a phone.
-func (c *channelSender) call(ctx context.Context, message *outbox.Send, r route, o letter.Options, h hold) (string, *outbox.Failure) {
+func (c *channelSender) call(ctx context.Context, message *outbox.Send, r route, o letter.Options, h hold) (delivery.Answer, *outbox.Failure) {
 	o.Answer = nil // A call has a token of its own.
 	need := phone.Need{Outages: ringsFor(message.Items, letter.Notify(message.Items, o, nil))}
 	if len(need.Outages) == 0 {
-		return phone.NoCall, nil
+		return delivery.AnswerNoCall(), nil
 	}
 	recipient := message.Items[0].Recipient
 	if first := slices.MinFunc(message.Items, func(a, b letter.Item) int { return a.Again - b.Again }); first.Again > 0 {
@@ -90,7 +91,7 @@ func (c *channelSender) call(ctx context.Context, message *outbox.Send, r route,
 
 // ring makes a phone ring, and waits until it is known whether that has reached somebody. A call whose last try is missed, or that is
 // beyond the limit, is given up: then the fallback is notified at once, and nothing rings later.
-func (c *channelSender) ring(ctx context.Context, recipient string, r route, need phone.Need, h hold) (string, *outbox.Failure) {
+func (c *channelSender) ring(ctx context.Context, recipient string, r route, need phone.Need, h hold) (delivery.Answer, *outbox.Failure) {
 	a := attempt{m: c.m, recipient: recipient, need: need, hold: h, log: c.logs.open(recipient, h.progress != nil)}
 	refusal := a.prepare(ctx, channels.Settings(r.settings))
 	if refusal == nil {
@@ -99,24 +100,24 @@ func (c *channelSender) ring(ctx context.Context, recipient string, r route, nee
 	}
 	switch {
 	case refusal == errWithdrawn, refusal != nil && ctx.Err() != nil:
-		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text}
+		return delivery.Answer{}, &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text}
 	case refusal == errBusy, refusal == errYielded:
-		return "", &outbox.Failure{Text: refusal.Text, Waits: events.ForRecipient}
+		return delivery.Answer{}, &outbox.Failure{Text: refusal.Text, Waits: events.ForRecipient, Busy: refusal == errBusy, Yielded: refusal == errYielded}
 	case refusal != nil && need.Test: // No notification waits, so it is no problem of this node.
-		return "", channelFailure(refusal)
+		return delivery.Answer{}, channelFailure(refusal)
 	case refusal != nil:
 		f := c.notAccepted(recipient, refusal)
 		f.Unclear = false // The next attempt finds out whether the call was placed.
-		return "", f
+		return delivery.Answer{}, f
 	}
-	outcome := a.step.Outcome(&a.need)
+	outcome := delivery.AnswerOfCall(&a.step, &a.need)
 	if a.step.Action == phone.Refuse {
 		c.m.metrics.callsRefused.Inc()
 	} else {
 		c.delivered(recipient, c.m.now()) // The settings work.
 	}
 	if a.step.Action != phone.Done {
-		return "", &outbox.Failure{Fault: outbox.BadAddress, Text: outcome, InVain: a.step.InVain(&a.need)}
+		return delivery.Answer{}, &outbox.Failure{Fault: outbox.BadAddress, Text: outcome.Text, InVain: a.step.InVain(&a.need)}
 	}
 	return outcome, nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
@@ -178,7 +179,7 @@ func TestCallAndReply(t *testing.T) {
 	}
 
 	endFirst()
-	if d := n.recorded(first, events.Closed); d.Outcome != events.Sent || d.Answer != phone.NoCall {
+	if d := n.recorded(first, events.Closed); d.Outcome != events.Sent || d.Code != "no_call" || d.Answer != phone.NoCall {
 		t.Errorf("recorded %+v", d)
 	}
 	n.wantCalls(2)

@@ -75,8 +75,8 @@ func TestAnswerCountsWhereNobodyCanAcknowledge(t *testing.T) {
 			change(n, m, message)
 			began := time.Now()
 			answer, f := m.channels.send(t.Context(), message, m.letterOptions(), hold{still: func() bool { return time.Since(began) < patience }})
-			if f != nil || !strings.Contains(answer, "was answered") {
-				t.Errorf("got %q, %+v", answer, f)
+			if f != nil || !strings.Contains(answer.Text, "was answered") {
+				t.Errorf("got %q, %+v", answer.Text, f)
 			}
 		})
 	}
@@ -225,7 +225,7 @@ func (n *night) takenBack(want int) {
 		last := map[string]bool{}
 		for _, d := range deliveries(n.t, n.bus) {
 			if d.Recipient == "twilio/ann" {
-				last[d.Notice] = delivery.Undelivered(&d) && strings.Contains(d.Answer, "30034")
+				last[d.Notice] = delivery.Undelivered(&d) && d.Code == "undelivered" && strings.Contains(d.Answer, "30034")
 			}
 		}
 		for _, failed := range last {
@@ -271,7 +271,7 @@ func TestUndeliveredSMSByTurn(t *testing.T) {
 	}
 	m.channels.learn(events.Delivery{
 		Notice: notice.ID, Outage: notice.Outage.Outage, Event: events.Opened, Check: notice.Outage.Check, Recipient: "twilio/ann",
-		Outcome: events.Sent, Time: time.Now(), Answer: delivery.WithoutMajority, By: "mailer-2",
+		Outcome: events.Sent, Time: time.Now(), Answer: "notified without a majority", By: "mailer-2",
 	})
 	n.takenBack(1)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -100,19 +101,19 @@ func (c *channelSender) configured(recipient string) events.Recipient {
 }
 
 // send makes one attempt to send notices to one recipient in one message.
-func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter.Options, h hold) (reference string, f *outbox.Failure) {
+func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter.Options, h hold) (answer delivery.Answer, f *outbox.Failure) {
 	recipient := message.Items[0].Recipient
 	if left := c.pause(recipient, c.m.now()); left > 0 {
-		return "", &outbox.Failure{Text: fmt.Sprintf("the service asked to wait for another %s", events.Span(left)), Waits: events.ForRecipient, After: left}
+		return answer, &outbox.Failure{Text: fmt.Sprintf("the service asked to wait for another %s", events.Span(left)), Waits: events.ForRecipient, After: left}
 	}
 	r, err := c.route(recipient)
 	if errors.Is(err, errNoSteps) { // No other node knows better, so the fallback doesn't wait.
-		return "", &outbox.Failure{Fault: outbox.BadAddress, Text: err.Error()}
+		return answer, &outbox.Failure{Fault: outbox.BadAddress, Text: err.Error()}
 	}
 	if err != nil {
 		f := &outbox.Failure{Fault: outbox.BadSettings, Text: err.Error(), Waits: events.ForRecipient, Hint: "another node may be able to send it", NoRoute: true}
 		c.failed(recipient, f, c.m.now())
-		return "", f
+		return answer, f
 	}
 	if r.calls() {
 		return c.call(ctx, message, r, o, h)
@@ -130,7 +131,7 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		n = c.m.withCode(n)
 	}
 	if !h.still() {
-		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: "another mailer sends it"}
+		return answer, &outbox.Failure{Fault: outbox.Withdrawn, Text: "another mailer sends it"}
 	}
 	ctx, cancel := context.WithTimeout(ctx, channelTimeout)
 	defer cancel()
@@ -141,11 +142,11 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		if r.sendsSMS() && message.Turn {
 			c.texts.sentByTurn(message.Items, reference, c.m.now())
 		}
-		return reference, nil
+		return delivery.Answer{Text: reference}, nil
 	case errors.Is(ctx.Err(), context.Canceled): // This mailer stops.
-		return "", &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text, Unclear: true}
+		return answer, &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text, Unclear: true}
 	}
-	return "", c.notAccepted(recipient, refusal)
+	return answer, c.notAccepted(recipient, refusal)
 }
 
 // notAccepted records that a service hasn't accepted a notification, and returns the failure for the outbox. After a final refusal the

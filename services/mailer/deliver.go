@@ -61,8 +61,9 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 		first.Warned = m.warningBefore(first.Outage)
 	}
 	if isChannel(message.Items[0].Recipient) {
-		r.Answer, r.Failure = m.channels.send(attempt, &message, o, h)
-		r.Answer = key.HideAnswers(r.Answer) // References are stored and shown, and a program may print what it got.
+		answer, f := m.channels.send(attempt, &message, o, h)
+		r = outbox.Result{Code: answer.Code, Failure: f}
+		r.Answer = key.HideAnswers(answer.Text) // References are stored and shown, and a program may print what it got.
 	} else {
 		r.Answer, r.Failure = m.sendMail(attempt, known, message.Items, o, h)
 	}

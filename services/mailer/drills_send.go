@@ -105,14 +105,14 @@ func (d *drills) call(ctx context.Context, id, to string, way route) drill.Resul
 	again := d.m.timing.phone.Again
 	switch {
 	case f == nil && !takesAnswers(to, settings):
-		return drill.Result{State: drill.Sent, Detail: outcome}
+		return drill.Result{State: drill.Sent, Detail: outcome.Text}
 	case f == nil: // It may be her mailbox, which gets the time to hang up.
-		return drill.Result{State: drill.Sent, Detail: outcome, Tries: tries, Pause: phone.Talk + again}
+		return drill.Result{State: drill.Sent, Detail: outcome.Text, Tries: tries, Pause: phone.Talk + again}
 	case f.InVain != phone.NotInVain:
 		return drill.Result{State: drill.Missed, Detail: f.Text, Tries: tries, Pause: again}
-	case f.Text == errBusy.Text:
+	case f.Busy:
 		return drill.Result{State: drill.Waiting, Detail: f.Text, Refused: true, Pause: again}
-	case f.Text == errYielded.Text: // The phone may have rung.
+	case f.Yielded: // The phone may have rung.
 		return drill.Result{State: drill.Waiting, Detail: f.Text, Pause: again}
 	default:
 		return failedStep(f, way.testCallRemedy(to, f))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -82,7 +83,7 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	if err != nil {
 		return nil, err
 	}
-	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Time: at}
+	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Code: remarkcode.SMS, Time: at}
 	var all []bus.Answered
 	for _, o := range last {
 		answer.Outage = o.Outage.Outage
@@ -113,7 +114,7 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 // acknowledgedSince returns the open outages that a reply has acknowledged, now or when it was first read.
 func acknowledgedSince(all []bus.Answered, reply time.Time) (done []events.Bundled) {
 	for _, is := range all {
-		byReply := is.By != nil && is.By.Reason == bySMS && is.By.Time.After(reply.Add(-told.Skew))
+		byReply := is.By != nil && remarkcode.IsSMS(is.By) && is.By.Time.After(reply.Add(-told.Skew))
 		if is.Event == events.Opened && byReply {
 			done = append(done, events.Bundled{Outage: is.Outage.Outage, Check: is.Check})
 		}

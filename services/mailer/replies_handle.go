@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
@@ -189,7 +190,7 @@ func (r *reply) ok(ctx context.Context) (response, error) {
 		return response{}, nil
 	}
 	m := meant[0]
-	answer := bus.Answer{By: r.m.reader(m.Recipient), Because: bySMS, Time: r.Time}
+	answer := bus.Answer{By: r.m.reader(m.Recipient), Because: bySMS, Code: remarkcode.SMS, Time: r.Time}
 	if channelOf(m.Recipient) == phone.Channel {
 		answer.Time = m.Time // She knows only what the voice has said, and not what was undone since.
 	}

@@ -41,7 +41,7 @@ type text struct {
 	own            bool            // this mailer has sent it
 	notices        map[string]bool // whose deliveries are known
 	deliveries     []events.Delivery
-	failure        string // empty: it hasn't failed, as far as is known
+	failure        delivery.Answer // empty: it hasn't failed, as far as is known
 }
 
 // sentByTurn remembers an SMS that was sent without the queue.
@@ -83,7 +83,7 @@ func (c *channelSender) learn(d events.Delivery) {
 	}
 	x.notices[d.Notice] = true
 	x.deliveries = append(x.deliveries, d)
-	if failure := x.failure; failure != "" {
+	if failure := x.failure; failure.Code.Undelivered() {
 		c.followUps.add(func(ctx context.Context) { c.takeBack(ctx, d, failure) })
 	}
 }
@@ -114,17 +114,17 @@ func (c *channelSender) awaitVerdict(ctx context.Context, x *text) {
 		case sms.Status.Arrived():
 			return
 		case sms.Status.Failed():
-			c.undelivered(ctx, x, phone.Undelivered(sms.Code, x.recipient))
+			c.undelivered(ctx, x, delivery.AnswerUndelivered(sms.Code, x.recipient))
 			return
 		case sms.Status.Stuck(int(time.Since(began) / c.m.timing.due)):
-			c.undelivered(ctx, x, phone.NeverLeft)
+			c.undelivered(ctx, x, delivery.AnswerNeverLeft())
 			return
 		}
 	}
 }
 
 // undelivered takes back all deliveries of an SMS.
-func (c *channelSender) undelivered(ctx context.Context, x *text, failure string) {
+func (c *channelSender) undelivered(ctx context.Context, x *text, failure delivery.Answer) {
 	c.texts.mu.Lock()
 	x.failure = failure
 	all := x.deliveries
@@ -135,7 +135,7 @@ func (c *channelSender) undelivered(ctx context.Context, x *text, failure string
 }
 
 // takeBack stores that a notice wasn't delivered after all, unless another mailer has. It tries until it succeeds.
-func (c *channelSender) takeBack(ctx context.Context, sent events.Delivery, failure string) {
+func (c *channelSender) takeBack(ctx context.Context, sent events.Delivery, failure delivery.Answer) {
 	for ctx.Err() == nil {
 		err := c.recordFailure(ctx, sent, failure)
 		if err == nil {
@@ -146,7 +146,7 @@ func (c *channelSender) takeBack(ctx context.Context, sent events.Delivery, fail
 	}
 }
 
-func (c *channelSender) recordFailure(ctx context.Context, sent events.Delivery, failure string) error {
+func (c *channelSender) recordFailure(ctx context.Context, sent events.Delivery, failure delivery.Answer) error {
 	ctx, cancel := context.WithTimeout(ctx, c.m.timing.call)
 	defer cancel()
 	last, err := c.m.bus.FindDelivery(ctx, sent.Notice)
@@ -160,13 +160,13 @@ func (c *channelSender) recordFailure(ctx context.Context, sent events.Delivery,
 	}
 	failed := sent
 	failed.Outcome = events.Failed
-	failed.Answer = failure
+	delivery.SetAnswer(&failed, failure)
 	failed.By = c.m.node
 	failed.Time = moment.Later(c.m.now(), sent.Time.Add(time.Millisecond)).UTC()
 	if err := c.m.bus.PutDelivery(ctx, failed); err != nil {
 		return err
 	}
-	c.m.log.Error().Msgf("%s was not notified after all: %s", sent.Recipient, failure)
+	c.m.log.Error().Msgf("%s was not notified after all: %s", sent.Recipient, failure.Text)
 	c.m.metrics.count(outbox.Note{Counter: outbox.CountFailed, Count: 1})
 	return nil
 }

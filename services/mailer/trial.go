@@ -146,6 +146,7 @@ func (t *trials) try(ctx context.Context, r *events.TrialResult, by string) {
 		return
 	}
 	if wait := t.begin(r.Recipient, time.Now()); wait > 0 {
+		r.TooSoon = true
 		r.Failure = fmt.Sprintf("not tried: this node sends a recipient one test in %s", events.Span(trialPause))
 		r.Remedy = fmt.Sprintf("Try again in %s", events.Span(wait))
 		return
@@ -229,10 +230,10 @@ func (c *channelSender) testRoute(recipient string) (way route, f *outbox.Failur
 
 // testCallRemedy returns what to do after the call of a test or a drill has failed.
 func (r *route) testCallRemedy(recipient string, f *outbox.Failure) string {
-	if f.Text == errYielded.Text {
+	if f.Yielded {
 		return "Try again when the outage is acknowledged"
 	}
-	if f.Fault == outbox.BadAddress || f.Fault == outbox.Withdrawn || f.Text == errBusy.Text {
+	if f.Fault == outbox.BadAddress || f.Fault == outbox.Withdrawn || f.Busy {
 		return "Try again later, and answer the call; if the phone didn't ring, check to in alert.d/" + recipient
 	}
 	return r.remedy(recipient, nil, f.Fault)

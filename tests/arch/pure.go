@@ -15,6 +15,7 @@ var purePackages = []string{
 	"pkg/oncall",
 	"internal/base/moment",
 	"internal/base/problem",
+	"internal/base/remarkcode",
 	"internal/base/rotatext",
 	"internal/base/setting",
 	"internal/base/trait",

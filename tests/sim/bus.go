@@ -237,6 +237,9 @@ func encoded[T any, P interface {
 	*T
 	events.Message
 }](w *World, m T) T {
+	if w.rewrite != nil {
+		w.rewrite(P(&m))
+	}
 	if _, err := events.Encode(P(&m)); err != nil {
 		w.wrong("a message is written that nobody may read: %v", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
@@ -287,7 +288,8 @@ func (h *Hearing) reportUndelivered(from int) int {
 	all := h.bus.deliveries
 	for _, x := range all[from:] {
 		if d := x.message; d.Outcome == events.Sent && h.undelivered[d.Recipient] {
-			d.Outcome, d.Answer, d.Time = events.Failed, phone.Undelivered(30034, d.Recipient), h.now
+			d.Outcome, d.Time = events.Failed, h.now
+			delivery.SetAnswer(&d, delivery.AnswerUndelivered(30034, d.Recipient))
 			h.count("undelivered SMS")
 			h.bus.putDelivery(d, h.now)
 			h.net.tell(h.bus.sent.leader, ofDeliveries, outbox.Delivered{Delivery: d})

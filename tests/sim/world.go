@@ -43,6 +43,7 @@ type World struct {
 	flapping int // see quiet.New
 	format   int // of outages; 0: the safety net doesn't apply
 	sabotage sabotage
+	rewrite  func(events.Message) // changes each message on its way to the bus; nil: nothing does
 
 	storm    bool          // many hosts fail within a short time
 	patience time.Duration // how long a notification may take while nothing fails

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
@@ -81,11 +80,7 @@ func changeOf(b *bus.Bus, act alert.Act, text *events.Alert) desk.Change {
 			e.Detail = entryOf(act, title).Detail
 			return true, err
 		},
-		Resembles: func(e store.AuditEntry) bool {
-			isSame := e.By == own.By && e.Action == own.Action && strings.HasSuffix(e.Target, act.Check.AlertID())
-			isOldSummary := isClosedBy(e.By) && strings.HasSuffix(e.Action, " alerts of")
-			return isSame || isOldSummary
-		},
+		Resembles: func(e store.AuditEntry) bool { return e.By == own.By && isOldEntryOf(act, e) },
 		SummedUpIn: func(e store.AuditEntry) bool {
 			if !isClosedBy(e.By) {
 				return false

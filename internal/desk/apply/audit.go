@@ -101,10 +101,9 @@ func Trail(b *bus.Bus) desk.Trail {
 
 func changeOf(b *bus.Bus, name string, v store.Version) desk.Change {
 	own := entryOf(name, v).Tidied()
-	version := fmt.Sprintf("version %d,", v.Number)
 	resembles := func(e store.AuditEntry) bool {
 		sameSource := own.Target == e.Target || strings.HasPrefix(own.Target, e.Target+".old") // Its versions may have been set aside since.
-		return sameSource && e.By == own.By && strings.HasPrefix(e.Detail, version)
+		return sameSource && e.By == own.By && isOldEntryOf(v, e)
 	}
 	c := desk.Change{Entry: own, Resembles: resembles}
 	if v.Pending {

@@ -60,7 +60,7 @@ func (d Desk) audit(ctx context.Context, who access.Person, kind store.AuditKind
 	if err := d.Bus.Majority(ctx); err != nil { // Otherwise the entry could turn up later, for a change that was refused.
 		return unavailable(err)
 	}
-	entry := store.AuditEntry{Time: d.Now(), Kind: kind, By: who.Name, Action: action, Target: file, Detail: store.AuditAsFile, Node: d.Node}
+	entry := store.AuditEntry{Time: d.Now(), Kind: kind, By: who.Name, Action: action, Target: file, AsFile: true, Detail: store.AuditAsFile, Node: d.Node}
 	return unavailable(desk.Audit(ctx, d.Bus, entry))
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -84,7 +85,7 @@ func describeBlind(t events.Trouble, ended bool) sheet {
 	checks := fmt.Sprintf("%d %s", t.Total, events.Plural(t.Total, "check"))
 	do := "start the nodes that are down, or repair what keeps them from running the check, such as a missing plugin; " +
 		"if fewer nodes are enough, set agree in the check's file or DMONITOR_AGREE"
-	if strings.Contains(t.Reason, events.OutputDropped) {
+	if troublecode.OfBlind(t) == troublecode.Overload {
 		do = "give the overloaded nodes less to do; " + t.Remedy(events.RoleUnknown)
 	}
 	s := sheet{

@@ -1,15 +1,18 @@
 package alert
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// closedBy begins the reason of a Close that a person has reported.
-const closedBy = "closed by "
+// Closer is the person who has closed an alert, with her reason.
+type Closer struct {
+	By      string `json:"by"`
+	Because string `json:"because,omitempty"`
+}
 
 // Act is a report by which a person has raised or closed an alert.
 type Act struct {
@@ -39,10 +42,9 @@ func (r *Record) Acts() (all []Act) {
 				all = append(all, Act{Action: Fire, Check: open, By: r.Sender, At: m.At, Node: m.Node})
 			}
 		case m.Action != Fire && wasOpen:
-			words, byPerson := strings.CutPrefix(m.Reason, closedBy)
-			if m.Action == Close && byPerson {
-				by, because, _ := strings.Cut(words, ": ")
-				all = append(all, Act{Action: Close, Check: open, By: by, Because: because, At: m.At, Node: m.Node})
+			closer := cmp.Or(m.Closer, closerByWords(m.Reason))
+			if m.Action == Close && closer.By != "" {
+				all = append(all, Act{Action: Close, Check: open, By: closer.By, Because: closer.Because, At: m.At, Node: m.Node})
 			}
 			open = events.Check{}
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -81,7 +82,7 @@ func calmed(f events.Finding, m Mark, by string) *events.Finding {
 // acknowledged returns the remark about an outage, without its step and id.
 func acknowledged(open *events.Outage, m Mark) *events.Remark {
 	return &events.Remark{
-		Outage: open.Outage, Check: open.Check, Kind: events.Acknowledged, Time: m.At, By: cmp.Or(m.By, open.ReportedBy),
+		Outage: open.Outage, Check: open.Check, Kind: events.Acknowledged, Code: remarkcode.Plain, Time: m.At, By: cmp.Or(m.By, open.ReportedBy),
 		Reason: "acknowledged in " + open.ReportedBy,
 	}
 }

@@ -30,6 +30,7 @@ type Mark struct {
 	Expire   time.Duration `json:"expire,omitempty"`
 	By       string        `json:"by,omitempty"`
 	Reason   string        `json:"reason,omitempty"`
+	Closer   Closer        `json:"closer,omitzero"` // of a Close that a person has reported
 	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
 	More int  `json:"more,omitempty"`
 	News bool `json:"news,omitempty"`
@@ -93,7 +94,8 @@ func (r *Report) record() Record {
 		m.By = r.By
 	case Close, expire:
 		record.Sender, record.Manual = "", false
-		m.Reason = closedBy + cmp.Or(r.By, r.Sender, "a person")
+		m.Closer = Closer{By: cmp.Or(r.By, r.Sender, "a person"), Because: r.Reason}
+		m.Reason = "closed by " + m.Closer.By // Older nodes read these words.
 		if r.Reason != "" {
 			m.Reason += ": " + r.Reason
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -104,23 +105,12 @@ func TestTroubles(t *testing.T) {
 		TroubleKey: events.TroubleKey{Kind: events.TroubleReach}, Recipients: []string{"x/a"}, By: "fra",
 		Reason: "node nyc reports: This node can't notify x/a: no program",
 	}
-	if got := alike.Reason(trouble); !cause.Repeats(trouble) || got != trouble.Reason {
+	if got := troublecode.Reason(trouble); !cause.Repeats(trouble) || got != trouble.Reason {
 		t.Errorf("repeats: %t; %s", cause.Repeats(trouble), got)
 	}
 	trouble.Reason = "node sgp reports: x/a can't be notified: 404"
 	if cause.Repeats(trouble) {
 		t.Error("a trouble with another reason is hidden")
-	}
-}
-
-// Only dmonitor's own words about a node that is down get the name of the node that says them.
-func TestReasonNamesWhoHasWaited(t *testing.T) {
-	t.Parallel()
-	trouble := events.Trouble{
-		TroubleKey: events.TroubleKey{Kind: events.TroubleNode}, By: "fra", Reason: "node nyc is down: this node has waited for a message",
-	}
-	if got := alike.Reason(trouble); got != "node nyc is down: node fra has waited for a message" {
-		t.Error(got)
 	}
 }
 

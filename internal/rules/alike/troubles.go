@@ -31,15 +31,6 @@ func quotes(t events.Trouble, r Report) bool {
 	return text != "" && strings.Contains(Gist(t.Reason), text[:min(len(text), compared)])
 }
 
-// Reason returns the reason of a trouble, with the name of the node that has waited for another one. Reasons of other kinds quote
-// nodes, each after its name, and stay as they are.
-func Reason(t events.Trouble) string {
-	if t.Kind != events.TroubleNode || t.By == "" {
-		return t.Reason
-	}
-	return strings.Replace(t.Reason, "this node has waited", "node "+t.By+" has waited", 1)
-}
-
 // leaderless matches what the bus says when a log can't be used because there is no majority.
 var leaderless = regexp.MustCompile(`JetStream system temporarily unavailable|has no leader`)
 

@@ -8,15 +8,15 @@ import (
 
 func TestAnObstacleNamesTheStatusOnce(t *testing.T) {
 	for output, want := range map[string]string{
-		"UNKNOWN no key":   "reports UNKNOWN (no key)",
-		"UNKNOWN: no key":  "reports UNKNOWN (no key)",
-		"UNKNOWN - no key": "reports UNKNOWN (no key)",
-		"no key":           "reports UNKNOWN (no key)",
-		"UNKNOWN_HOST a":   "reports UNKNOWN (UNKNOWN_HOST a)",
-		"UNKNOWN":          "reports UNKNOWN",
-		"":                 "reports UNKNOWN",
+		"UNKNOWN no key":   "UNKNOWN (no key)",
+		"UNKNOWN: no key":  "UNKNOWN (no key)",
+		"UNKNOWN - no key": "UNKNOWN (no key)",
+		"no key":           "UNKNOWN (no key)",
+		"UNKNOWN_HOST a":   "UNKNOWN (UNKNOWN_HOST a)",
+		"UNKNOWN":          "UNKNOWN",
+		"":                 "UNKNOWN",
 	} {
-		if got := Reports(events.Unknown, output); got != want {
+		if got := Reported(events.Unknown, output); got != want {
 			t.Errorf("%q: %q, want %q", output, got, want)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -139,8 +138,10 @@ func otherAddressWorks(f *facts) string {
 		}
 		text += " " + subject(texts(f.observedAt()), "returns", "return") + " " + status + "."
 	}
-	if fault := f.handshakeFault(); fault != "" {
-		text += " At " + list(texts(f.observedAt())) + ", " + strings.Replace(fault, "All nodes", "all nodes", 1)
+	clause := *f
+	clause.midSentence = true
+	if fault := clause.handshakeFault(); fault != "" {
+		text += " At " + list(texts(f.observedAt())) + ", " + fault
 	}
 	return text
 }

@@ -54,6 +54,8 @@ type facts struct {
 	move      *move        // nil unless the name has lost the address that worked
 	signs     []sign
 	paths     []path
+
+	midSentence bool // what is said about the nodes follows a comma
 }
 
 func sift(e Evidence) *facts {

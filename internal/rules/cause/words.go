@@ -39,10 +39,14 @@ func (f *facts) allFail() bool { return len(f.failing) == len(f.Votes) && len(f.
 
 // who is subject for the failing nodes.
 func (f *facts) who(one, many string) string {
-	if f.allFail() {
+	switch {
+	case !f.allFail():
+		return subject(nodesOf(f.failing), one, many)
+	case f.midSentence:
+		return "all nodes " + many
+	default:
 		return "All nodes " + many
 	}
-	return subject(nodesOf(f.failing), one, many)
 }
 
 func tracers(paths []path) (nodes []string) {

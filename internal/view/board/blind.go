@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -16,6 +17,40 @@ type BlindCheck struct {
 	Able  int      `json:"able"`
 	Agree int      `json:"agree"`
 	Why   []string `json:"why"` // why the other nodes can't judge it; each sentence begins with a node
+
+	obstacles []Obstacle // from which Why is made
+}
+
+// Obstacle is why one node can't judge a check.
+type Obstacle struct {
+	node      string
+	one, many string // the rest of a sentence about this node, and about several with the same obstacle
+	code      troublecode.Code
+}
+
+// NodeDown is the obstacle of a node that is down.
+func NodeDown(node string) Obstacle { return Obstacle{node, "is down", "are down", troublecode.Plain} }
+
+// NoPlugin is the obstacle of a node that lacks a plugin.
+func NoPlugin(node, plugin string) Obstacle {
+	return Obstacle{node, "has no check_" + plugin + " it can run", "have no check_" + plugin + " they can run", troublecode.Plain}
+}
+
+// NoVote is the obstacle of a node whose latest result is undecided.
+func NoVote(node string, status events.Status, output string) Obstacle {
+	first, _, _ := strings.Cut(output, "\n")
+	what := alike.Reported(status, first)
+	return Obstacle{node, "reports " + what, "report " + what, troublecode.OfResult(status, output)}
+}
+
+// With returns the check with the reasons why it is blind.
+func (b BlindCheck) With(obstacles ...Obstacle) BlindCheck {
+	b.obstacles = obstacles
+	b.Why = []string{}
+	for _, o := range obstacles {
+		b.Why = append(b.Why, o.node+" "+o.one)
+	}
+	return b
 }
 
 // BlindChecks lists the checks that too few sites can judge, by name. It includes those that are down, and all of them if no node is up.
@@ -38,13 +73,13 @@ func (b *Board) blindChecks(now time.Time, explained int) []BlindCheck {
 	slices.SortFunc(all, func(a, b BlindCheck) int { return a.Compare(b.Check) })
 	for i := range min(explained, len(all)) {
 		def := b.catalog.Checks[all[i].Check]
-		all[i].Why = b.obstacles(&def, up)
+		all[i] = all[i].With(b.obstacles(&def, up)...)
 	}
 	return all
 }
 
 // obstacles says of each node that should run a check why it can't judge it, sorted by node.
-func (b *Board) obstacles(def *events.Definition, up map[string]bool) []string {
+func (b *Board) obstacles(def *events.Definition, up map[string]bool) (why []Obstacle) {
 	latest := map[string]lastResult{}
 	for name := range up {
 		latest[name] = lastResult{}
@@ -52,18 +87,16 @@ func (b *Board) obstacles(def *events.Definition, up map[string]bool) []string {
 	for _, r := range b.results[def.Check] {
 		latest[r.node] = r
 	}
-	why := []string{}
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		r, lacks := latest[name], def.Lacks(b.nodes[name].Plugins)
 		switch {
 		case !def.LooksFrom(name):
 		case !up[name]:
-			why = append(why, name+" is down")
+			why = append(why, NodeDown(name))
 		case lacks != "":
-			why = append(why, name+" has no check_"+lacks+" it can run")
+			why = append(why, NoPlugin(name, lacks))
 		case events.Undecided(r.status, r.output):
-			first, _, _ := strings.Cut(r.output, "\n")
-			why = append(why, name+" "+alike.Reports(r.status, first))
+			why = append(why, NoVote(name, r.status, r.output))
 		}
 	}
 	return why

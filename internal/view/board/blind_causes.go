@@ -9,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -29,8 +30,7 @@ type BlindCause struct {
 
 // Remedy returns what to do about a trouble. If a plugin runs and says UNKNOWN, it would say the same on a further node.
 func Remedy(t events.Trouble, role events.Role) string {
-	pluginAbstains := strings.Contains(t.Reason, " reports UNKNOWN") && !strings.Contains(t.Reason, events.OutputDropped)
-	if t.Kind == events.TroubleBlind && pluginAbstains {
+	if t.Kind == events.TroubleBlind && troublecode.OfBlind(t) == troublecode.Abstains {
 		return "repair what the plugin gives as its reason for UNKNOWN; dmonitor try HOST/TEST then asks all nodes again"
 	}
 	return t.Remedy(role)
@@ -38,7 +38,11 @@ func Remedy(t events.Trouble, role events.Role) string {
 
 // Remedy returns what to do about a blind check.
 func (b BlindCheck) Remedy() string {
-	return Remedy(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}, Reason: strings.Join(b.Why, "; ")}, events.RoleUnknown)
+	code := troublecode.Plain
+	for _, o := range b.obstacles {
+		code = troublecode.Merge(code, o.code)
+	}
+	return Remedy(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}, Code: string(code)}, events.RoleUnknown)
 }
 
 // Cause returns a key that checks share if they are blind for the same reason.
@@ -105,33 +109,20 @@ func blindCauses(all []BlindCheck) (lines []BlindCause) {
 
 // Because returns the end of a sentence about the check. Nodes with the same reason share it: ": fra, nyc are down".
 func (b BlindCheck) Because() string {
-	if len(b.Why) == 0 {
+	if len(b.obstacles) == 0 {
 		return ""
 	}
 	var reasons []string
-	nodes := map[string][]string{}
-	for _, sentence := range b.Why {
-		node, reason, _ := strings.Cut(sentence, " ")
-		if nodes[reason] == nil {
-			reasons = append(reasons, reason)
+	for _, group := range alike.Groups(b.obstacles, func(o Obstacle) string { return o.one }) {
+		var nodes []string
+		for _, o := range group {
+			nodes = append(nodes, o.node)
 		}
-		nodes[reason] = append(nodes[reason], node)
-	}
-	for i, reason := range reasons {
-		who := nodes[reason]
-		if len(who) > 1 {
-			reason = inPlural(reason)
+		reason := group[0].one
+		if len(nodes) > 1 {
+			reason = group[0].many
 		}
-		reasons[i] = strings.Join(who, ", ") + " " + reason
+		reasons = append(reasons, strings.Join(nodes, ", ")+" "+reason)
 	}
 	return ": " + strings.Join(reasons, "; ")
-}
-
-// inPlural adapts a reason of BlindCheck to several nodes.
-func inPlural(reason string) string {
-	verb, rest, _ := strings.Cut(reason, " ")
-	if many, ok := map[string]string{"is": "are", "has": "have", "reports": "report"}[verb]; ok {
-		verb = many
-	}
-	return verb + " " + strings.Replace(rest, " it can run", " they can run", 1)
 }

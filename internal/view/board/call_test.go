@@ -3,14 +3,12 @@ package board
 import (
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The history doesn't claim that a phone rang for what the channel call only accepts.
 func TestNoCallIsNoNotification(t *testing.T) {
-	s := Span{Notifications: []Notification{{Recipient: "call/ann", Event: events.Opened, Outcome: events.Sent, Answer: cutOutput(phone.NoCall)}}}
+	s := Span{Notifications: []Notification{{Recipient: "call/ann", Event: events.Opened, Outcome: events.Sent, noCall: true}}}
 	if sent, _ := s.Notified(); len(sent) > 0 || s.Story(nil)[1].Text != "did not call call/ann: "+Happened(events.Opened) {
 		t.Errorf("notified %q; the story is %+v", sent, s.Story(nil))
 	}
@@ -19,7 +17,7 @@ func TestNoCallIsNoNotification(t *testing.T) {
 // Without a majority the channel's own answer isn't stored.
 func TestAnEndWithoutAMajorityIsNoCall(t *testing.T) {
 	b := New()
-	b.Delivery(&events.Delivery{Outage: "a", Recipient: "call/ann", Event: events.Closed, Outcome: events.Sent, Answer: delivery.WithoutMajority + " by n1"})
+	b.Delivery(&events.Delivery{Outage: "a", Recipient: "call/ann", Event: events.Closed, Outcome: events.Sent, Answer: "notified without a majority by n1"})
 	if story := b.span("a").Story(nil); story[1].Text != "did not call call/ann: "+Happened(events.Closed) {
 		t.Errorf("the story is %+v", story)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -30,7 +31,7 @@ func (o Overview) Causes() (c Causes) {
 		if slices.ContainsFunc(all, func(one alike.Cause) bool { return one.Repeats(t.Trouble) }) {
 			continue
 		}
-		t.Reason = alike.Reason(t.Trouble)
+		t.Reason = troublecode.Reason(t.Trouble)
 		if t.Kind == events.TroubleBlind && o.blindReason != "" {
 			t.Reason = o.blindReason
 			t.Remedy = "" // Each cause has its own.

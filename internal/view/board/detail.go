@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -170,7 +169,7 @@ func (s Span) Story(closing *events.Outage) []Step {
 		text := fmt.Sprintf("notified %s: %s", t.Recipient, Happened(t.Event))
 		if t.Outcome == events.Failed {
 			text = fmt.Sprintf("could not notify %s: %s", t.Recipient, t.Answer)
-		} else if t.Answer == phone.NoCall {
+		} else if t.noCall {
 			text = fmt.Sprintf("did not call %s: %s", t.Recipient, Happened(t.Event))
 		}
 		step := (Step{t.Time, string(t.Outcome), text, ""})

@@ -52,6 +52,8 @@ type Notification struct {
 	Time      time.Time      `json:"time"`
 	Attempts  int            `json:"attempts"`
 	Answer    string         `json:"answer,omitempty"` // reply of the mail server
+
+	noCall bool // no phone has rung for it
 }
 
 // Quiet is the reason why people are not notified of a check for a while.
@@ -118,7 +120,7 @@ func (s Span) last(k events.RemarkKind) *events.Remark {
 func (s Span) Notified() (sent, failed []string) {
 	for _, t := range s.Notifications {
 		switch {
-		case t.Event != events.Opened, t.Answer == phone.NoCall:
+		case t.Event != events.Opened, t.noCall:
 		case t.Outcome == events.Sent:
 			sent = append(sent, t.Recipient)
 		default:
@@ -253,6 +255,7 @@ func (b *Board) Delivery(d *events.Delivery) {
 	s := b.span(d.Outage)
 	t := Notification{Recipient: d.Recipient, Event: d.Event, Remark: d.Remark, Outcome: d.Outcome, Time: d.Time, Attempts: d.Attempts, Answer: cutOutput(d.Answer)}
 	if delivery.NoCall(d) {
+		t.noCall = true
 		t.Answer = phone.NoCall
 	}
 	same := func(old Notification) bool {

@@ -108,7 +108,8 @@ func (m *incident) whyNot(r events.Remark) (string, *events.Silence) {
 	if r.Cause == events.ByFor {
 		return m.waited(r), nil
 	}
-	if r.Cause == events.BySilence || r.Cause == events.ByMaintenance {
+	isPlanned := r.Cause == events.BySilence || r.Cause == events.ByMaintenance
+	if isPlanned {
 		if why, s := m.planned(); why != "" && (s != nil) == (r.Cause == events.BySilence) {
 			return why, s
 		}
@@ -117,7 +118,8 @@ func (m *incident) whyNot(r events.Remark) (string, *events.Silence) {
 	if why == "" {
 		why = string(r.Cause)
 	}
-	if !r.Until.IsZero() && !strings.Contains(why, "until") {
+	reasonHasEnd := isPlanned && r.Reason != ""
+	if !r.Until.IsZero() && !reasonHasEnd {
 		why += ", until " + m.until(r.Until)
 	}
 	return why, nil

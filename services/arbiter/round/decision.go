@@ -3,6 +3,7 @@ package round
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -41,6 +42,7 @@ type Decision struct {
 	Last         uint64               // of the proposals: the check's last sequence, 0 if it has none
 	Try          int                  // of the proposals and of Uncommitted: 1 for the first
 	Able, Agree  int                  // of Blind and NotBlind: how many sites can run the check, and how many are needed
+	Code         troublecode.Code     // of Blind
 	Since        time.Time            // of Uncommitted: when it was decided
 	Ended        *Ended               // of Dismissed, and of Adopted if a round of this arbiter led to Outage
 }

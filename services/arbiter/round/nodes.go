@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -65,7 +66,7 @@ func (s *State) updateBlind(c *check, now time.Time) {
 		s.change(c)
 		s.emit(Decision{
 			Kind: Blind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: c.def.Agree,
-			Reason: events.CleanText(s.whyBlind(c, able), events.MaxReason),
+			Code: s.blindCode(c), Reason: events.CleanText(s.whyBlind(c, able), events.MaxReason),
 		})
 	}
 	s.schedule(c)
@@ -115,13 +116,24 @@ func (s *State) obstacles(c *check) []Obstacle {
 		}
 		reason := s.obstacle(c, name)
 		if i, ok := c.find(name); reason == "" && ok && c.results[i].undecided() {
-			reason = alike.Reports(c.results[i].status, firstLine(c.results[i].output))
+			reason = "reports " + alike.Reported(c.results[i].status, firstLine(c.results[i].output))
 		}
 		if reason != "" {
 			out = append(out, Obstacle{Node: name, Reason: reason})
 		}
 	}
 	return out
+}
+
+// blindCode returns what the latest results say about why a check is blind.
+func (s *State) blindCode(c *check) troublecode.Code {
+	code := troublecode.Plain
+	for _, w := range c.results {
+		if s.obstacle(c, w.node) == "" {
+			code = troublecode.Merge(code, troublecode.OfResult(w.status, w.output))
+		}
+	}
+	return code
 }
 
 // able returns the sites that can run the check: at least one of their nodes can, and its latest result, if there is one, is not

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,16 +19,18 @@ type blindChecks struct {
 // blindCheck is a blind check.
 type blindCheck struct {
 	events.BlindCheck
+	code  troublecode.Code
 	since time.Time
 }
 
-func (c *blindChecks) add(b events.BlindCheck, now time.Time) {
+func (c *blindChecks) add(b events.BlindCheck, code troublecode.Code, now time.Time) {
 	delete(c.presumed, b.Check)
 	if old := c.blind[b.Check]; old != nil {
 		old.BlindCheck = b
+		old.code = code
 		return
 	}
-	c.blind[b.Check] = &blindCheck{b, now}
+	c.blind[b.Check] = &blindCheck{b, code, now}
 }
 
 func (c *blindChecks) drop(name events.Check, now time.Time) {
@@ -128,5 +131,6 @@ func (s *State) describeBlind(t *events.Trouble) {
 	}
 	t.Total = len(all)
 	t.Checks = all[:min(len(all), events.MaxBlindListed)]
+	t.Code = string(s.checks.blind[all[0].Check].code)
 	t.Reason = whyBlind(all)
 }

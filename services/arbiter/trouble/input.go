@@ -3,6 +3,7 @@ package trouble
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -10,7 +11,10 @@ import (
 type Input interface{ input() }
 
 // Blind is a check that too few sites can run, as decided by package round.
-type Blind struct{ Check events.BlindCheck }
+type Blind struct {
+	Check events.BlindCheck
+	Code  troublecode.Code
+}
 
 // NotBlind is a check that enough sites can run. Before, it was blind or presumed to be.
 type NotBlind struct{ Check events.Check }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -56,6 +57,7 @@ func (s *State) publishMajority(now time.Time) {
 	t := events.Trouble{
 		Trouble: events.TroubleID(events.TroubleKey{Kind: events.TroubleMajority}, dated), Step: 1,
 		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: dated, Began: s.clock.Of(m.lost()), By: s.by,
+		Code: string(troublecode.Plain),
 	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	if m.published != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -108,12 +109,15 @@ func (s *State) describeNode(t *events.Trouble) {
 		t.Retired = true
 		t.Reason = "node " + t.Node + " was removed: no node lists it any more"
 	case n.neverSeen:
-		t.Reason = "node " + t.Node + " is down: this node has waited for a message from it since " + clock(lastSeen)
+		t.Code = string(troublecode.NeverSeen)
+		t.Reason = troublecode.WhyNeverSeen(t.Node, "this node", lastSeen)
 	case t.Event == events.Ended:
 		t.Reason = "node " + t.Node + " is up again, after " + lasted(t, s.clock.Of(n.since))
 	case n.stopped:
-		t.Reason = "node " + t.Node + " was stopped at " + clock(lastSeen) + ", and has not started again"
+		t.Code = string(troublecode.Gone)
+		t.Reason = "node " + t.Node + " was stopped at " + troublecode.Clock(lastSeen) + ", and has not started again"
 	default:
-		t.Reason = "node " + t.Node + " is down: no message from it since " + clock(lastSeen)
+		t.Code = string(troublecode.Gone)
+		t.Reason = "node " + t.Node + " is down: no message from it since " + troublecode.Clock(lastSeen)
 	}
 }

@@ -11,8 +11,6 @@ import (
 
 // The sentences that people read. Nothing is decided here.
 
-func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
-
 // lasted returns how long a trouble has lasted until a time. The clock that dated its beginning may have been ahead.
 func lasted(t *events.Trouble, until time.Time) string {
 	return events.Span(max(until.Sub(t.Began), 0))

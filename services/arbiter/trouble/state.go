@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -105,7 +106,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 	}
 	switch in := in.(type) {
 	case Blind:
-		s.checks.add(in.Check, now)
+		s.checks.add(in.Check, in.Code, now)
 	case NotBlind:
 		s.checks.drop(in.Check, now)
 	case Configured:
@@ -221,7 +222,7 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	dated := s.clock.Of(now)
 	t := &events.Trouble{
 		Trouble: events.TroubleID(m.key, dated), Step: 1, TroubleKey: m.key, Event: event,
-		Time: dated, Began: dated, By: s.by,
+		Time: dated, Began: dated, By: s.by, Code: string(troublecode.Plain),
 	}
 	if o := m.open(); o != nil {
 		t.Trouble, t.Step, t.Began = o.Trouble, o.Step+1, o.Began

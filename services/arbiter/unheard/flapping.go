@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -28,7 +28,7 @@ func (w *Witness) flapNewsOf(check events.Check) *flapNews {
 // saysFlapping reports whether a delivery is about a notification that its check is flapping, and may prove that somebody knows that. A
 // stand-in gets that notification during a later outage. A call whose outage has ended while it rang may have gone to a mailbox.
 func saysFlapping(d *events.Delivery) bool {
-	return strings.Contains(d.Remark, "-"+string(events.Flapping)+"-") && !phone.Unproven(d.Answer)
+	return strings.Contains(d.Remark, "-"+string(events.Flapping)+"-") && delivery.CodeOf(d) != delivery.CodeUnproven
 }
 
 // endFlapping records that a check no longer flaps: it is steady, or people are reminded of an outage that lasts.

@@ -211,5 +211,5 @@ func reference(r *row) string {
 	if r == nil || !r.arrived() || r.byTurn() {
 		return ""
 	}
-	return r.answer
+	return r.answer.Text
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -87,18 +88,18 @@ func (s *State) recheck(r *row, d *doubt) {
 
 // doubtDelivered takes a delivery before it makes its row final. read says that it is from the log, and wasn't heard at once.
 func (s *State) doubtDelivered(r *row, d *events.Delivery, read bool) {
-	how := mannerOf(d)
-	if d.Outcome == events.Sent && !how.needless() && (r.role().opens() || r.role().closes()) {
-		s.sentAgain(r, d.Time, how != byTurn, r.role().opens())
+	how := delivery.CodeOf(d)
+	if d.Outcome == events.Sent && !how.Needless() && (r.role().opens() || r.role().closes()) {
+		s.sentAgain(r, d.Time, how != delivery.CodeByTurn, r.role().opens())
 	}
-	if how != byTurn && r.byTurn() && r.doubt != nil && r.doubt.margin == 0 && d.Time.Sub(r.at).Abs() < s.Timing.Courtesy {
+	if how != delivery.CodeByTurn && r.byTurn() && r.doubt != nil && r.doubt.margin == 0 && d.Time.Sub(r.at).Abs() < s.Timing.Courtesy {
 		r.doubt.queued = true
 	}
-	if how == byTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
+	if how == delivery.CodeByTurn && !r.final() && r.role().opens() { // Its record has overtaken its Told.
 		r.addDoubt(doubt{at: d.Time, open: true})
 	}
 	if read {
-		s.doubtUnaware(r, d, how == byTurn)
+		s.doubtUnaware(r, d, how == delivery.CodeByTurn)
 	}
 }
 
@@ -144,7 +145,7 @@ func (s *State) doubtOvertaken(line []*row) {
 // messages that are dated after it may have arrived after it. So may those just before, if the news is late and its sender may have been
 // unaware of them. And the delivery may itself have arrived after a later message that was waiting for its reply.
 func (s *State) doubtUnaware(r *row, d *events.Delivery, unaware bool) {
-	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || mannerOf(d).needless() {
+	if r.final() || r.role() == acknowledges || d.Outcome != events.Sent || delivery.Needless(d) {
 		return
 	}
 	earliest := d.Time

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
-	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -69,7 +69,7 @@ func (t *topic) comesTooSoon(remark *events.Remark) bool {
 // isFirstReminder reports whether a row in hand is the reminder by which people first hear of an outage.
 func (r *row) isFirstReminder() bool {
 	word := r.hand.notice.Remark
-	return word != nil && quiet.SaysFirst(*word)
+	return word != nil && remarkcode.IsFirst(word)
 }
 
 // whenDue returns the moment whose hours and rotas say who is notified of an event by turn. An outage may have waited for an hour.

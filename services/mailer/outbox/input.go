@@ -3,6 +3,7 @@ package outbox
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -127,8 +128,9 @@ type Result struct {
 	Full     bool   // of a Store that is rejected: it is full
 	Seq      uint64 // of a Store without a task: the record's new sequence
 
-	Answer  string   // of a Send that is done: the server's reply, or the channel's reference
-	Failure *Failure // of any other Send
+	Answer  string        // of a Send that is done: the server's reply, or the channel's reference
+	Code    delivery.Code // of the same
+	Failure *Failure      // of any other Send
 
 	Events  []Event // of a Find
 	Remarks []events.Remark
@@ -166,6 +168,8 @@ type Failure struct { //nolint:errname // It is named like the failures of packa
 	NoRoute bool            // as in Task
 	Unclear bool            // the message may have arrived all the same
 	InVain  phone.InVain    // of a call that is given up
+	Busy    bool            // of a call: another one to this phone is under way
+	Yielded bool            // of a test call: an outage has taken the line
 }
 
 // Error returns what happened.

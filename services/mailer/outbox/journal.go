@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
@@ -130,7 +131,8 @@ func (s *State) adopt(e Event, n row) bool {
 
 func (s *State) finishByTurn(r *row, t events.Told) {
 	r.roughly = r.roughly || !r.final() && len(t.Recipients) > 1
-	d := events.Delivery{Outcome: events.Sent, Time: t.Time, Answer: answerByTurn(t.By, t.Time)}
+	d := events.Delivery{Outcome: events.Sent, Time: t.Time}
+	delivery.SetAnswer(&d, delivery.AnswerByTurn(t.By, t.Time))
 	if t.By == s.Node { // Other mailers also repeat what they have only heard.
 		d.By = t.By
 	}

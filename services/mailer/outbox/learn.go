@@ -234,10 +234,11 @@ func (s *State) finishAt(r *row, d *events.Delivery, date moment.Date) {
 		return
 	}
 	r.date, r.at = date, date.At(s.now)
-	r.after, r.by, r.answer, r.manner = d.After, d.By, d.Answer, mannerOf(d)
+	r.after, r.by = d.After, d.By
+	r.answer = delivery.Answer{Code: delivery.CodeOf(d), Text: d.Answer}
 	r.inVain = delivery.InVain(d)
-	if !isChannel(r.to) && r.manner == byServer {
-		r.answer = "" // Only a channel's reference is needed later.
+	if !isChannel(r.to) && r.answer.Code == delivery.CodePlain {
+		r.answer.Text = "" // Only a channel's reference is needed later.
 	}
 	r.doubtCorrection()
 	s.move(r, to)
@@ -246,12 +247,13 @@ func (s *State) finishAt(r *row, d *events.Delivery, date moment.Date) {
 }
 
 // deliveryOf returns the record of a row that becomes final now, or has.
-func (s *State) deliveryOf(r *row, how events.Outcome, attempts int, answer string) events.Delivery {
+func (s *State) deliveryOf(r *row, how events.Outcome, attempts int, answer delivery.Answer) events.Delivery {
 	x := r.story
 	d := events.Delivery{
 		Notice: r.id, Recipient: r.to, Remark: r.remark, Corrects: r.corrects,
-		Outcome: how, Time: cmp.Or(r.date.Given, s.now).UTC(), After: r.after, Attempts: attempts, Answer: answer, By: s.Node,
+		Outcome: how, Time: cmp.Or(r.date.Given, s.now).UTC(), After: r.after, Attempts: attempts, By: s.Node,
 	}
+	delivery.SetAnswer(&d, answer)
 	switch {
 	case x.topic.isCheck():
 		d.Outage, d.Event, d.Check = x.id, x.event(r.step), x.topic.check

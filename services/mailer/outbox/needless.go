@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
 )
 
@@ -26,7 +27,7 @@ func (s *State) isRepeated(r *row) bool {
 		return false
 	}
 	word, st := r.hand.notice.Remark, s.book.Standing(r.story.topic.check, r.story.id, s.now)
-	first := st.First && st.Word.ID == r.remark || word != nil && quiet.SaysFirst(*word)
+	first := st.First && st.Word.ID == r.remark || word != nil && remarkcode.IsFirst(word)
 	remind := s.book.Remind(r.story.topic.check)
 	return slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
 		switch {
@@ -49,7 +50,7 @@ func (s *State) goesOn(r *row) bool {
 	e, ok := s.book.Episode(x.topic.check, x.id) // Its remark is stored after the notices, unless their mailer dies.
 	last := lastOf(x.topic.line(r.key), func(l *row) bool { return l.story == x && l.role().opens() })
 	plain := s.rows[x.noticeID(1, r.to)]
-	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.manner.needless() || last.pending())
+	return !x.removed && e.Last != x.id && last != nil && last.role() == flaps && ok && (plain == nil || plain.answer.Code.Needless() || last.pending())
 }
 
 // overtakenBy returns the message after which a row is no news; nil if there is none. That a check flaps is news even after the end of
@@ -82,26 +83,26 @@ func isTakenBack(line []*row, end *row) bool {
 }
 
 // whyNeedless returns the answer of a row in hand that needs no message any more; empty if it needs one.
-func (s *State) whyNeedless(r *row) string {
+func (s *State) whyNeedless(r *row) delivery.Answer {
 	switch end, b := s.overtakenBy(r), r.hand.notice.Bulletin; {
 	case b != nil && !b.Ends && !s.ended[incident{cmp.Or(b.Incident, b.Key), r.key}].IsZero(): // No key is used twice.
-		return answerDropped("it had ended by then")
+		return delivery.AnswerNeedless("it had ended by then")
 	case end != nil && (r.corrects == "" || r.story.over()):
-		return answerOvertaken("the notification at " + end.at.UTC().Format(time.RFC3339))
+		return delivery.AnswerOvertaken("the notification at " + end.at.UTC().Format(time.RFC3339))
 	case r.role() == ends && r.corrects == "" && slices.ContainsFunc(r.story.topic.line(r.key), func(l *row) bool {
-		return l.story == r.story && l.role() == begins && l.manner == overtaken
+		return l.story == r.story && l.role() == begins && l.answer.Code == delivery.CodeOvertaken
 	}): // A third mailer has heard of that message. Its sender may have died before it could record it.
-		return answerOvertaken("another notification")
+		return delivery.AnswerOvertaken("another notification")
 	case r.story.over() && (r.role() == acknowledges || r.role() == repeats && gotBeginning(r)):
-		return answerDropped("it had ended by then")
+		return delivery.AnswerNeedless("it had ended by then")
 	case r.corrects != "" || !r.story.topic.isCheck():
-		return ""
+		return delivery.Answer{}
 	case s.isRepeated(r):
-		return answerDropped("another notification has just said the same")
+		return delivery.AnswerNeedless("another notification has just said the same")
 	case r.role() == ends && s.goesOn(r):
-		return answerDropped("the check is flapping")
+		return delivery.AnswerNeedless("the check is flapping")
 	default:
-		return ""
+		return delivery.Answer{}
 	}
 }
 
@@ -109,7 +110,7 @@ func (s *State) whyNeedless(r *row) string {
 func (s *State) settleIfNeedless(r *row) bool {
 	if !r.final() {
 		why := s.whyNeedless(r)
-		if why == "" {
+		if !why.Code.Needless() {
 			return false
 		}
 		d := s.deliveryOf(r, events.Sent, r.hand.attempt, why)

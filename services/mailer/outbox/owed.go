@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
@@ -191,6 +192,6 @@ func (o *owing) line(to string) []*row {
 func noReminders(o *events.Outage) *events.Remark {
 	return &events.Remark{
 		ID: events.RemarkID(o.Outage, events.Acknowledged, 1), Outage: o.Outage, Check: o.Check, Kind: events.Acknowledged, Step: 1,
-		Time: o.Time, By: "dmonitor", Reason: o.Reason,
+		Time: o.Time, By: "dmonitor", Code: remarkcode.Plain, Reason: o.Reason,
 	}
 }

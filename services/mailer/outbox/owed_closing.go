@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/retention"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -21,7 +22,7 @@ func (o *owing) closing(late bool) {
 				continue
 			}
 			x := r.story
-			if r.role() == flaps && !r.manner.needless() {
+			if r.role() == flaps && !r.answer.Code.Needless() {
 				if e, ok := o.book.Episode(o.t.check, x.id); ok {
 					x = o.t.story(e.Last)
 					if e.Last == "" {
@@ -169,7 +170,7 @@ func (s *State) unlistedByTurn(x *story) (people []string) {
 // closedBy returns the row by which the recipient has learned that what another row is about is over; nil if there is none.
 func closedBy(line []*row, r *row) *row {
 	return lastOf(line, func(l *row) bool {
-		said := l.arrived() || l.manner == overtaken
+		said := l.arrived() || l.answer.Code == delivery.CodeOvertaken
 		return said && l.role().closes() && !r.role().closes() && (l.story == r.story || r.role() == flaps && inOrder(r, l) < 0)
 	})
 }

@@ -74,7 +74,7 @@ func (r *row) isTakenBackBy(d *events.Delivery) bool {
 
 // staysFailed reports whether a row has such a verdict. The log may have another delivery, which must not make the row sent again.
 func (r *row) staysFailed() bool {
-	return r.state == failed && (r.inVain != phone.NotInVain || phone.IsUndelivered(r.answer))
+	return r.state == failed && (r.inVain != phone.NotInVain || r.answer.Code.Undelivered())
 }
 
 // noteSent remembers when the SMS of a row that is taken back was sent, because delays count from then. A call counts from its miss.
@@ -109,13 +109,13 @@ func (s *State) Unacknowledged(recipient string, since time.Time) bool {
 
 // mayBeAnswered reports whether a row's recipient may have read or heard its message.
 func (r *row) mayBeAnswered() bool {
-	return r.arrived() && r.answer != phone.NoCall || r.state == failed && r.inVain == phone.Unacknowledged
+	return r.arrived() && r.answer.Code != delivery.CodeNoCall || r.state == failed && r.inVain == phone.Unacknowledged
 }
 
 // rangOut reports whether the last try of a row's call has rung, and wasn't answered. An SMS that was stuck at Twilio is like that: it may
 // have arrived later.
 func (r *row) rangOut() bool {
-	return r.state == failed && (r.inVain == phone.Unanswered || r.answer == phone.NeverLeft)
+	return r.state == failed && (r.inVain == phone.Unanswered || r.answer.Code == delivery.CodeNeverLeft)
 }
 
 // Messages returns the messages to a recipient which said that something is down, as far as their outages are still known.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -463,7 +464,7 @@ func TestUnknownDownJustBeforeTheEnd(t *testing.T) {
 		"from its sender": func(w *world, at time.Time) { w.sentElsewhere(w.log[0], at, ann) },
 		"from its record": func(w *world, at time.Time) {
 			d := sentBy("z", w.log[0].Outage, at)
-			d.Answer = answerByTurn("z", at)
+			delivery.SetAnswer(&d, delivery.AnswerByTurn("z", at))
 			w.tell(Delivered{Delivery: d})
 		},
 	} {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -80,7 +82,7 @@ func (s *State) lastAttemptAt(r *row) time.Time {
 // wasGivenUpAsRemoved reports whether a notice was given up because its recipient had no file.
 func (s *State) wasGivenUpAsRemoved(id string) bool {
 	r := s.rows[id]
-	return r != nil && r.state == failed && r.manner == removed
+	return r != nil && r.state == failed && r.answer.Code == delivery.CodeRemoved
 }
 
 // missedWhileRemoved reports whether a recipient has come back after all its notices that a story lasts were given up.
@@ -111,7 +113,7 @@ func (o *owing) lastsAfterReturn(w want) {
 	for step := returnSteps + 1; w.id == "" || o.wasGivenUpAsRemoved(w.id); step++ {
 		w.about = &events.Remark{
 			ID: events.RemarkID(x.id, events.Reminded, step), Outage: x.id, Check: o.t.check, Kind: events.Reminded,
-			Step: step, Time: o.now, By: o.Node, Reason: "it is still down, and nobody has acknowledged it",
+			Step: step, Time: o.now, By: o.Node, Code: remarkcode.Plain, Reason: "it is still down, and nobody has acknowledged it",
 		}
 		w.remark = w.about.ID
 		w.id = events.RemarkNoticeID(w.remark, w.to)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
@@ -133,7 +134,7 @@ func (s *State) send(m *message) {
 		switch f := got.Failure; {
 		case got.Outcome == Done:
 			m.rejected = 0
-			s.sent(threads, over, got.Answer)
+			s.sent(threads, over, delivery.Answer{Code: got.Code, Text: got.Answer})
 		case f.Fault == BadText && middle(threads) > 0 && m.rejected+1 < mostRejected: // One check must not hold up the others.
 			m.rejected++
 			half := middle(threads)

@@ -20,8 +20,8 @@ import (
 const maxAnswer = 1000
 
 // sent settles the rows of a message that was accepted. over says which threads have said that their story is over.
-func (s *State) sent(threads []thread, over []bool, answer string) {
-	answer = events.CleanText(answer, maxAnswer)
+func (s *State) sent(threads []thread, over []bool, answer delivery.Answer) {
+	answer.Text = events.CleanText(answer.Text, maxAnswer)
 	first := threads[0][0]
 	var servers []string
 	if !isChannel(first.to) {
@@ -50,7 +50,7 @@ func (s *State) sent(threads []thread, over []bool, answer string) {
 }
 
 // delivered makes rows final, of which the last is in hand.
-func (s *State) delivered(rows []*row, answer string) {
+func (s *State) delivered(rows []*row, answer delivery.Answer) {
 	r := rows[len(rows)-1]
 	h := r.hand
 	h.tried = true
@@ -62,7 +62,7 @@ func (s *State) delivered(rows []*row, answer string) {
 		d := s.deliveryOf(r, events.Sent, h.attempt, answer)
 		d.Time, d.After = s.dateOf(r).UTC(), h.after.UTC()
 		if h.turn != nil {
-			d.Answer = answerByTurn(s.Node, s.now)
+			delivery.SetAnswer(&d, delivery.AnswerByTurn(s.Node, s.now))
 		}
 		s.finish(r, &d)
 		r.began = h.began
@@ -73,7 +73,7 @@ func (s *State) delivered(rows []*row, answer string) {
 		s.recordOr(r, all, func() { s.announce(told) }, func() { s.do(n) })
 		return
 	}
-	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s without a majority (%s)", r.to, answer)
+	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s without a majority (%s)", r.to, answer.Text)
 	s.do(n)
 	s.announce(told)
 	if len(h.tasks) > 0 {
@@ -95,10 +95,11 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
 		h.since = s.triedSince(r, h.since, h.attempt) // Its task may have overtaken the news that it was queued.
-		why, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r))
+		giveUp, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r))
+		why := delivery.Answer{Text: giveUp}
 		inVain := f.InVain
 		if s.isRemoved(r) {
-			why = delivery.RecipientRemoved
+			why = delivery.AnswerRemoved()
 			inVain = phone.NotInVain
 		}
 		switch {
@@ -107,11 +108,12 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 			s.letGo(r, false, 0)
 		case h.turn != nil:
 			s.turnFailed(r, f)
-		case why != "":
-			n := note(Error, r.story, "%s: %s can't be notified: %s", nameOf(&h.notice), r.to, why)
+		case why.Text != "":
+			n := note(Error, r.story, "%s: %s can't be notified: %s", nameOf(&h.notice), r.to, why.Text)
 			n.Attempt, n.Counter, n.Count = h.attempt, CountFailed, 1
 			s.do(n)
-			d := s.deliveryOf(r, events.Failed, h.attempt, events.CleanText(why, maxAnswer))
+			why.Text = events.CleanText(why.Text, maxAnswer)
+			d := s.deliveryOf(r, events.Failed, h.attempt, why)
 			d.Time = s.dateOf(r).UTC()
 			delivery.SetInVain(&d, inVain)
 			s.finish(r, &d)

@@ -120,7 +120,7 @@ func (s *State) paid(t *topic, decided []*news) {
 func (s *State) recordTurns(n *news) {
 	for _, r := range n.own() {
 		if r.final() && !r.logged && r.heard == nil && r.hand == nil {
-			s.do(note(Info, r.story, "%s: %s was %s", n.name(), r.to, r.answer))
+			s.do(note(Info, r.story, "%s: %s was %s", n.name(), r.to, r.answer.Text))
 			s.record(r, s.deliveryOf(r, events.Sent, 1, r.answer))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"unique"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -180,8 +181,7 @@ type row struct {
 	began   time.Time // when its message began, if this mailer has sent it
 	after   time.Time // the date of the message just before, if its sender knew of that one when it began
 	by      string
-	answer  string // of its delivery: it is passed on, and decides nothing
-	manner  manner
+	answer  delivery.Answer // of its delivery: it is passed on, and decides nothing
 	inVain  phone.InVain
 	roughly bool // at is the time of several recipients
 	logged  bool // the log has its delivery, or this mailer is storing it
@@ -197,7 +197,7 @@ func (r *row) pending() bool {
 }
 
 // arrived reports whether the recipient got a message with this notice.
-func (r *row) arrived() bool { return r.state == sent && !r.manner.needless() }
+func (r *row) arrived() bool { return r.state == sent && !r.answer.Code.Needless() }
 
 // beganAfter reports whether a row's message began after a moment. Only its sender knows that; the others go by when it arrived.
 func (r *row) beganAfter(at time.Time) bool {
@@ -205,7 +205,7 @@ func (r *row) beganAfter(at time.Time) bool {
 }
 
 // byTurn reports whether a final row was sent without the queue, or its sender couldn't record it in time.
-func (r *row) byTurn() bool { return r.manner == byTurn }
+func (r *row) byTurn() bool { return r.answer.Code == delivery.CodeByTurn }
 
 func (r *row) role() role {
 	x := r.story

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -159,6 +160,10 @@ func (b *Book) steadyAt(c events.Check, flapping *outage) time.Time {
 func (b *Book) withhold(c events.Check, x *outage, e events.Event, cov Cover, now time.Time) Decision {
 	d := b.remark(c, x, events.Suppressed, cov.Why, now)
 	d.Remark.Event, d.Remark.Cause, d.Remark.Until = e, cov.Cause, cov.Until
+	if cov.Cause == events.ByFor && e == events.Opened {
+		d.Remark.For = events.Millis(b.forOf(c))
+		d.Remark.Code = b.waitCode(c, x, cov.Until)
+	}
 	return d
 }
 
@@ -171,6 +176,7 @@ func (b *Book) notify(c events.Check, x *outage, k events.RemarkKind, why string
 func (b *Book) remark(c events.Check, x *outage, k events.RemarkKind, why string, now time.Time) Decision {
 	step := x.steps[k] + 1
 	return Decision{Check: c, Remark: &events.Remark{
-		V: events.Version, ID: events.RemarkID(x.id, k, step), Outage: x.id, Check: c, Kind: k, Step: step, Time: now.UTC(), By: b.by, Reason: why,
+		V: events.Version, ID: events.RemarkID(x.id, k, step), Outage: x.id, Check: c, Kind: k, Step: step, Time: now.UTC(), By: b.by,
+		Code: remarkcode.Plain, Reason: why,
 	}}
 }

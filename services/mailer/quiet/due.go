@@ -3,10 +3,10 @@ package quiet
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -109,15 +109,18 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 	if cov, covered := b.cover(c, x, now, nobodyKnows); covered {
 		return b.dueCovered(c, x, cov, flappedWith, now)
 	}
+	code := remarkcode.Plain
 	switch {
 	case isFlapping:
 		why = "it was flapping before, and has now been DOWN for " + inMinutes(now.Sub(x.opened))
 	case hasWaited:
 		return b.endWait(c, x, now), time.Time{}
 	case nobodyKnows:
-		why = nobodyBefore + x.withheld.Reason
+		code = remarkcode.First
+		why = "nobody was notified before: " + x.withheld.Reason // Older mailers read these words.
 	}
 	d = b.notify(c, x, events.Reminded, why, now)
+	d.Remark.Code = code
 	d.First = nobodyKnows
 	return d, time.Time{}
 }
@@ -151,11 +154,6 @@ func (b *Book) Remind(c events.Check) time.Duration {
 	def, _ := b.catalog.Definition(c)
 	return def.Remind.Duration()
 }
-
-const nobodyBefore = "nobody was notified before: "
-
-// SaysFirst reports whether a reminder is meant as the first notification of its outage.
-func SaysFirst(r events.Remark) bool { return strings.HasPrefix(r.Reason, nobodyBefore) }
 
 // flapsAgainAt returns when people are reminded that a check is flapping; zero: it has no reminders, or hasn't changed since they were notified.
 func (b *Book) flapsAgainAt(c events.Check, f *outage) time.Time {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -65,12 +66,19 @@ func (b *Book) byFor(c events.Check, x *outage, at time.Time) (Cover, bool) {
 	if !waits {
 		return Cover{}, false
 	}
-	wait := b.forOf(c)
-	why := "it has to last " + events.Span(wait) + " (for)"
-	if due.Sub(x.opened) < wait {
+	why := "it has to last " + events.Span(b.forOf(c)) + " (for)"
+	if b.waitCode(c, x, due) == remarkcode.WithEarlier {
 		why += ", together with the outages just before it"
 	}
 	return Cover{events.ByFor, due, why}, true
+}
+
+// waitCode returns the code of the remark that an outage waits until it is due.
+func (b *Book) waitCode(c events.Check, x *outage, due time.Time) string {
+	if due.Sub(x.opened) < b.forOf(c) {
+		return remarkcode.WithEarlier
+	}
+	return remarkcode.Plain
 }
 
 // waitsLonger reports whether one of a check's parents still waits, and has a longer `for` than the check. Nobody may ever hear of that
@@ -196,7 +204,10 @@ func (b *Book) Missed(c events.Check, outage string) (due time.Time, missed bool
 // isMoved reports whether an edit of `for` has moved the end of a wait, which the last remark has. A mailer that doesn't know of the edit
 // yet may undo a later end, but then nobody corrects that again.
 func (b *Book) isMoved(c events.Check, x *outage, cov Cover) bool {
-	if !x.hasWaited() || cov.Cause != events.ByFor || cov.Why == x.withheld.Reason {
+	if !x.hasWaited() || cov.Cause != events.ByFor {
+		return false
+	}
+	if remarkcode.SaysWait(&x.withheld, b.forOf(c), b.waitCode(c, x, cov.Until)) {
 		return false
 	}
 	def, _ := b.catalog.Definition(c)

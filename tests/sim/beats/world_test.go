@@ -226,7 +226,7 @@ func (w *world) carryOut(n *node, decisions []round.Decision) {
 			w.follow(n)
 			w.arbitrate(n, round.ProposalFailed{Check: check, ID: d.Outage.ID})
 		case round.Blind:
-			w.report(n, trouble.Blind{Check: events.BlindCheck{Check: check, Able: d.Able, Agree: d.Agree, Reason: d.Reason}})
+			w.report(n, trouble.Blind{Check: events.BlindCheck{Check: check, Able: d.Able, Agree: d.Agree, Reason: d.Reason}, Code: d.Code})
 		case round.NotBlind:
 			w.report(n, trouble.NotBlind{Check: check})
 		default:

@@ -1,6 +1,6 @@
 // Package delivery reads from a delivery what really reached somebody. It is pure.
 //
-// A field says whether a phone has rung in vain. Everything else a delivery says only in the words of its answer.
+// The fields Code and InVain decide. The words of the answer count only if an older mailer has stored a delivery without them.
 package delivery
 
 import (
@@ -11,31 +11,23 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// These words are stored, and mailers of other versions read them. They must not change.
-const (
-	WithoutMajority   = "notified without a majority"
-	NotSentSeparately = "not sent separately"
-	SaidEnded         = " said that it had ended"
-	RecipientRemoved  = "the recipient was removed from the configuration"
-)
-
 // ByTurn reports whether a notification was sent without the queue. Then the channel's own answer is lost.
-func ByTurn(d *events.Delivery) bool { return strings.HasPrefix(d.Answer, WithoutMajority) }
+func ByTurn(d *events.Delivery) bool { return CodeOf(d) == CodeByTurn }
 
 // Needless reports whether a notice needed no message of its own.
-func Needless(d *events.Delivery) bool { return strings.HasPrefix(d.Answer, NotSentSeparately) }
+func Needless(d *events.Delivery) bool { return CodeOf(d).Needless() }
 
 // Overtaken reports whether it was needless because another message has said that the outage is over.
-func Overtaken(d *events.Delivery) bool { return Needless(d) && strings.HasSuffix(d.Answer, SaidEnded) }
+func Overtaken(d *events.Delivery) bool { return CodeOf(d) == CodeOvertaken }
 
 // ToRemoved reports whether a notification was given up because somebody has removed its recipient.
 func ToRemoved(d *events.Delivery) bool {
-	return d.Outcome == events.Failed && strings.HasPrefix(d.Answer, RecipientRemoved)
+	return d.Outcome == events.Failed && CodeOf(d) == CodeRemoved
 }
 
 // NoCall reports whether the channel call has accepted a notification for which no phone rings.
 func NoCall(d *events.Delivery) bool {
-	return d.Answer == phone.NoCall || IsCall(d) && (ByTurn(d) && d.Event.Ends() || Overtaken(d))
+	return CodeOf(d) == CodeNoCall || IsCall(d) && (ByTurn(d) && d.Event.Ends() || Overtaken(d))
 }
 
 // Reached reports whether a message went out, or a phone rang, even in vain.
@@ -64,7 +56,7 @@ func Missed(d *events.Delivery) bool { return InVain(d) != phone.NotInVain }
 
 // Undelivered reports whether Twilio has reported an SMS as failed. That takes back the delivery which says that it was sent.
 func Undelivered(d *events.Delivery) bool {
-	return d.Outcome != events.Sent && phone.IsUndelivered(d.Answer)
+	return d.Outcome != events.Sent && CodeOf(d).Undelivered()
 }
 
 // TakesBack reports whether a delivery wins over those of the same notice which say that it was sent, in whatever order they are stored.

@@ -23,14 +23,14 @@ func TestHeard(t *testing.T) {
 	}{
 		"a mail":                        {mail, true},
 		"a reminder":                    {reminder, true},
-		"a call by turn":                {down("call/ann", events.Sent, WithoutMajority+" by fra"), true},
+		"a call by turn":                {down("call/ann", events.Sent, "notified without a majority by fra"), true},
 		"an acknowledgement":            {acknowledgement, false},
 		"an end":                        {end, false},
 		"a problem of dmonitor itself":  {events.Delivery{Trouble: "t-1", Recipient: "ann@example.com", Outcome: events.Sent}, false},
 		"a missed call":                 {down("call/ann", events.Failed, "nobody answered the call at 03:00:00 UTC"), false},
 		"no call":                       {down("call/ann", events.Sent, phone.NoCall), false},
-		"a notice without a message":    {down("ann@example.com", events.Sent, NotSentSeparately+": it had ended by then"), false},
-		"a notice that an end overtook": {down("ann@example.com", events.Sent, NotSentSeparately+": another notification"+SaidEnded), false},
+		"a notice without a message":    {down("ann@example.com", events.Sent, "not sent separately: it had ended by then"), false},
+		"a notice that an end overtook": {down("ann@example.com", events.Sent, "not sent separately: another notification said that it had ended"), false},
 	} {
 		if Heard(&c.Delivery) != c.want {
 			t.Errorf("%s: want %v", name, c.want)

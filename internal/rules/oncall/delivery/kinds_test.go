@@ -14,8 +14,8 @@ func TestKinds(t *testing.T) {
 	const (
 		mail, call, sms = "ann@example.com", "call/ann", "twilio/ann"
 		rangOut         = "nobody answered the call at 03:00:00 UTC"
-		byTurn          = WithoutMajority + " by fra"
-		overtaken       = NotSentSeparately + ": another notification" + SaidEnded
+		byTurn          = "notified without a majority by fra"
+		overtaken       = "not sent separately: another notification said that it had ended"
 	)
 	end := func(d events.Delivery) events.Delivery {
 		d.Event = events.Closed
@@ -31,8 +31,8 @@ func TestKinds(t *testing.T) {
 	}{
 		"a mail":                         {down(mail, events.Sent, "250 OK"), "Reached"},
 		"a refused mail":                 {down(mail, events.Failed, "550 no such user"), ""},
-		"a mail to somebody who is gone": {down(mail, events.Failed, RecipientRemoved), "ToRemoved"},
-		"a needless mail":                {down(mail, events.Sent, NotSentSeparately+": it had ended by then"), "Needless"},
+		"a mail to somebody who is gone": {down(mail, events.Failed, "the recipient was removed from the configuration"), "ToRemoved"},
+		"a needless mail":                {down(mail, events.Sent, "not sent separately: it had ended by then"), "Needless"},
 		"a mail that its end overtook":   {down(mail, events.Sent, overtaken), "Needless Overtaken Reached"},
 		"a mail of an end, by turn":      {end(down(mail, events.Sent, byTurn)), "ByTurn Reached"},
 		"a program with a call's words":  {down("pager/ann", events.Failed, rangOut), ""},

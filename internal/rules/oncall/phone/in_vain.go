@@ -1,7 +1,5 @@
 package phone
 
-import "strings"
-
 // InVain says whether a notification has failed because a phone rang, and woke nobody.
 type InVain uint8
 
@@ -23,20 +21,6 @@ func (s *Step) InVain(n *Need) InVain {
 	case s.Call.Status.Answered():
 		return Unacknowledged
 	case s.Call.RangOut():
-		return Unanswered
-	default:
-		return NotInVain
-	}
-}
-
-// InVainByWords is for a delivery that an older mailer has stored, which has only the words of Outcome. It returns what they say.
-func InVainByWords(outcome string) InVain {
-	switch {
-	case outcome == NoRepetition:
-		return NotRepeated
-	case strings.HasSuffix(outcome, unacknowledged):
-		return Unacknowledged
-	case strings.Contains(outcome, unanswered+"the call"), strings.HasSuffix(outcome, declined):
 		return Unanswered
 	default:
 		return NotInVain

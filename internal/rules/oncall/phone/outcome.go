@@ -2,12 +2,11 @@ package phone
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// These words are stored with deliveries, and mailers of other versions read them. They must not change.
+// These words are stored with deliveries, and older mailers read them. They must not change.
 const (
 	unanswered     = "nobody answered "
 	declined       = " was declined, or the line was busy"
@@ -35,7 +34,7 @@ func (s *Step) Outcome(n *Need) string {
 		text += " was answered, perhaps by a mailbox" + unacknowledged
 	case c.Status.Answered() && n.has(Acknowledged):
 		text += " was answered, and the outage was acknowledged"
-	case c.Status.Answered() && n.Provable:
+	case s.Unproven(n):
 		text += " was answered, perhaps by a mailbox" + endedFirst
 	case c.Status.Answered():
 		text += " was answered, perhaps by a mailbox"
@@ -63,5 +62,8 @@ func (s *Step) Outcome(n *Need) string {
 	}
 }
 
-// Unproven reports whether an Outcome says that the call was answered, and that its outage ended before anybody could acknowledge it.
-func Unproven(outcome string) bool { return strings.HasSuffix(outcome, endedFirst) }
+// Unproven reports whether the call was answered, and its outage ended before anybody could acknowledge it.
+func (s *Step) Unproven(n *Need) bool {
+	counts := s.Action == Done && s.Call.Status.Answered()
+	return counts && n.Provable && !n.has(Acknowledged)
+}

@@ -2,7 +2,6 @@ package phone
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/trait"
@@ -51,7 +50,7 @@ func AskAfter(age time.Duration, sender bool) (beats int) {
 	}
 }
 
-// undelivered is stored with deliveries. It must not change.
+// undelivered is stored with deliveries, and older mailers read it. It must not change.
 const undelivered = "Twilio accepted the SMS, but could not deliver it"
 
 // smsErrors are the reasons that somebody can do something about.
@@ -71,6 +70,3 @@ func Undelivered(code int, recipient string) string {
 
 // NeverLeft is the outcome of an SMS that is stuck.
 const NeverLeft = undelivered + " (it is still in Twilio's queue after three minutes); see its console"
-
-// IsUndelivered reports whether an outcome is from Undelivered, or is NeverLeft.
-func IsUndelivered(outcome string) bool { return strings.HasPrefix(outcome, undelivered) }

@@ -34,7 +34,7 @@ func TestAskAfter(t *testing.T) {
 
 func TestUndeliveredExplainsTheErrorsThatItKnows(t *testing.T) {
 	for code, want := range map[int]string{30005: "(error 30005: the number doesn't exist)", 30008: "(error 30008)"} {
-		if got := Undelivered(code, "twilio/ann"); !IsUndelivered(got) || !strings.Contains(got, want) {
+		if got := Undelivered(code, "twilio/ann"); !strings.HasPrefix(got, undelivered) || !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -99,7 +100,7 @@ const roundSteps = 1_000_000
 func RoundReminder(outage string, check events.Check, round int, mailer string, now time.Time) *events.Remark {
 	return &events.Remark{
 		ID: events.RemarkID(outage, events.Reminded, roundSteps+round), Outage: outage, Check: check, Kind: events.Reminded,
-		Step: roundSteps + round, Time: now, By: mailer, Reason: "it is still down, and nobody has acknowledged it",
+		Step: roundSteps + round, Time: now, By: mailer, Code: remarkcode.Plain, Reason: "it is still down, and nobody has acknowledged it",
 	}
 }
 

@@ -36,5 +36,6 @@ schemas:
       action: {type: string, description: "What was done, such as `added`, `changed`, `removed` or `silenced`."}
       target: {type: string, description: "The check, pattern, person, status page or file."}
       detail: {type: string, description: A text for people.}
+      as_file: {type: boolean, description: dmonitor has changed a file for the person.}
       node: {type: string}
       source: {type: string, description: "Instead of `node`: the applied or old source that has the file. `by` has applied it."}

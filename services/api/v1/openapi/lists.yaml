@@ -224,6 +224,8 @@ schemas:
       event: {type: string, description: Never in an acknowledgement. The event whose notification was suppressed.}
       cause: {type: string, description: Never in an acknowledgement. Why a notification was suppressed.}
       until: {type: string, format: date-time, description: Never in an acknowledgement. When that cause ends.}
+      for_ms: {type: number, description: Never in an acknowledgement. How long an outage has to last.}
+      code: {type: string, description: 'What reason says, for programs: plain, or sms for a reply to an SMS. Treat any other value as plain. Old messages lack it.'}
       v: {type: integer, description: The version of the message.}
   Outage:
     type: object

@@ -217,6 +217,7 @@ schemas:
       recipient: {type: string}
       outcome: {type: string, description: How the sending ended.}
       answer: {type: string, description: "The server's answer, or why dmonitor gave up."}
+      code: {type: string, description: 'What answer says, for programs: plain, without_majority, needless, overtaken, recipient_removed, no_call, unproven, undelivered or never_left. Treat any other value as plain. Old messages lack it.'}
       in_vain:
         type: string
         description: >-
@@ -263,6 +264,8 @@ schemas:
       recipients: {type: array, description: Those who can't be notified., items: {type: string}}
       urgent: {type: boolean, description: The node's disk stores nothing.}
       prober: {type: boolean, description: The node is a remote prober.}
+      code: {type: string, description: 'What reason says, for programs: plain, overload, abstains, gone or never_seen. Treat any other value as plain. Old messages lack it.'}
+      quotes: {type: string, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
       retired: {type: boolean, description: The node was removed for good.}
       v: {type: integer, description: The version of the message.}
   Doubt:

@@ -1,0 +1,17 @@
+package phone
+
+import "strings"
+
+// InVainByWords is for a delivery that an older mailer has stored, which has only the words of Outcome. It returns what they say.
+func InVainByWords(outcome string) InVain {
+	switch {
+	case outcome == "no further call: half of per_hour is kept for new outages":
+		return NotRepeated
+	case strings.HasSuffix(outcome, ", but nobody acknowledged it"):
+		return Unacknowledged
+	case strings.Contains(outcome, "nobody answered the call"), strings.HasSuffix(outcome, " was declined, or the line was busy"):
+		return Unanswered
+	default:
+		return NotInVain
+	}
+}
