@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -140,7 +141,7 @@ func (s *Status) blindOnce(time.Time) (found []Finding) {
 
 // failedOnce lists the notifications that were not delivered, by the reason.
 func (s *Status) failedOnce(now time.Time) (found []Finding) {
-	for _, group := range alike.Groups(s.notSent(), func(d events.Delivery) string { return alike.Gist(d.Answer, d.Recipient) }) {
+	for _, group := range alike.Groups(s.notSent(), func(d events.Delivery) string { return problem.Gist(d.Answer, d.Recipient) }) {
 		latest := slices.MaxFunc(group, func(a, b events.Delivery) int { return a.Time.Compare(b.Time) })
 		example := group[max(0, slices.IndexFunc(group, isAboutOutage))]
 		f := failedFinding(example, now)
@@ -173,7 +174,7 @@ func (s *Status) unfitOnce(time.Time) (found []Finding) {
 			all = append(all, unfit{n.Node, p.Plugin, p.Why})
 		}
 	}
-	for _, group := range alike.Groups(all, func(u unfit) string { return alike.Gist(u.why) }) {
+	for _, group := range alike.Groups(all, func(u unfit) string { return problem.Gist(u.why) }) {
 		plugins := alike.Groups(group, func(u unfit) string { return u.plugin })
 		nodesOf := func(some []unfit) string {
 			var nodes []string

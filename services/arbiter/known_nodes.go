@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
@@ -66,7 +67,7 @@ func disks(members []bus.Member) map[string]trouble.Disk {
 	out := map[string]trouble.Disk{}
 	for _, m := range members {
 		if m.Disk != nil {
-			out[m.Name] = trouble.Disk{Urgent: m.Disk.Urgent, Why: m.Disk.Text}
+			out[m.Name] = trouble.Disk{Urgent: m.Disk.Urgent, Why: m.Disk.Text, Quotes: troublecode.Fingerprint(*m.Disk)}
 		}
 	}
 	return out

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
@@ -31,12 +32,12 @@ func (a *Arbiter) watchRecipients(ctx context.Context) {
 }
 
 // unreached returns who has been out of reach for long enough, each with the reason.
-func unreached(all []events.Health, now time.Time) map[string]string {
-	out := map[string]string{}
+func unreached(all []events.Health, now time.Time) map[string]trouble.Quote {
+	out := map[string]trouble.Quote{}
 	for _, h := range all {
 		for _, p := range h.Problems {
 			if _, known := out[p.Recipient]; p.Recipient != "" && !known && now.Sub(p.Since) >= unreachedAfter {
-				out[p.Recipient] = whyUnreached(h.Node, p)
+				out[p.Recipient] = trouble.Quote{Reason: whyUnreached(h.Node, p), Of: troublecode.Fingerprint(p)}
 			}
 		}
 	}

@@ -82,7 +82,7 @@ func TestTrialFromEachMailer(t *testing.T) {
 
 	// Recipients who just got one get no other. The others are tried again.
 	got = ask("fra")
-	if r := got["fra ops@example.com"]; !strings.Contains(r.Failure, "one test in 1 min") || !strings.Contains(r.Remedy, "Try again in ") {
+	if r := got["fra ops@example.com"]; !r.TooSoon || !strings.Contains(r.Failure, "one test in 1 min") || !strings.Contains(r.Remedy, "Try again in ") {
 		t.Errorf("again: %+v", r)
 	}
 	if r := got["fra gone@example.com"]; !strings.Contains(r.Failure, "550") {

@@ -290,6 +290,7 @@ func (h *Hearing) reportUndelivered(from int) int {
 		if d := x.message; d.Outcome == events.Sent && h.undelivered[d.Recipient] {
 			d.Outcome, d.Time = events.Failed, h.now
 			delivery.SetAnswer(&d, delivery.AnswerUndelivered(30034, d.Recipient))
+			d = encoded(h.World, d)
 			h.count("undelivered SMS")
 			h.bus.putDelivery(d, h.now)
 			h.net.tell(h.bus.sent.leader, ofDeliveries, outbox.Delivered{Delivery: d})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -13,22 +14,15 @@ func (c Cause) Repeats(t events.Trouble) bool {
 	return slices.ContainsFunc(c.Reports, func(r Report) bool {
 		switch t.Kind {
 		case events.TroubleReach:
-			return slices.Contains(t.Recipients, r.Problem.Recipient) && quotes(t, r)
+			return slices.Contains(t.Recipients, r.Problem.Recipient) && troublecode.Quotes(t, r.Problem)
 		case events.TroubleDisk:
-			return r.Node == t.Node && quotes(t, r)
+			return r.Node == t.Node && troublecode.Quotes(t, r.Problem)
 		case events.TroubleCertificate:
-			return quotes(t, r)
+			return troublecode.Quotes(t, r.Problem)
 		default:
 			return false
 		}
 	})
-}
-
-// quotes reports whether a trouble's reason has the text of a report. A long text may be cut there.
-func quotes(t events.Trouble, r Report) bool {
-	const compared = 100 // bytes
-	text := Gist(r.Problem.Text)
-	return text != "" && strings.Contains(Gist(t.Reason), text[:min(len(text), compared)])
 }
 
 // leaderless matches what the bus says when a log can't be used because there is no majority.

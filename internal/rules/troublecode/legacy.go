@@ -3,6 +3,7 @@ package troublecode
 import (
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -25,4 +26,10 @@ func nameInWords(t events.Trouble) string {
 
 func wordsSaySince(t events.Trouble, began string) bool {
 	return strings.HasPrefix(t.Reason, t.TroubleKey.String()+" ") && strings.Contains(t.Reason, began)
+}
+
+func wordsQuote(t events.Trouble, p events.Problem) bool {
+	const compared = 100 // bytes; a long text may be cut in the reason
+	text := problem.Gist(p.Text)
+	return text != "" && strings.Contains(problem.Gist(t.Reason), text[:min(len(text), compared)])
 }

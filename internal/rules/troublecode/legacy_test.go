@@ -56,3 +56,29 @@ func TestNodeByOldWordsAndNonsense(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotesByOldWordsAndNonsense(t *testing.T) {
+	const (
+		text     = "slack/ops can't be notified: 404"
+		released = "node fra reports: " + text
+	)
+	today := events.Problem{Code: "refused", Subject: "slack/ops", Cause: "404", Text: text}
+	old := events.Problem{Text: text}
+	for name, c := range map[string]struct {
+		reason           string
+		quoted, reported events.Problem
+		want             bool
+	}{
+		"an old trouble":      {released, old, today, true},
+		"an old problem":      {released, today, old, true},
+		"another old problem": {released, old, events.Problem{Text: "slack/ops can't be notified: 500"}, false},
+		"other words":         {"nonsense", today, today, true},
+		"another code":        {released, events.Problem{Code: "slow", Subject: "slack/ops", Cause: "404"}, today, false},
+		"another subject":     {released, events.Problem{Code: "refused", Subject: "slack/dev", Cause: "404"}, today, false},
+		"another cause":       {released, events.Problem{Code: "refused", Subject: "slack/ops", Cause: "500"}, today, false},
+	} {
+		if got := Quotes(events.Trouble{Reason: c.reason, Quotes: Fingerprint(c.quoted)}, c.reported); got != c.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

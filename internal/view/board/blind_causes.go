@@ -47,7 +47,7 @@ func (b BlindCheck) Remedy() string {
 
 // Cause returns a key that checks share if they are blind for the same reason.
 func (b BlindCheck) Cause() string {
-	return fmt.Sprint(b.Able, b.Agree, alike.Gist(strings.Join(b.Why, "\n"), b.String(), b.Host))
+	return fmt.Sprint(b.Able, b.Agree, problem.Gist(strings.Join(b.Why, "\n"), b.String(), b.Host))
 }
 
 // refreshBlind finds out what people read in place of an open trouble about blind checks, which has the count and an example from the time

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
@@ -192,6 +193,9 @@ func (c *checker) after(in round.Input, out []round.Decision) {
 				c.fatal(d, "said twice")
 			}
 			c.blind = d.Kind == round.Blind
+			if byWords := troublecode.OfBlind(events.Trouble{Reason: d.Reason}); c.blind && d.Code != byWords {
+				c.fatal(d, "has the code %q, and an older node reads %q", d.Code, byWords)
+			}
 			if least, most := c.able(); c.blind && least >= c.def.Agree || !c.blind && most < c.def.Agree {
 				c.fatal(d, "%d to %d sites are able, %d have to agree", least, most, c.def.Agree)
 			}

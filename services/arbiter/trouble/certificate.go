@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -60,6 +61,7 @@ func (s *State) describeCertificates(t *events.Trouble) {
 	if t.Event == events.Began && !c.oldest.IsZero() && c.oldest.Before(t.Time) {
 		t.Began = c.oldest
 	}
+	t.Quotes = troublecode.Fingerprint(c.newest)
 	t.Reason = c.newest.Text + "; " + c.newest.Remedy
 	if c.count > 1 {
 		t.Reason = events.Count(c.count, "problem") + "; the newest: " + t.Reason

@@ -10,6 +10,7 @@ import (
 // Disk is a problem of a node's disk.
 type Disk struct {
 	Why    string // one sentence for people
+	Quotes string // troublecode.Fingerprint of the problem
 	Urgent bool   // the node can't store anything, so it doesn't count in the majority
 }
 
@@ -82,5 +83,6 @@ func (s *State) describeDisk(t *events.Trouble) {
 			t.Began = s.clock.Of(d.changed)
 		}
 		t.Urgent, t.Reason = d.Urgent, "node "+t.Node+": "+d.Why
+		t.Quotes = d.Quotes
 	}
 }

@@ -16,7 +16,7 @@ func full(why string, urgent bool) trouble.Members {
 		Disks:  map[string]trouble.Disk{},
 	}
 	if why != "" {
-		in.Disks["fra"] = trouble.Disk{Why: why, Urgent: urgent}
+		in.Disks["fra"] = trouble.Disk{Why: why, Quotes: "f00", Urgent: urgent}
 	}
 	return in
 }
@@ -38,7 +38,7 @@ func TestDiskIsReported(t *testing.T) {
 	w.wantLog()
 	w.pass(time.Second)
 	w.wantLog("began disk fra")
-	if got := w.log[0]; got.Reason != "node fra: almost full" || got.Urgent {
+	if got := w.log[0]; got.Reason != "node fra: almost full" || got.Urgent || got.Quotes != "f00" {
 		t.Errorf("said %+v", got)
 	}
 	w.pass(time.Hour)

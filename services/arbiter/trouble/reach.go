@@ -11,14 +11,20 @@ import (
 
 // Unreached has the recipients who can't be notified, each with the reason. The caller passes it regularly, and only those who have been
 // out of reach for long enough.
-type Unreached struct{ Recipients map[string]string }
+type Unreached struct{ Recipients map[string]Quote }
 
 func (Unreached) input() {}
 
+// Quote is a reason that has the text of a node's problem.
+type Quote struct {
+	Reason string
+	Of     string // troublecode.Fingerprint
+}
+
 // reach is who can't be notified.
 type reach struct {
-	all     map[string]string // by recipient: why
-	changed time.Time         // since when there is somebody, or nobody
+	all     map[string]Quote // by recipient: why
+	changed time.Time        // since when there is somebody, or nobody
 }
 
 func (s *State) setUnreached(in Unreached, now time.Time) {
@@ -67,5 +73,6 @@ func (s *State) describeReach(t *events.Trouble, open *events.Trouble) {
 		t.Recipients = slices.Compact(t.Recipients)
 	}
 	t.Recipients = t.Recipients[:min(len(t.Recipients), events.MaxList)]
-	t.Reason = s.reach.all[first]
+	t.Reason = s.reach.all[first].Reason
+	t.Quotes = s.reach.all[first].Of
 }

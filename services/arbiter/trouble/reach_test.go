@@ -10,9 +10,9 @@ import (
 )
 
 func away(recipients ...string) trouble.Unreached {
-	in := trouble.Unreached{Recipients: map[string]string{}}
+	in := trouble.Unreached{Recipients: map[string]trouble.Quote{}}
 	for _, r := range recipients {
-		in.Recipients[r] = r + " is refused"
+		in.Recipients[r] = trouble.Quote{Reason: r + " is refused", Of: r}
 	}
 	return in
 }
@@ -36,7 +36,7 @@ func TestReachIsReported(t *testing.T) {
 	w.all(away("ann@example.com", "slack/ops"))
 	w.pass(time.Minute)
 	w.wantLog("began reach", "grew reach")
-	if got := w.log[1]; len(got.Recipients) != 2 || got.Reason != "ann@example.com is refused" {
+	if got := w.log[1]; len(got.Recipients) != 2 || got.Reason != "ann@example.com is refused" || got.Quotes != "ann@example.com" {
 		t.Errorf("said %+v", got)
 	}
 	w.all(away("ann@example.com"))

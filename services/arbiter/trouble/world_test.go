@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
@@ -169,7 +170,7 @@ func (w *world) all(in trouble.Input) {
 func blind(host string) trouble.Blind {
 	return trouble.Blind{Check: events.BlindCheck{
 		Check: events.Check{Host: host, Test: "ssh"}, Able: 1, Agree: 2, Reason: "only fra can run this check; 2 sites needed",
-	}}
+	}, Code: troublecode.Plain}
 }
 
 func notBlind(host string) trouble.NotBlind {
@@ -209,7 +210,21 @@ func (w *world) checkLog() {
 		if open && (t.Trouble != before.Trouble || t.Step != before.Step+1 || !t.Began.Equal(before.Began)) {
 			w.t.Fatalf("event %d: %+v does not follow %+v", i+1, t, before)
 		}
+		w.checkCode(t)
 		last[t.TroubleKey] = t
+	}
+}
+
+// checkCode wants an event to have a code, and an older node to read the same from its words.
+func (w *world) checkCode(t events.Trouble) {
+	w.t.Helper()
+	read := func(t events.Trouble) string {
+		return fmt.Sprint(troublecode.Reason(t), troublecode.SaysSince(t, troublecode.Clock(t.Began)))
+	}
+	old := t
+	old.Code = ""
+	if t.Code == "" || read(t) != read(old) {
+		w.t.Fatalf("the code %q says %q, and the words say %q", t.Code, read(t), read(old))
 	}
 }
 

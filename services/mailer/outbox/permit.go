@@ -176,7 +176,7 @@ func (s *State) settled(h *hand, do func()) {
 func (s *State) permitted(r *row, now time.Time) bool {
 	h := r.hand
 	switch {
-	case r.final() || s.whyNeedless(r) != "":
+	case r.final() || s.whyNeedless(r).Code.Needless():
 		return false
 	case h.turn != nil: // It may have waited, while the log has come back.
 		return len(s.told.Mine([]string{h.turn.About()}, r.to, now)) > 0 && (r.closing || !r.story.endedAsAnother())

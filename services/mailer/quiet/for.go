@@ -207,7 +207,7 @@ func (b *Book) isMoved(c events.Check, x *outage, cov Cover) bool {
 	if !x.hasWaited() || cov.Cause != events.ByFor {
 		return false
 	}
-	if remarkcode.SaysWait(&x.withheld, b.forOf(c), b.waitCode(c, x, cov.Until)) {
+	if remarkcode.SaysWait(x.withheld, b.forOf(c), b.waitCode(c, x, cov.Until)) {
 		return false
 	}
 	def, _ := b.catalog.Definition(c)

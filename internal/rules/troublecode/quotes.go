@@ -1,0 +1,25 @@
+package troublecode
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Fingerprint returns events.Trouble.Quotes for a problem; nothing if an older node reports it without a code.
+func Fingerprint(p events.Problem) string {
+	if p.Code == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(p.Code + "\n" + p.Subject + "\n" + p.Cause))
+	return hex.EncodeToString(sum[:8])
+}
+
+// Quotes reports whether the reason of a trouble has the text of a problem.
+func Quotes(t events.Trouble, p events.Problem) bool {
+	if t.Quotes == "" || p.Code == "" {
+		return wordsQuote(t, p)
+	}
+	return t.Quotes == Fingerprint(p)
+}
