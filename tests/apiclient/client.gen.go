@@ -342,13 +342,19 @@ type Acknowledgement struct {
 	// Cause Never in an acknowledgement. Why a notification was suppressed.
 	Cause *string `json:"cause,omitempty"`
 
+	// Code What reason says, for programs: plain, or sms for a reply to an SMS. Treat any other value as plain. Old messages lack it.
+	Code *string `json:"code,omitempty"`
+
 	// Ends When it ends by itself, and people are reminded.
 	Ends *time.Time `json:"ends,omitempty"`
 
 	// Event Never in an acknowledgement. The event whose notification was suppressed.
 	Event *string `json:"event,omitempty"`
-	Host  string  `json:"host"`
-	Id    *string `json:"id,omitempty"`
+
+	// ForMs Never in an acknowledgement. How long an outage has to last.
+	ForMs *float32 `json:"for_ms,omitempty"`
+	Host  string   `json:"host"`
+	Id    *string  `json:"id,omitempty"`
 
 	// Kind Always `acknowledged` here.
 	Kind *string `json:"kind,omitempty"`
@@ -540,6 +546,9 @@ type AuditEntry struct {
 	// Action What was done, such as `added`, `changed`, `removed` or `silenced`.
 	Action string `json:"action"`
 
+	// AsFile dmonitor has changed a file for the person.
+	AsFile *bool `json:"as_file,omitempty"`
+
 	// By A person, or the recipient of a notification. Absent if somebody edited a file on `node`, or if it is not known who changed `source`.
 	By *string `json:"by,omitempty"`
 
@@ -622,6 +631,9 @@ type Delivery struct {
 
 	// By The node that tried to send it.
 	By *string `json:"by,omitempty"`
+
+	// Code What answer says, for programs: plain, without_majority, needless, overtaken, recipient_removed, no_call, unproven, undelivered or never_left. Treat any other value as plain. Old messages lack it.
+	Code *string `json:"code,omitempty"`
 
 	// Corrects The id of the notification that it corrected.
 	Corrects *string `json:"corrects,omitempty"`
@@ -1214,6 +1226,12 @@ type Status struct {
 
 	// Problems What the nodes report about themselves. `itself` has these, too.
 	Problems *[]struct {
+		// Cause The evidence, without the subject. Only compare it with that of other problems: its form may change.
+		Cause *string `json:"cause,omitempty"`
+
+		// Code Which problem it is, whatever the text, such as disk-full. New releases add codes.
+		Code *string `json:"code,omitempty"`
+
 		// Kind One word, such as disk, mail or config.
 		Kind *string `json:"kind,omitempty"`
 		Node *string `json:"node,omitempty"`
@@ -1222,7 +1240,13 @@ type Status struct {
 		Recipient *string    `json:"recipient,omitempty"`
 		Remedy    *string    `json:"remedy,omitempty"`
 		Since     *time.Time `json:"since,omitempty"`
-		Text      *string    `json:"text,omitempty"`
+
+		// Source The source that has the file, if no node's folder has it.
+		Source *string `json:"source,omitempty"`
+
+		// Subject What has the problem, such as a recipient or a file.
+		Subject *string `json:"subject,omitempty"`
+		Text    *string `json:"text,omitempty"`
 
 		// Urgent An outage may go unnoticed, or people may not be notified.
 		Urgent *bool `json:"urgent,omitempty"`
@@ -1489,6 +1513,9 @@ type Trouble struct {
 		Reason *string `json:"reason,omitempty"`
 		Test   *string `json:"test,omitempty"`
 	} `json:"checks,omitempty"`
+
+	// Code What reason says, for programs: plain, overload, abstains, gone or never_seen. Treat any other value as plain. Old messages lack it.
+	Code  *string `json:"code,omitempty"`
 	Event *string `json:"event,omitempty"`
 
 	// Id The id of its latest event.
@@ -1500,6 +1527,9 @@ type Trouble struct {
 
 	// Prober The node is a remote prober.
 	Prober *bool `json:"prober,omitempty"`
+
+	// Quotes A fingerprint of the problem of a node that reason quotes. It is only for comparing.
+	Quotes *string `json:"quotes,omitempty"`
 
 	// Reason One sentence for people.
 	Reason *string `json:"reason,omitempty"`

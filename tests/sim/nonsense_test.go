@@ -52,19 +52,25 @@ func TestNonsenseChangesNoDecision(t *testing.T) {
 	if *seed != 0 || *hearingSeed != 0 {
 		return
 	}
-	for _, s := range []rewordedStory{} {
-		t.Run(s.about, func(t *testing.T) {
-			t.Parallel()
-			want := s.play(asWritten)
-			for name, change := range map[string]reword{"with nonsense": toNonsense, "without codes": dropCodes} {
-				if difference := firstOther(s.play(change), want); difference != "" {
-					t.Errorf("%s: %s", name, difference)
-				}
+	noticed := false
+	for _, s := range []rewordedStory{
+		{"an SMS fails after it was sent", 4, true},
+		{"outages are UNHEARD", 2, true},
+		{"a mailbox answers", 26, true},
+		{"an end overtakes its beginning", 17, false},
+		{"outages wait", waitSeeds + 7, false},
+		{"calls are missed", sleeperSeeds + 1, false},
+	} {
+		want := s.play(asWritten)
+		for name, change := range map[string]reword{"with nonsense": toNonsense, "without codes": dropCodes} {
+			if difference := firstOther(s.play(change), want); difference != "" {
+				t.Errorf("%s, %s: %s", s.about, name, difference)
 			}
-			if slices.Equal(s.play(dropBoth), want) {
-				t.Error("nothing in this story depends on a code; choose another seed")
-			}
-		})
+		}
+		noticed = noticed || !slices.Equal(s.play(dropBoth), want)
+	}
+	if !noticed {
+		t.Error("nothing in these stories depends on a code; choose other seeds")
 	}
 }
 

@@ -34,6 +34,7 @@ func TestActs(t *testing.T) {
 			r.Received = time.Unix(1e9+int64(i), 0)
 			next := r.record()
 			if letter == 'x' {
+				next.Marks[0].Closer = Closer{}
 				next.Marks[0].Reason = "its file inbound.d/tool was removed"
 			}
 			record = record.merged(next)

@@ -165,6 +165,17 @@ func (w *world) putRemark(r events.Remark) {
 	}
 }
 
+// nonsense replaces the texts of the deliveries and remarks that mailers store, so each test fails if its decision rests on their words.
+const nonsense = "gorble wump"
+
+func garbled(d events.Delivery) events.Delivery {
+	isReference := isChannel(d.Recipient) && d.Outcome == events.Sent && d.Code == "plain"
+	if !isReference {
+		d.Answer = nonsense
+	}
+	return d
+}
+
 func (w *world) record(d events.Delivery) {
 	w.tell(Delivered{Delivery: d})
 	if _, known := w.delivered[d.Notice]; !known && !w.noMajority {
@@ -252,7 +263,7 @@ func (n *node) perform(e Effect) Result {
 		w.enqueue(a.Notice)
 	case Record:
 		for _, d := range a.Deliveries {
-			w.record(d)
+			w.record(garbled(d))
 		}
 	}
 	if w.noMajority && needsMajority(e.Do) {
@@ -269,6 +280,7 @@ func (n *node) perform(e Effect) Result {
 	case GiveBack:
 		w.giveBack(a.Task, a.Delay)
 	case Remark:
+		a.Remark.Reason = nonsense
 		w.putRemark(a.Remark)
 	case Find:
 		w.find(a, &r)

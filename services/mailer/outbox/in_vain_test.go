@@ -36,7 +36,7 @@ func TestMailersAgreeWhetherAPhoneRangInVain(t *testing.T) {
 			w.down(www)
 			w.wait(minute)
 			if c.old {
-				w.dropInVain()
+				w.keepOnlyWords(c.words)
 				w.a.restart()
 				w.b.restart()
 			}
@@ -52,10 +52,12 @@ func TestMailersAgreeWhetherAPhoneRangInVain(t *testing.T) {
 	}
 }
 
-// dropInVain makes the log look as if an older mailer had written it.
-func (w *world) dropInVain() {
+// keepOnlyWords makes the log look as if an older mailer had written it.
+func (w *world) keepOnlyWords(answer string) {
 	for i, d := range w.deliveries {
 		d.InVain = ""
+		d.Code = ""
+		d.Answer = answer
 		w.deliveries[i] = d
 		w.delivered[d.Notice] = d
 	}

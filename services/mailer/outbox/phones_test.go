@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -13,7 +14,8 @@ const sms = "twilio/ann"
 // undeliver stores Twilio's verdict on the first SMS.
 func (w *world) undeliver() {
 	d := w.deliveries[slices.IndexFunc(w.deliveries, func(d events.Delivery) bool { return d.Recipient == sms })]
-	d.Outcome, d.Answer, d.Time = events.Failed, phone.Undelivered(30034, sms), w.now
+	d.Outcome, d.Time = events.Failed, w.now
+	delivery.SetAnswer(&d, delivery.AnswerUndelivered(30034, sms))
 	w.deliveries = append(w.deliveries, d)
 	w.tell(Delivered{Delivery: d})
 }

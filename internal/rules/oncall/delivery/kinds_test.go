@@ -10,7 +10,7 @@ import (
 )
 
 // Each delivery is of the kinds that its case lists, and of no other.
-func TestKinds(t *testing.T) {
+func TestKindsByOldWordsAndNonsense(t *testing.T) {
 	const (
 		mail, call, sms = "ann@example.com", "call/ann", "twilio/ann"
 		rangOut         = "nobody answered the call at 03:00:00 UTC"
@@ -48,8 +48,17 @@ func TestKinds(t *testing.T) {
 		"an SMS that failed later":   {down(sms, events.Failed, phone.NeverLeft), "TakesBack Undelivered"},
 		"an SMS that Twilio refused": {down(sms, events.Failed, "the number is refused"), ""},
 	} {
+		garbled := c.Delivery
+		SetAnswer(&garbled, Answer{CodeOf(&c.Delivery), "nonsense"})
+		SetInVain(&garbled, InVain(&c.Delivery))
+		if Heard(&garbled) != Heard(&c.Delivery) {
+			t.Errorf("%s: Heard rests on the words", name)
+		}
 		var got []string
 		for kind, is := range kinds {
+			if is(&garbled) != is(&c.Delivery) {
+				t.Errorf("%s: %s rests on the words", name, kind)
+			}
 			if is(&c.Delivery) {
 				got = append(got, kind)
 			}
