@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
-	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"

@@ -170,8 +170,8 @@ func TestWhatAMarkKeepsOfItsReport(t *testing.T) {
 		"it keeps its reason":            {Report{Action: Resolve, Reason: "why", format: exactFormat}, Mark{Reason: "why", Format: exactFormat}},
 		"but not before the upgrade":     {Report{Action: Resolve, Reason: "why"}, Mark{}},
 		"an acknowledgement has a name":  {Report{Action: Acknowledge, By: "ann"}, Mark{By: "ann"}},
-		"a close says who and why":       {Report{Action: Close, By: "ann", Reason: "a test"}, Mark{Reason: "closed by ann: a test"}},
-		"a close without either of them": {Report{Action: Close}, Mark{Reason: "closed by a person"}},
+		"a close says who and why":       {Report{Action: Close, By: "ann", Reason: "a test"}, Mark{Reason: "closed by ann: a test", Closer: Closer{"ann", "a test"}}},
+		"a close without either of them": {Report{Action: Close}, Mark{Reason: "closed by a person", Closer: Closer{By: "a person"}}},
 	} {
 		c.want.Action = c.report.Action
 		if got := c.report.record().Marks[0]; got != c.want {
