@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
@@ -46,7 +47,7 @@ func TestItself(t *testing.T) {
 		{
 			"it is missing for long", func(s *status) {
 				s.Copies = oneCopy()
-				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: copies.Kind, Text: "older", Since: *ago(time.Hour)}}}})
+				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: problem.KindCopies, Text: "older", Since: *ago(time.Hour)}}}})
 			}, false,
 			"NOT OK (2 of 2 nodes up, a is the scheduler)\n  COPIES  too few copies: 1 of 2 copies of OUTAGES are complete; the nodes are copying the data\n" +
 				"  hint:  wait; if it lasts, the logs of the nodes say why\nno node may fail (copies of the data: 1 of 2)\n",

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -77,10 +78,10 @@ func (m *Manager) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		s := m.wanted.Load()
 		if s != nil && m.o.Key() == nil {
-			m.o.Problems.Report("https: auto", events.Problem{
-				Kind: string(events.TroubleCertificate), Text: "https: auto needs a cluster key, to encrypt the private keys",
+			m.o.Problems.Report("https: auto", problem.New(problem.CertificateNeedsKey, events.Problem{
+				Text:   "https: auto needs a cluster key, to encrypt the private keys",
 				Remedy: "make cluster.key with dmonitor keygen (docs/operations/credentials.md)",
-			})
+			}))
 			s = nil
 		} else {
 			m.o.Problems.Resolve("https: auto")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -132,33 +133,38 @@ func (r *record) ordering(now time.Time) bool {
 
 // problem returns what is wrong with a name, if anything. This node has wanted it since a time.
 func (r *record) problem(name string, s *settings, wanted, now time.Time) (events.Problem, bool) {
-	p := events.Problem{Kind: string(events.TroubleCertificate), Since: wanted.Add(2 * orderTimeout)}
+	since := wanted.Add(2 * orderTimeout)
 	if r.PEM != "" {
-		p.Since = r.renewal().Add(r.life() / 24)
+		since = r.renewal().Add(r.life() / 24)
 	}
 	why := "no node has finished an order"
-	p.Remedy = "the nodes need a majority for that: see the other lines of dmonitor status, and the log"
+	remedy := "the nodes need a majority for that: see the other lines of dmonitor status, and the log"
 	if r.Authority == s.Authority && (r.Failures > 1 || !r.NotBefore.IsZero()) {
-		why, p.Since = r.Reason, r.Failing
-		p.Remedy = fmt.Sprintf("%s; the next attempt is at %s", r.Remedy, when(r.due(s)))
+		why = r.Reason
+		since = r.Failing
+		remedy = fmt.Sprintf("%s; the next attempt is at %s", r.Remedy, when(r.due(s)))
 		if r.NotBefore.IsZero() {
-			p.Remedy += ", or after an edit of cluster.yaml"
+			remedy += ", or after an edit of cluster.yaml"
 		}
-	} else if now.Before(p.Since) {
-		return p, false
+	} else if now.Before(since) {
+		return events.Problem{}, false
+	}
+	found := func(code problem.Code, what string) events.Problem {
+		return problem.New(code, events.Problem{Subject: name, Cause: why, Text: what + ": " + why, Remedy: remedy, Since: since})
 	}
 	// A new time makes it news, so the operators are notified again near the end, and at the end.
 	switch near := r.Until.Add(-r.life() / 12); {
 	case r.PEM == "":
-		p.Text = fmt.Sprintf("%s has no certificate: %s", name, why)
+		return found(problem.CertificateMissing, name+" has no certificate"), true
 	case now.After(r.Until):
-		p.Text, p.Since = fmt.Sprintf("the certificate for %s expired on %s: %s", name, when(r.Until), why), moment.Later(p.Since, r.Until)
+		since = moment.Later(since, r.Until)
+		return found(problem.CertificateExpired, fmt.Sprintf("the certificate for %s expired on %s", name, when(r.Until))), true
 	case now.After(near):
-		p.Text, p.Since = fmt.Sprintf("the certificate for %s expires soon, on %s: %s", name, when(r.Until), why), moment.Later(p.Since, near)
+		since = moment.Later(since, near)
+		return found(problem.CertificateExpires, fmt.Sprintf("the certificate for %s expires soon, on %s", name, when(r.Until))), true
 	default:
-		p.Text = fmt.Sprintf("the certificate for %s can't be renewed, and expires on %s: %s", name, when(r.Until), why)
+		return found(problem.CertificateUnrenewed, fmt.Sprintf("the certificate for %s can't be renewed, and expires on %s", name, when(r.Until))), true
 	}
-	return p, true
 }
 
 func when(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -182,10 +183,11 @@ func Behind(inForce []events.Contribution, nodes []Node) map[string]events.Probl
 			}
 		}
 		if len(names) > 0 {
-			all[n.Name] = events.Problem{
-				Kind: "upgrade", Node: n.Name, Urgent: true, Remedy: "upgrade " + n.Name + ", or stop it",
+			all[n.Name] = problem.New(problem.NodeLacksFeatures, events.Problem{
+				Subject: n.Name, Cause: strings.Join(names, ", "),
+				Node: n.Name, Urgent: true, Remedy: "upgrade " + n.Name + ", or stop it",
 				Text: fmt.Sprintf("%s runs an older dmonitor, which lacks features that are in use: %s", n.Name, strings.Join(names, ", ")),
-			}
+			})
 		}
 	}
 	return all

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -172,10 +173,11 @@ func withoutNet(nodes []Node) map[string]events.Problem {
 		if n.Prober || n.Format >= reach.NetFormat {
 			continue
 		}
-		all[n.Name] = events.Problem{
-			Kind: "upgrade", Node: n.Name, Remedy: "upgrade " + n.Name + "; if it is gone for good: dmonitor nodes forget " + n.Name,
+		all[n.Name] = problem.New(problem.SafetyNetWaits, events.Problem{
+			Subject: n.Name,
+			Node:    n.Name, Remedy: "upgrade " + n.Name + "; if it is gone for good: dmonitor nodes forget " + n.Name,
 			Text: "until " + n.Name + " is upgraded, an outage without recipients doesn't go to the operators, and dmonitor doesn't notice one that reaches nobody",
-		}
+		})
 	}
 	return all
 }

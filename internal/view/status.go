@@ -51,12 +51,13 @@ type Status struct {
 	MoreBlind int                           `json:"-"` // checks that are blind and not in Blind
 	Behind    map[events.Check]events.Check `json:"-"` // outages that follow from another one, which is the value
 
-	unread     error           // why Failed may be incomplete
-	madeUp     map[string]bool // the notices in Failed that are missed calls, and no problem
-	recipients []channelRecipient
-	histories  []store.History // only while the cluster key is being changed
-	lists      listKeys        // likewise
-	ring       *key.Ring       // this host's cluster key; nil: unknown
+	majorityLost bool            // Trouble may also mean that only this node is cut off from the leader
+	unread       error           // why Failed may be incomplete
+	madeUp       map[string]bool // the notices in Failed that are missed calls, and no problem
+	recipients   []channelRecipient
+	histories    []store.History // only while the cluster key is being changed
+	lists        listKeys        // likewise
+	ring         *key.Ring       // this host's cluster key; nil: unknown
 }
 
 // Facts is what the state of the checks is computed from.

@@ -71,11 +71,11 @@ func (s *Status) silentMembers() (names []string) {
 }
 
 func (s *Status) awayOnce(now time.Time) []Finding {
-	all, silent := s.findAway(now), s.silentMembers()
+	silent := s.silentMembers()
 	if s.Trouble == "" && len(silent) < 2 {
-		return all
+		return s.findAway(now)
 	}
-	untrusted := slices.DeleteFunc(all, func(f Finding) bool { return f.Remedy == awayRemedy })
+	untrusted := s.awayAmong(slices.DeleteFunc(slices.Clone(s.Members.Nodes), func(n Node) bool { return n.Untrusted == "" }))
 	if s.Trouble != "" { // troublesOnce names them.
 		return untrusted
 	}

@@ -3,8 +3,8 @@ package view
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 )
 
@@ -12,8 +12,7 @@ import (
 // which are urgent.
 func (s *Status) findFileConflicts() (found []Finding) {
 	all := slices.DeleteFunc(slices.Clone(s.FileConflicts), func(c change.Conflict) bool {
-		return strings.HasPrefix(c.File, "secrets.d/") &&
-			slices.ContainsFunc(s.Problems, func(p NodeProblem) bool { return strings.HasPrefix(p.Text, c.File+": the secret ") })
+		return slices.ContainsFunc(s.Problems, func(p NodeProblem) bool { return problem.IsSecretConflict(p.Problem, c.File) })
 	})
 	for _, c := range all[:min(len(all), mostAlike)] {
 		found = append(found, Finding{What: "CONFLICT", Text: c.File + ": " + c.Text(), Remedy: c.Remedy(), Later: true})

@@ -4,14 +4,14 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/view/copies"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 )
 
 // findCopies reports the copies that are missing now. The arbiters know since when.
 func (s *Status) findCopies(now time.Time) []Finding {
 	since := now
 	for _, p := range s.Problems {
-		if p.Kind == copies.Kind {
+		if p.Kind == problem.KindCopies {
 			since = moment.Earlier(since, p.Since)
 		}
 	}

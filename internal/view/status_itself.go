@@ -106,8 +106,10 @@ func nameAndAddress(name, address string) string {
 
 // findAway lists the members that don't answer. If the log of troubles has one's absence, it is listed only with a reason that the log
 // doesn't know: another cluster key.
-func (s *Status) findAway(time.Time) (found []Finding) {
-	for _, r := range s.Members.Nodes {
+func (s *Status) findAway(time.Time) []Finding { return s.awayAmong(s.Members.Nodes) }
+
+func (s *Status) awayAmong(members []Node) (found []Finding) {
+	for _, r := range members {
 		if r.Up || s.hasTrouble(r.Node) && r.Untrusted == "" {
 			continue
 		}

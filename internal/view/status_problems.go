@@ -7,8 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/expiry"
-	"github.com/dmonitor/dmonitor/internal/view/copies"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -27,7 +26,7 @@ func ProblemsOf(answers []events.Health) []NodeProblem {
 	all := []NodeProblem{}
 	for _, h := range answers {
 		for _, p := range h.Problems {
-			same := func(o NodeProblem) bool { return o.Problem.Node == p.Node && o.Text == p.Text }
+			same := func(o NodeProblem) bool { return o.Problem.Node == p.Node && problem.Same(o.Problem, p) }
 			if p.Node == "" || !slices.ContainsFunc(all, same) { // Several nodes may report it about another one.
 				all = append(all, NodeProblem{cmp.Or(p.Node, h.Node), p})
 			}
@@ -70,7 +69,7 @@ func (s *Status) findProblems(time.Time) (found []Finding) {
 // saidElsewhere reports whether a line of another kind has a node's problem.
 func (s *Status) saidElsewhere(p NodeProblem) bool {
 	switch p.Kind {
-	case copies.Kind: // findCopies has newer facts.
+	case problem.KindCopies: // findCopies has newer facts.
 		return s.Copies != nil
 	case events.ProblemOverload: // findOverload says it, with the number of checks.
 		return slices.ContainsFunc(s.Overload, func(o events.DroppedRuns) bool { return o.Node == p.Node })
@@ -81,7 +80,7 @@ func (s *Status) saidElsewhere(p NodeProblem) bool {
 
 func problemFinding(nodes string, p events.Problem) Finding {
 	f := Finding{What: strings.ToUpper(p.Kind), Text: nodes + "  " + strings.TrimRight(p.Text, "."), Remedy: p.Remedy, Later: !p.Urgent}
-	if p.Kind != expiry.KindExpiry { // Its text has the date that matters.
+	if p.Kind != problem.KindExpiry { // Its text has the date that matters.
 		f.Text += ", since " + Moment(p.Since)
 	}
 	return f

@@ -88,7 +88,7 @@ func (s *Status) addAcknowledgements(ctx context.Context, b *bus.Bus) {
 	for _, o := range s.Down {
 		if by := events.AcknowledgedBy(o.Outage, about[o.Outage]); by != nil {
 			s.Acknowledged = append(s.Acknowledged, *by)
-		} else if r := cover.Waiting(o.Outage, about[o.Outage]); r != nil && s.Trouble != NoMajority {
+		} else if r := cover.Waiting(o.Outage, about[o.Outage]); r != nil && !s.majorityLost {
 			s.Waits = append(s.Waits, Wait{Outage: o.Outage, Check: o.Check, Until: r.Until, Reason: r.Reason})
 		}
 	}

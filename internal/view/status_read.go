@@ -53,7 +53,8 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	s.Scheduler, s.Pending, s.Waiting, s.Failed = q.scheduler, q.pending, q.waiting, list(q.failed)
 	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
 		s.Trouble = NoMajority
-		if len(f.Members.Links.Hidden) > 0 {
+		s.majorityLost = len(f.Members.Links.Hidden) == 0
+		if !s.majorityLost {
 			s.Trouble = board.NoLeaderHere
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -225,21 +226,25 @@ func (j *clockJudge) sure() bool { return j.confirmed() && !j.disputed }
 
 // problem returns what the member's own past says against its clock; nil if that is nothing, or only a leap.
 func (j *clockJudge) problem() *events.Problem {
-	p := &events.Problem{Kind: clockKind, Remedy: "synchronise the clock with NTP; timedatectl shows whether it is synchronised"}
+	remedy := "synchronise the clock with NTP; timedatectl shows whether it is synchronised"
 	shows, earlier := j.wall.UTC().Format(time.DateOnly), events.Span(j.behind.Round(time.Second))
 	switch j.doubt {
 	case clockBehind:
-		p.Text = fmt.Sprintf("this node's clock shows %s, and is at least %s behind, so the times of outages are estimates, and silences, "+
-			"maintenance and escalations can apply at the wrong time", shows, earlier)
 		if !j.wall.Before(moment.Earliest) {
-			p.Remedy += ". If the clock is right, and was ahead before, restart dmonitor"
+			remedy += ". If the clock is right, and was ahead before, restart dmonitor"
 		}
+		return new(problem.New(problem.ClockBehind, events.Problem{
+			Cause: problem.Facts(shows, earlier), Remedy: remedy,
+			Text: fmt.Sprintf("this node's clock shows %s, and is at least %s behind, so the times of outages are estimates, and silences, "+
+				"maintenance and escalations can apply at the wrong time", shows, earlier),
+		}))
 	case clockSetBack:
-		p.Text = fmt.Sprintf("this node's clock shows %s, which is %s earlier than when dmonitor last ran here; either it is behind now, "+
-			"or it was ahead then", shows, earlier)
-		p.Remedy += ". If the clock is right, this message goes away within " + events.Span(setBackShown)
+		return new(problem.New(problem.ClockSetBack, events.Problem{
+			Cause: problem.Facts(shows, earlier), Remedy: remedy + ". If the clock is right, this message goes away within " + events.Span(setBackShown),
+			Text: fmt.Sprintf("this node's clock shows %s, which is %s earlier than when dmonitor last ran here; either it is behind now, "+
+				"or it was ahead then", shows, earlier),
+		}))
 	default:
 		return nil
 	}
-	return p
 }

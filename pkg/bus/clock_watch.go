@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
@@ -109,7 +110,7 @@ func (m *member) checkClock() {
 		p = new(*p)
 		p.Since = m.o.Clock.Now().Add(-time.Since(m.clock.reported)).Round(0)
 	}
-	m.report(map[string]*events.Problem{clockKind: p})
+	m.report(map[string]*events.Problem{problem.KindClock: p})
 	if !j.reached.Equal(m.clock.stored) {
 		m.clock.stored = j.reached
 		if err := storeLeap(filepath.Join(m.o.Data, leapFile), j.reached); err != nil {

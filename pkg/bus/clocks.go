@@ -9,14 +9,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // clockSlack is by how much the clocks of two members may differ.
 const clockSlack = moment.Slack
-
-// clockKind is the kind of a problem with the clock.
-const clockKind = "clock"
 
 // A Clock is this node's clock, corrected by those of the other members if they agree that it is wrong. If the machine's clock is earlier than
 // when the member last ran, and no other member knows better, a Clock goes on from that time. Without either, and if it is nil, it is the
@@ -131,10 +129,11 @@ func clockProblem(me string, reports []memberReport) (p *events.Problem, known b
 	if offset < 0 {
 		side = "behind"
 	}
-	return &events.Problem{
-		Kind: clockKind,
+	distance := events.Span(offset.Abs().Round(time.Second))
+	return new(problem.New(problem.ClockDiffers, events.Problem{
+		Cause: problem.Facts(distance, side, names),
 		Text: fmt.Sprintf("this node's clock is %s %s %s, so silences, maintenance and escalations can apply at the wrong time",
-			events.Span(offset.Abs().Round(time.Second)), side, strings.Join(names, ", ")),
+			distance, side, strings.Join(names, ", ")),
 		Remedy: "synchronise the clocks of all nodes with NTP; timedatectl shows whether a clock is synchronised",
-	}, true
+	})), true
 }

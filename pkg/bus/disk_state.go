@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -58,12 +59,13 @@ type diskState struct {
 func (d *diskState) see(s diskSeen, now time.Time) (reopen bool) {
 	d.fault, d.silent = d.faultOf(s), nil
 	if d.fault == nil && s.silent >= unanswered {
-		d.silent = &events.Problem{
-			Kind: "disk", Urgent: true,
-			Text: fmt.Sprintf("the log has answered no write for %v, although it has a leader: outages can't be stored", s.silent.Round(time.Second)),
+		d.silent = new(problem.New(problem.WritesUnanswered, events.Problem{
+			Cause:  s.silent.Round(time.Second).String(),
+			Urgent: true,
+			Text:   fmt.Sprintf("the log has answered no write for %v, although it has a leader: outages can't be stored", s.silent.Round(time.Second)),
 			Remedy: "look for a slow or full disk under the data folder of each node (DMONITOR_DATA); " +
 				"if there is none, restart dmonitor there, one node after the other",
-		}
+		}))
 	}
 	d.seeSpace(s)
 	broken := s.store != nil || d.silent != nil && !s.clustered
@@ -83,7 +85,6 @@ func (d *diskState) see(s diskSeen, now time.Time) (reopen bool) {
 
 // faultOf returns why this member can't store anything; nil if it can.
 func (d *diskState) faultOf(s diskSeen) *events.Problem {
-	p := events.Problem{Kind: "disk", Urgent: true}
 	room := ""
 	if s.counted {
 		room = " (" + s.space.String() + ")"
@@ -94,22 +95,30 @@ func (d *diskState) faultOf(s diskSeen) *events.Problem {
 	}
 	switch {
 	case s.probe == nil && s.probing >= diskHangs:
-		p.Text = fmt.Sprintf("the disk under the data folder %s hangs: writing a small file takes longer than %v", d.dir, s.probing.Round(time.Second))
-		p.Remedy = "check the disk (dmesg, iostat); dmonitor goes on by itself when it can write again"
+		return d.newFault(problem.DiskHangs, s.probing.Round(time.Second).String(),
+			fmt.Sprintf("the disk under the data folder %s hangs: writing a small file takes longer than %v", d.dir, s.probing.Round(time.Second)),
+			"check the disk (dmesg, iostat); dmonitor goes on by itself when it can write again")
 	case why == nil:
 		return nil
 	case isFull(why):
-		p.Text = fmt.Sprintf("the disk under the data folder %s is full%s", d.dir, room)
-		p.Remedy = "free space there; dmonitor goes on by itself"
+		return d.newFault(problem.DiskFull, strings.TrimSpace(room),
+			fmt.Sprintf("the disk under the data folder %s is full%s", d.dir, room),
+			"free space there; dmonitor goes on by itself")
 	case isReadOnly(why):
-		p.Text = fmt.Sprintf("the data folder %s can't be written: its file system is read-only", d.dir)
-		p.Remedy = "check the disk (dmesg), and mount it writable again; dmonitor goes on by itself"
+		return d.newFault(problem.DiskReadOnly, "",
+			fmt.Sprintf("the data folder %s can't be written: its file system is read-only", d.dir),
+			"check the disk (dmesg), and mount it writable again; dmonitor goes on by itself")
 	default:
-		p.Text = fmt.Sprintf("the data folder %s can't be written%s: %v", d.dir, room, why)
-		p.Remedy = "check the disk (dmesg), and the folder's owner and mode; dmonitor goes on by itself when it can write again"
+		return d.newFault(problem.DiskUnwritable, why.Error()+room,
+			fmt.Sprintf("the data folder %s can't be written%s: %v", d.dir, room, why),
+			"check the disk (dmesg), and the folder's owner and mode; dmonitor goes on by itself when it can write again")
 	}
-	p.Text += ". Outages can't be stored on this node"
-	return &p
+}
+
+func (d *diskState) newFault(code problem.Code, cause, text, remedy string) *events.Problem {
+	return new(problem.New(code, events.Problem{
+		Subject: d.dir, Cause: cause, Urgent: true, Text: text + ". Outages can't be stored on this node", Remedy: remedy,
+	}))
 }
 
 // The embedded server passes on only the text of an error.
@@ -137,11 +146,11 @@ func (d *diskState) seeSpace(s diskSeen) {
 		d.low = nil
 		return
 	}
-	d.low = &events.Problem{
-		Kind:   "disk",
+	d.low = new(problem.New(problem.DiskLow, events.Problem{
+		Subject: d.dir, Cause: s.space.String(),
 		Text:   fmt.Sprintf("the disk under the data folder %s is almost full (%s)", d.dir, s.space),
 		Remedy: "free space there before it is full: then this node can't store outages any more",
-	}
+	}))
 }
 
 // problems returns what is wrong now, by key.

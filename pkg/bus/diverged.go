@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -117,10 +118,11 @@ func divergedProblem(me string, streams []string) *events.Problem {
 	if len(streams) == 0 {
 		return nil
 	}
-	return &events.Problem{
-		Kind: "history", Urgent: true,
+	return new(problem.New(problem.HistoryDiverged, events.Problem{
+		Subject: me, Cause: strings.Join(streams, ", "),
+		Urgent: true,
 		Text: fmt.Sprintf("this node's copy of the history differs from that of the others (%s), so outages and notifications can get lost; "+
 			"that happens when a node is set back to an old snapshot of its disk", strings.Join(streams, ", ")),
 		Remedy: "with all nodes up, run: dmonitor nodes repair " + me,
-	}
+	}))
 }

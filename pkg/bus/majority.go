@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,7 +33,7 @@ func (b *Bus) logLeads(ctx context.Context) error {
 	s, err := b.findStream(ctx, events.StreamOutages)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return errors.New("the log of outages has no leader that answers")
+		return fmt.Errorf("%w that answers", problem.ErrNoLeader)
 	case err != nil:
 		return fmt.Errorf("the log of outages: %w", err)
 	}
@@ -45,7 +46,7 @@ func leads(c *jetstream.ClusterInfo) error {
 		return nil // standalone
 	}
 	if c.Leader == "" {
-		return errors.New("the log of outages has no leader")
+		return problem.ErrNoLeader
 	}
 	here := 1
 	for _, r := range c.Replicas {

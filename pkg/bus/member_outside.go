@@ -41,20 +41,26 @@ func (s standing) problem() *events.Problem {
 			accepted = true
 		}
 	}
-	p := &events.Problem{Kind: problem.KindJoin, Urgent: true}
 	switch {
-	case len(s.unlistedBy) > 0:
-		p.Urgent = false // That lasts for a while whenever people add or remove a node.
-		p.Text = "this node is not in the nodes.txt (or DMONITOR_NODES) of " + strings.Join(s.unlistedBy, ", ") + ", so they don't count it as one of them"
-		p.Remedy = "add it on every node, or stop dmonitor on this node"
+	case len(s.unlistedBy) > 0: // It isn't urgent, because it lasts for a while whenever people add or remove a node.
+		return new(problem.New(problem.NodeUnlisted, events.Problem{
+			Cause:  strings.Join(s.unlistedBy, ", "),
+			Text:   "this node is not in the nodes.txt (or DMONITOR_NODES) of " + strings.Join(s.unlistedBy, ", ") + ", so they don't count it as one of them",
+			Remedy: "add it on every node, or stop dmonitor on this node",
+		}))
 	case len(refusing) > 0 && (s.firstStart || !accepted):
-		p.Text = "this node can't join " + strings.Join(refusing, ", ")
-		p.Remedy = "copy the same cluster.key to every node"
+		return new(problem.New(problem.JoinRefused, events.Problem{
+			Cause: strings.Join(refusing, ", "), Urgent: true,
+			Text:   "this node can't join " + strings.Join(refusing, ", "),
+			Remedy: "copy the same cluster.key to every node",
+		}))
 	case len(silent) > 0 && s.firstStart:
-		p.Text = "this node hasn't joined the nodes in nodes.txt: no answer from " + strings.Join(silent, ", ")
-		p.Remedy = "start dmonitor there, with the same nodes.txt and cluster.key, and open that port in the firewalls"
+		return new(problem.New(problem.JoinUnanswered, events.Problem{
+			Cause: strings.Join(silent, ", "), Urgent: true,
+			Text:   "this node hasn't joined the nodes in nodes.txt: no answer from " + strings.Join(silent, ", "),
+			Remedy: "start dmonitor there, with the same nodes.txt and cluster.key, and open that port in the firewalls",
+		}))
 	default:
 		return nil
 	}
-	return p
 }

@@ -2,6 +2,7 @@ package bus
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -178,6 +180,9 @@ func TestLeads(t *testing.T) {
 		{"two of five", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{here, silent, off, silent}}, "2 of 5 copies"},
 	} {
 		err := leads(tc.info)
+		if isLeaderless := tc.info != nil && tc.info.Leader == ""; errors.Is(err, problem.ErrNoLeader) != isLeaderless {
+			t.Errorf("%s: %v, but leaderless: %t", tc.what, err, isLeaderless)
+		}
 		if tc.why == "" && err != nil || tc.why != "" && (err == nil || !strings.Contains(err.Error(), tc.why)) {
 			t.Errorf("%s: %v, want %q", tc.what, err, tc.why)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -189,9 +190,10 @@ func shortenedProblem(streams []string, obstacle error) *events.Problem {
 	if obstacle != nil {
 		remedy = "the node gets a new copy by itself when that is safe: " + obstacle.Error()
 	}
-	return &events.Problem{
-		Kind: "history", Remedy: remedy,
+	return new(problem.New(problem.HistoryShortened, events.Problem{
+		Cause:  problem.Facts(streams, obstacle),
+		Remedy: remedy,
 		Text: fmt.Sprintf("this node's copy of the history has lost its beginning (%s), so other nodes answer in its place; "+
 			"that happens after a start with a clock that was far ahead", strings.Join(streams, ", ")),
-	}
+	}))
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -158,11 +159,8 @@ func (c *pageCert) describe(err error, now time.Time) string {
 	return ""
 }
 
-// certProblem is the key of the problem, and pageProblem its kind.
-const (
-	certProblem = "page certificate"
-	pageProblem = "page"
-)
+// certProblem is the key of the problem.
+const certProblem = "page certificate"
 
 func (c *pageCert) report(found string) {
 	lasts := found == c.found || !c.looked
@@ -174,6 +172,9 @@ func (c *pageCert) report(found string) {
 	case lasts && found != c.reported:
 		c.reported = found
 		c.log.Error().Msg(found)
-		c.problems.Report(certProblem, events.Problem{Kind: pageProblem, Text: found, Remedy: "dmonitor reads the files again by itself; a changed setting needs a restart"})
+		c.problems.Report(certProblem, problem.New(problem.PageCertificateInvalid, events.Problem{
+			Cause: found,
+			Text:  found, Remedy: "dmonitor reads the files again by itself; a changed setting needs a restart",
+		}))
 	}
 }

@@ -115,7 +115,8 @@ func failsReady(p events.Problem) bool { return p.Urgent && p.Kind != events.Pro
 // node, or they leave checks unwatched, outages unheard, their times in doubt, or subscribers without mail.
 func isListed(p events.Problem) bool {
 	listed := []string{
-		pageProblem, string(events.TroubleCertificate), "copies", "clock", "key", problem.KindJoin, events.ProblemOverload, events.ProblemUnheard, "subscribers",
+		problem.KindPage, problem.KindCertificate, problem.KindCopies, problem.KindClock, problem.KindKey, problem.KindJoin,
+		problem.KindOverload, problem.KindUnheard, problem.KindSubscribers,
 	}
 	return slices.Contains(listed, p.Kind) && !failsReady(p)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -157,9 +158,10 @@ func (h *heartbeat) fail(why error) {
 	what := "can't send a heartbeat to " + h.to + " (" + h.setting + ")"
 	h.logChange(zerolog.WarnLevel, what+", which may raise an alarm; retrying", why)
 	if h.failed >= beatPatience {
-		h.problems.Report(beatProblem, events.Problem{
-			Kind: "config", Text: what + ": " + why.Error(), Remedy: "Check the address, and that this node reaches the service",
-		})
+		h.problems.Report(beatProblem, problem.New(problem.HeartbeatFails, events.Problem{
+			Subject: h.to, Cause: problem.Facts(h.setting, why),
+			Text: what + ": " + why.Error(), Remedy: "Check the address, and that this node reaches the service",
+		}))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -80,10 +81,11 @@ func (p *Process) keepPort(ctx context.Context, addr, key string, serve func(net
 		if err != nil && !warned && ctx.Err() == nil {
 			warned = true
 			p.Log.Warn().Err(err).Msg("https: auto can't use its port. Retrying")
-			p.Problems.Report(key, events.Problem{
-				Kind: pageProblem, Text: "https: auto can't use its port: " + err.Error(),
+			p.Problems.Report(key, problem.New(problem.SecurePortUnusable, events.Problem{
+				Subject: key, Cause: err.Error(),
+				Text:   "https: auto can't use its port: " + err.Error(),
 				Remedy: "free the port, or set " + key + " in cluster.yaml; ports below 1024 need CAP_NET_BIND_SERVICE, which the package's unit has",
-			})
+			}))
 		}
 		select {
 		case <-ctx.Done():

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -201,13 +202,14 @@ func (p *Process) watchKey(ctx context.Context) error {
 }
 
 // reportKey reports a problem of the key file until it is repaired. The process works meanwhile, but its next start would fail.
-func (p *Process) reportKey(problem string) {
-	if problem == "" {
+func (p *Process) reportKey(why string) {
+	if why == "" {
 		p.Problems.Resolve(KeyFile)
 		return
 	}
-	p.Problems.Report(KeyFile, events.Problem{
-		Kind: "key", Text: "this node can't use its key file: " + problem,
+	p.Problems.Report(KeyFile, problem.New(problem.KeyUnusable, events.Problem{
+		Cause:  why,
+		Text:   "this node can't use its key file: " + why,
 		Remedy: "before the next restart, copy cluster.key from another node, owned by the user that dmonitor runs as, with mode 0600",
-	})
+	}))
 }

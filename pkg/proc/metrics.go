@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -129,9 +130,10 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 		if err != nil && !warned {
 			warned = true
 			p.Log.Warn().Err(err).Msg("can't serve the page and the metrics: " + remedyHTTP(err))
-			p.Problems.Report(listenKey, events.Problem{
-				Kind: pageProblem, Text: "this node can't serve the web page and the metrics: " + err.Error(), Remedy: remedyHTTP(err),
-			})
+			p.Problems.Report(listenKey, problem.New(problem.PagePortUnusable, events.Problem{
+				Cause: err.Error(),
+				Text:  "this node can't serve the web page and the metrics: " + err.Error(), Remedy: remedyHTTP(err),
+			}))
 		}
 		select {
 		case <-ctx.Done():

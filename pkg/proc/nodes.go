@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -150,16 +151,17 @@ func (p *Process) watchNodes(ctx context.Context) error {
 }
 
 // reportNodes reports a problem of nodes.txt until it is repaired.
-func (p *Process) reportNodes(problem string) {
-	if problem == "" {
+func (p *Process) reportNodes(why string) {
+	if why == "" {
 		p.Problems.Resolve(confdir.NodesFile)
 		return
 	}
-	p.Problems.Report(confdir.NodesFile, events.Problem{
-		Kind: "config", Text: problem + "; the previous list of nodes stays in force",
+	p.Problems.Report(confdir.NodesFile, problem.New(problem.NodesUnreadable, events.Problem{
+		Cause: why,
+		Text:  why + "; the previous list of nodes stays in force",
 		Remedy: "is the disk mounted? If so, copy the file from another node. To take this node out of the cluster, remove the file, and leave " +
 			"another one in the folder, such as .empty",
-	})
+	}))
 }
 
 // setNodes gives the bus another list of members, or returns a modeError if that needs a new start.

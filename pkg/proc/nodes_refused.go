@@ -24,16 +24,20 @@ func (p *Process) reportRefused(err error) {
 // refusalOfNodes describes the error of the bus. For a node that stays alone it is urgent, because no other node confirms what it sees.
 func refusalOfNodes(err error, alone bool, keyPath string) events.Problem {
 	const staysAlone = "this node can't join the nodes in " + confdir.NodesFile + ", and goes on alone: "
-	found := events.Problem{Kind: problem.KindJoin, Urgent: alone, Remedy: "remove that cause, and restart dmonitor"}
+	const restart = "remove that cause, and restart dmonitor"
 	switch {
 	case !alone:
-		found.Text = fmt.Sprintf("this node can't apply the change of %s, and keeps its previous list: %v", confdir.NodesFile, err)
+		return problem.New(problem.NodesNotApplied, events.Problem{
+			Cause: err.Error(), Remedy: restart,
+			Text: fmt.Sprintf("this node can't apply the change of %s, and keeps its previous list: %v", confdir.NodesFile, err),
+		})
 	case errors.Is(err, bus.ErrNoKey):
-		found.Text = staysAlone + "it has no cluster key"
-		found.Remedy = "copy cluster.key from another node to " + keyPath + ", owned by the user that dmonitor runs as, with mode 0600; " +
-			"only if no node has one, make it with dmonitor keygen. The node then joins by itself"
+		return problem.New(problem.JoinWithoutKey, events.Problem{
+			Subject: keyPath, Urgent: true, Text: staysAlone + "it has no cluster key",
+			Remedy: "copy cluster.key from another node to " + keyPath + ", owned by the user that dmonitor runs as, with mode 0600; " +
+				"only if no node has one, make it with dmonitor keygen. The node then joins by itself",
+		})
 	default:
-		found.Text = staysAlone + err.Error()
+		return problem.New(problem.JoinFailed, events.Problem{Cause: err.Error(), Urgent: true, Text: staysAlone + err.Error(), Remedy: restart})
 	}
-	return found
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -24,7 +25,10 @@ func (e *Env) reportMistakes(problems *Problems, log zerolog.Logger) {
 	for _, err := range e.pageMistakes {
 		text := err.Error() + "; dmonitor ignores this setting"
 		log.Error().Msg(text)
-		problems.Report(err.Error(), events.Problem{Kind: "config", Text: text, Remedy: "correct the setting and restart dmonitor"})
+		problems.Report(err.Error(), problem.New(problem.SettingIgnored, events.Problem{
+			Cause: err.Error(),
+			Text:  text, Remedy: "correct the setting and restart dmonitor",
+		}))
 	}
 }
 

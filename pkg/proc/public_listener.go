@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -67,9 +68,10 @@ func (p *Process) servePublic(ctx context.Context, address string, cert *pageCer
 		if err != nil && !warned && ctx.Err() == nil {
 			warned = true
 			p.Log.Warn().Err(err).Msg("can't receive beats on " + setting + ". Retrying")
-			p.Problems.Report(key, events.Problem{
-				Kind: "beats", Text: "this node can't receive beats: " + err.Error(), Remedy: "free the address, or change " + setting,
-			})
+			p.Problems.Report(key, problem.New(problem.BeatPortUnusable, events.Problem{
+				Subject: setting, Cause: err.Error(),
+				Text: "this node can't receive beats: " + err.Error(), Remedy: "free the address, or change " + setting,
+			}))
 		}
 		select {
 		case <-ctx.Done():

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -41,10 +42,11 @@ func (p *Process) watchServices(ctx context.Context, parts []Part) {
 		for _, service := range lacks {
 			isMissing := runsNowhere(service, all)
 			if isMissing && wasMissing[service] {
-				p.Problems.Report("no "+service, events.Problem{
-					Kind: "service", Urgent: true, Text: "no " + service + " runs, so nobody is notified of outages",
+				p.Problems.Report("no "+service, problem.New(problem.ServiceMissing, events.Problem{
+					Subject: service,
+					Urgent:  true, Text: "no " + service + " runs, so nobody is notified of outages",
 					Remedy: "start dmonitor-" + service + "; if it runs, its log says why it can't reach the bus",
-				})
+				}))
 			} else {
 				p.Problems.Resolve("no " + service)
 			}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -68,10 +69,13 @@ func (k *Keeper) readAlerts(d *door, b *beat.Beat, body []byte) {
 	if len(ordinary) > 0 {
 		k.locked(func() {
 			k.alerted[d.check] = k.now()
-			k.report("alerts "+d.check.String(),
-				fmt.Sprintf("%s got the alert %q from Alertmanager, and nobody is notified of it: a heartbeat check takes an alert for a sign of life",
-					d.check, events.Excerpt(ordinary[0].Labels["alertname"])),
-				"send ordinary alerts to a file in inbound.d (dmonitor inbound); if this one always fires, give it the label severity: none")
+			name := events.Excerpt(ordinary[0].Labels["alertname"])
+			k.report("alerts "+d.check.String(), problem.New(problem.AlertAsBeat, events.Problem{
+				Subject: d.check.String(), Cause: name,
+				Text: fmt.Sprintf("%s got the alert %q from Alertmanager, and nobody is notified of it: a heartbeat check takes an alert for a sign of life",
+					d.check, name),
+				Remedy: "send ordinary alerts to a file in inbound.d (dmonitor inbound); if this one always fires, give it the label severity: none",
+			}))
 		})
 	}
 }
@@ -81,7 +85,7 @@ func (k *Keeper) expireAlerts(s *setup) {
 	maps.DeleteFunc(k.alerted, func(c events.Check, at time.Time) bool {
 		over := !beat.Is(s.catalog.Checks[c].Run) || k.now().Sub(at) > alertShownFor
 		if over {
-			k.o.Problems.Resolve(problemKind + " alerts " + c.String())
+			k.o.Problems.Resolve(problem.KindBeats + " alerts " + c.String())
 		}
 		return over
 	})

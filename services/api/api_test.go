@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -106,7 +107,7 @@ func TestTheHintForAMissingPingNamesACommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	k.read(c)
-	if p, _ := reported.Load(problemKind + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
+	if p, _ := reported.Load(problem.KindBeats + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
 		t.Errorf("reported: %v", p)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -19,8 +20,6 @@ const (
 	beatEvery = 100 * time.Millisecond
 	beatBurst = 50
 )
-
-const problemKind = "beats"
 
 // setup is what follows from one configuration.
 type setup struct {
@@ -130,13 +129,18 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 	checks = slices.DeleteFunc(checks, func(c beat.Configured) bool { return s.unusable[c.Check] != "" })
 	switch {
 	case lacking == nil:
-		k.o.Problems.Resolve(problemKind + " secret")
+		k.o.Problems.Resolve(problem.KindBeats + " secret")
 	case !exists:
-		k.report("secret", "cron jobs can't report, because secrets.d/ping is missing",
-			"to create it, or to get a lost one back, run as root on a node: dmonitor checks "+firstNeedingPing(c).String())
+		k.report("secret", problem.New(problem.BeatSecretMissing, events.Problem{
+			Text:   "cron jobs can't report, because secrets.d/ping is missing",
+			Remedy: "to create it, or to get a lost one back, run as root on a node: dmonitor checks " + firstNeedingPing(c).String(),
+		}))
 	default:
-		k.report("secret", "this node can't receive the beats of heartbeat checks without an id: "+lacking.Error(),
-			"secrets.d/ping needs a random line, such as that of: openssl rand -hex 32")
+		k.report("secret", problem.New(problem.BeatSecretUnusable, events.Problem{
+			Cause:  lacking.Error(),
+			Text:   "this node can't receive the beats of heartbeat checks without an id: " + lacking.Error(),
+			Remedy: "secrets.d/ping needs a random line, such as that of: openssl rand -hex 32",
+		}))
 	}
 	return s, checks
 }
@@ -160,6 +164,6 @@ func (k *Keeper) secret(c events.Catalog) ([]byte, error) {
 	return []byte(value.Reveal()), beat.ValidateSecret(value)
 }
 
-func (k *Keeper) report(key, text, remedy string) {
-	k.o.Problems.Report(problemKind+" "+key, events.Problem{Kind: problemKind, Text: text, Remedy: remedy})
+func (k *Keeper) report(key string, p events.Problem) {
+	k.o.Problems.Report(problem.KindBeats+" "+key, p)
 }

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -133,9 +134,11 @@ func (k *Keeper) write(ctx context.Context, j *store.Journal) {
 		switch {
 		case err != nil:
 			k.locked(func() { k.book.Tick(false, k.now()) })
-			k.report("journal", "this node can't store beats: "+err.Error(), "make room in the data folder, or repair the disk")
+			k.report("journal", problem.New(problem.BeatsUnstored, events.Problem{
+				Cause: err.Error(), Text: "this node can't store beats: " + err.Error(), Remedy: "make room in the data folder, or repair the disk",
+			}))
 		case failed != nil:
-			k.o.Problems.Resolve(problemKind + " journal")
+			k.o.Problems.Resolve(problem.KindBeats + " journal")
 		}
 		failed = err
 	}

@@ -3,6 +3,7 @@ package arbiter
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
@@ -20,9 +21,9 @@ func (a *Arbiter) reportCopies(members []bus.Member, since, now time.Time) time.
 	switch p, _ := c.Problem(since, now); {
 	case a.problems == nil:
 	case p == nil:
-		a.problems.Resolve(copies.Kind)
+		a.problems.Resolve(problem.KindCopies)
 	default:
-		a.problems.Report(copies.Kind, *p)
+		a.problems.Report(problem.KindCopies, *p)
 		return since
 	}
 	return time.Time{}

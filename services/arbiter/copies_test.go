@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
@@ -27,7 +28,7 @@ func TestReportCopies(t *testing.T) {
 	}{{1, ""}, {2, "adding copies"}, {2, "too few copies"}, {1, ""}, {2, "adding copies"}} {
 		members := []bus.Member{{Name: "a", Holders: map[string]embed.Holders{"OUTAGES": {Want: step.want, On: []string{"a"}}}}}
 		since = a.reportCopies(members, since, time.Unix(0, 0).Add(time.Duration(i)*copies.Patience))
-		if got, _, _ := strings.Cut(problems[copies.Kind].Text, ":"); got != step.text {
+		if got, _, _ := strings.Cut(problems[problem.KindCopies].Text, ":"); got != step.text {
 			t.Errorf("step %d: %q, want %q", i, got, step.text)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
@@ -67,9 +68,6 @@ func (a *Arbiter) vote(r *events.Result) *events.Result {
 
 func noProof(node, site string) string { return node + " has no proof that it is at the site " + site }
 
-// kindSite is the kind of the problem of a node without the proof that it needs.
-const kindSite = "site"
-
 // reportSites reports the nodes whose votes may not count. One arbiter does that for all: that of the first member.
 func (a *Arbiter) reportSites() {
 	if a.problems == nil {
@@ -80,17 +78,18 @@ func (a *Arbiter) reportSites() {
 		for node, claim := range a.claims.nodes {
 			if !a.claims.accepts(node, claim.site, func(string) bool { return true }) {
 				now[node] = true
-				a.problems.Report(kindSite+" "+node, events.Problem{
-					Kind: kindSite, Node: node,
+				a.problems.Report(problem.KindSite+" "+node, problem.New(problem.SiteUnproven, events.Problem{
+					Subject: node, Cause: claim.site,
+					Node:   node,
 					Text:   noProof(node, claim.site) + ", so its results don't count beside those of that site's other nodes",
 					Remedy: fmt.Sprintf("create new credentials for it: dmonitor creds prober %s --site %s", node, cmp.Or(claim.site, node)),
-				})
+				}))
 			}
 		}
 	}
 	for node := range a.unproven {
 		if !now[node] {
-			a.problems.Resolve(kindSite + " " + node)
+			a.problems.Resolve(problem.KindSite + " " + node)
 		}
 	}
 	a.unproven = now

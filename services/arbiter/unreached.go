@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
@@ -58,7 +59,7 @@ func whyUnreached(node string, p events.Problem) string {
 func uncertified(all []events.Health) (out []events.Problem) {
 	for _, h := range all {
 		for _, p := range h.Problems {
-			if p.Kind == string(events.TroubleCertificate) && !slices.ContainsFunc(out, func(q events.Problem) bool { return q.Text == p.Text }) {
+			if p.Kind == problem.KindCertificate && !slices.ContainsFunc(out, func(q events.Problem) bool { return problem.Same(p, q) }) {
 				out = append(out, p)
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
@@ -135,17 +136,14 @@ func (d *Dashboard) valid(setting string, values []string, check func(string) er
 	if err := errors.Join(wrong...); err != nil {
 		text := fmt.Sprintf("%s is wrong, so the page does without a part of it: %s", setting, strings.ReplaceAll(err.Error(), "\n", "; "))
 		d.log.Error().Msg(text + ". " + remedy)
-		d.report(setting, events.Problem{Kind: problemKind, Text: text, Remedy: remedy})
+		d.report(setting, problem.New(problem.PageSettingInvalid, events.Problem{Subject: setting, Cause: err.Error(), Text: text, Remedy: remedy}))
 	}
 	return good
 }
 
-// problemKind is the kind of all problems of the page.
-const problemKind = "page"
-
 func (d *Dashboard) report(key string, p events.Problem) {
 	if d.o.Problems != nil {
-		d.o.Problems.Report(problemKind+" "+key, p)
+		d.o.Problems.Report(problem.KindPage+" "+key, p)
 	}
 }
 
@@ -167,13 +165,16 @@ func (d *Dashboard) Run(ctx context.Context) error {
 			return nil
 		}
 		d.log.Error().Err(err).Msg("the page can't follow the bus; it is tried again")
-		d.report("bus", events.Problem{Kind: problemKind, Text: "The page can't follow the bus: " + err.Error(), Remedy: "It is tried again. `dmonitor status` shows the same as the page."})
+		d.report("bus", problem.New(problem.PageLostBus, events.Problem{
+			Cause: err.Error(),
+			Text:  "The page can't follow the bus: " + err.Error(), Remedy: "It is tried again. `dmonitor status` shows the same as the page.",
+		}))
 		select {
 		case <-ctx.Done():
 		case <-time.After(leaseEvery):
 		}
 		if d.o.Problems != nil {
-			d.o.Problems.Resolve(problemKind + " bus")
+			d.o.Problems.Resolve(problem.KindPage + " bus")
 		}
 	}
 }

@@ -56,7 +56,7 @@ func (d *Dashboard) host(r *http.Request) (apiHost, error) {
 	})
 	h.Host = name
 	if len(h.Matrix.Rows) == 0 && !alerts {
-		return apiHost{}, problem{http.StatusNotFound, "No check of such a host is configured."}
+		return apiHost{}, pageError{http.StatusNotFound, "No check of such a host is configured."}
 	}
 	return h, nil
 }
@@ -113,7 +113,7 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 	})
 	all.group.Wait()
 	if data.Opening == nil && data.Closing == nil { // otherwise the page would show it as down since the year 1
-		return apiOutage{}, problem{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
+		return apiOutage{}, pageError{http.StatusServiceUnavailable, "The history can't be read right now. Look again in a moment."}
 	}
 	data.Lacks = all.Lacks
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
@@ -144,7 +144,7 @@ func (d *Dashboard) findOutage(ctx context.Context, id string) (c events.Check, 
 	defer stop()
 	o, err := views.SearchOutage(ctx, d.bus, id)
 	if errors.Is(err, views.ErrNoOutage) {
-		err = problem{http.StatusNotFound, "No such outage is in the history, which keeps them for a year."}
+		err = pageError{http.StatusNotFound, "No such outage is in the history, which keeps them for a year."}
 	}
 	return o.Check, o.Opened, err
 }

@@ -35,7 +35,7 @@ func (c checkData) Title() string { return c.Host + "/" + c.Called(c.Test) }
 func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	c := events.Check{Host: r.PathValue("host"), Test: r.PathValue("test")}
 	if err := c.Validate(); err != nil {
-		return checkData{}, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
+		return checkData{}, pageError{http.StatusNotFound, "There can't be such a check: " + err.Error()}
 	}
 	data := checkData{apiCheck: apiCheck{Check: c, Rounds: []events.Round{}}}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
@@ -54,7 +54,7 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 		})
 	}
 	if data.Definition == nil && data.Alert == nil && data.Paused == nil && len(data.Rounds) == 0 && len(known.Outages) == 0 && len(data.Lacks) == 0 {
-		return checkData{}, problem{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
+		return checkData{}, pageError{http.StatusNotFound, "No such check is configured, and none was in the last 90 days."}
 	}
 	data.Addresses, data.Steps = why.OtherAddress(data.Votes()), data.WebSteps()
 	data.addHistory(&known)

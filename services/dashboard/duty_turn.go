@@ -65,9 +65,9 @@ func (d *Dashboard) turn(r *http.Request) (turnData, error) {
 	case !v.known:
 		return turnData{}, errStillReading
 	case !exists:
-		return turnData{}, problem{http.StatusNotFound, "There is no such rota."}
+		return turnData{}, pageError{http.StatusNotFound, "There is no such rota."}
 	case badZone != nil || badTime != nil:
-		return turnData{}, problem{http.StatusBadRequest, "This address is not complete. Choose a turn in the calendar."}
+		return turnData{}, pageError{http.StatusBadRequest, "This address is not complete. Choose a turn in the calendar."}
 	}
 	all := shiftsIn(&rota, moment.Later(at.Add(-longestTurn), v.Now), at.Add(longestTurn), samePeople)
 	s := all[slices.IndexFunc(all, func(s events.Shift) bool { return s.Until.After(at) })]

@@ -33,7 +33,7 @@ func (d *Dashboard) dutyView(r *http.Request) dutyView {
 	return v
 }
 
-var errStillReading = problem{http.StatusServiceUnavailable, "This node is still reading who is on call. Try again in a moment, or on another node."}
+var errStillReading = pageError{http.StatusServiceUnavailable, "This node is still reading who is on call. Try again in a moment, or on another node."}
 
 // may reports whether the reader has the right to make a change.
 func (v *dutyView) may(r roster.Request) bool {

@@ -37,14 +37,14 @@ func (a whyData) Known() bool { return a.Ended != why.Configured || a.Outage != 
 func (d *Dashboard) why(r *http.Request) (whyData, error) {
 	c := events.Check{Host: r.PathValue("host"), Test: r.PathValue("test")}
 	if err := c.Validate(); err != nil {
-		return whyData{}, problem{http.StatusNotFound, "There can't be such a check: " + err.Error()}
+		return whyData{}, pageError{http.StatusNotFound, "There can't be such a check: " + err.Error()}
 	}
 	now := d.now() // Only once: with a later one, the question would be about the past.
 	at := now
 	if text := r.URL.Query().Get("at"); text != "" {
 		t, err := time.Parse(time.RFC3339, text)
 		if err != nil || t.After(at) {
-			return whyData{}, problem{http.StatusBadRequest, "at: want a moment of the past such as 2026-12-17T03:00:00Z"}
+			return whyData{}, pageError{http.StatusBadRequest, "at: want a moment of the past such as 2026-12-17T03:00:00Z"}
 		}
 		at = t.Local() // as for now: sentences give times in its zone
 	}

@@ -59,7 +59,7 @@ func (d *Dashboard) onCall(r *http.Request) (onCallData, error) {
 	if text := r.URL.Query().Get("from"); text != "" {
 		from, err := time.Parse(time.DateOnly, text)
 		if err != nil || from.After(at.AddDate(5, 0, 0)) {
-			return onCallData{}, problem{http.StatusBadRequest, "from: want a day in the next five years, such as " + at.Format(time.DateOnly)}
+			return onCallData{}, pageError{http.StatusBadRequest, "from: want a day in the next five years, such as " + at.Format(time.DateOnly)}
 		}
 		ahead = max(0, int(from.Sub(at.UTC().Truncate(events.Day.Length()))/events.Day.Length()))
 	}

@@ -11,13 +11,13 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
-// problem is an error that the page shows to its reader.
-type problem struct {
+// pageError is an error that the page shows to its reader.
+type pageError struct {
 	code int
 	text string
 }
 
-func (p problem) Error() string { return p.text }
+func (p pageError) Error() string { return p.text }
 
 // page returns a handler that answers with the template of that name.
 func page[D any](d *Dashboard, name string, read func(*http.Request) (D, error)) plain {
@@ -53,7 +53,7 @@ type api[A any] func(*http.Request) (A, error)
 func (read api[A]) serve(w http.ResponseWriter, r *http.Request, _ access.Person) {
 	answer, err := read(r)
 	if err != nil {
-		p := asProblem(err)
+		p := asPageError(err)
 		writeJSON(w, p.code, errorBody(p.text))
 		return
 	}
@@ -77,18 +77,18 @@ func writeJSON[A any](w http.ResponseWriter, code int, data A) {
 // errorBody returns the JSON object for an error.
 func errorBody(why string) map[string]string { return map[string]string{"error": why} }
 
-func asProblem(err error) problem {
-	if p, ok := err.(problem); ok { //nolint:errorlint // views return it, never wrapped
+func asPageError(err error) pageError {
+	if p, ok := err.(pageError); ok { //nolint:errorlint // views return it, never wrapped
 		return p
 	}
 	if errors.Is(err, bus.ErrShare) {
-		return problem{http.StatusTooManyRequests, "You have made " + err.Error() + "."}
+		return pageError{http.StatusTooManyRequests, "You have made " + err.Error() + "."}
 	}
-	return problem{http.StatusServiceUnavailable, "The bus doesn't answer: " + err.Error()}
+	return pageError{http.StatusServiceUnavailable, "The bus doesn't answer: " + err.Error()}
 }
 
 func (d *Dashboard) failWith(w http.ResponseWriter, r *http.Request, err error) {
-	p := asProblem(err)
+	p := asPageError(err)
 	d.fail(w, r, p.code, p.text)
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -299,10 +300,11 @@ func (a *answers) failed(id string, s source, f *channels.Failure, now time.Time
 	}
 	a.reported[id] = "answers " + strings.ToLower(s.recipients[0])
 	if a.m.problems != nil {
-		a.m.problems.Report(a.reported[id], events.Problem{
-			Kind: "channel", Since: since, Text: fmt.Sprintf("%s %s have no effect, because the answers can't be read: %v", what, recipient, f),
+		a.m.problems.Report(a.reported[id], problem.New(problem.AnswersUnread, events.Problem{
+			Subject: s.recipients[0], Cause: problem.Facts(what, s.recipients[1:], f),
+			Since: since, Text: fmt.Sprintf("%s %s have no effect, because the answers can't be read: %v", what, recipient, f),
 			Remedy: remedy + ". Until then, acknowledge with `dmonitor ack`",
-		})
+		}))
 	}
 }
 
@@ -325,8 +327,9 @@ func (c *channelSender) noButtons(recipient string, way route) (p events.Problem
 	if r := channels.NewReader(way.channel, recipient, channels.Settings(way.settings)); r == nil || r.SMS && way.settings.Values["answers"] == "" {
 		return p, false
 	}
-	return events.Problem{
-		Text:   fmt.Sprintf("Messages to %s have no button that acknowledges an outage, because there is no cluster key", recipient),
-		Remedy: "Create one with `dmonitor keygen`, and copy the file to every node; or remove answers from alert.d/" + recipient,
-	}, true
+	return problem.New(problem.ButtonsMissing, events.Problem{
+		Subject: recipient,
+		Text:    fmt.Sprintf("Messages to %s have no button that acknowledges an outage, because there is no cluster key", recipient),
+		Remedy:  "Create one with `dmonitor keygen`, and copy the file to every node; or remove answers from alert.d/" + recipient,
+	}), true
 }

@@ -188,7 +188,9 @@ const ownWarningsEvery = time.Hour
 func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catalog) (all []digest.Finding, err error) {
 	record, _, err := store.Expiry(m.bus).Get(ctx)
 	for _, w := range record.Warnings(expiry.Present{Now: now, Catalog: c, Keys: m.ring().IDs()}) {
-		all = append(all, digest.Own(w.Key, w.Text, w.Remedy, w.Since, w.Noted))
+		f := digest.Own(w.Key, w.Text, w.Remedy, w.Since, w.Noted)
+		f.Left = w.Left
+		all = append(all, f)
 	}
 	return all, err
 }

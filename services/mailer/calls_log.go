@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -127,10 +128,12 @@ func (l *callLogs) limitReached(recipient string, way route, now time.Time) (p e
 	l.mu.Lock()
 	until := own.log.FullUntil(limit, false, now)
 	l.mu.Unlock()
-	return events.Problem{
+	end := until.UTC().Format("15:04 UTC")
+	return problem.New(problem.CallLimitReached, events.Problem{
+		Subject: recipient, Cause: problem.Facts(limit, end),
 		Urgent: true,
 		Text: fmt.Sprintf("%s can't be called until %s: the limit of %s in an hour is reached",
-			recipient, until.UTC().Format("15:04 UTC"), events.Count(limit, "call")),
+			recipient, end, events.Count(limit, "call")),
 		Remedy: "The next steps or the fallback are notified instead. To allow more calls, raise per_hour in alert.d/" + recipient,
-	}, !until.IsZero()
+	}), !until.IsZero()
 }

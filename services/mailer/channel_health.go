@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -123,7 +124,6 @@ func (c *channelSender) problems(now time.Time) map[string]events.Problem {
 			continue
 		}
 		if p, ok := c.problem(r, now); ok {
-			p.Kind = "channel"
 			if p.Urgent {
 				p.Recipient = r
 			}
@@ -154,19 +154,21 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 		s = c.refusal(strings.ToLower(recipient))
 	}
 	way, err := c.route(recipient)
-	if secret, ok := errors.AsType[*named.Error](err); ok && secret.Missing || errors.Is(err, errNoSteps) {
-		return events.Problem{Urgent: true, Text: fmt.Sprintf("%s can't be notified: %v", recipient, err), Remedy: way.remedy(recipient, err, outbox.Temporary)}, true
+	if secret, ok := errors.AsType[*named.Error](err); ok && secret.Missing {
+		return cantNotify(problem.ChannelLacksSecret, recipient, secret.Name, err, secret.Remedy()), true
+	}
+	if errors.Is(err, errNoSteps) {
+		return cantNotify(problem.PersonLacksSteps, recipient, "", err, way.remedy(recipient, err, outbox.Temporary)), true
 	}
 	if err != nil { // It is urgent only if a notification waits for this: another node may be able to send it.
-		return events.Problem{
+		return problem.New(problem.ChannelUnusable, events.Problem{
+			Subject: recipient, Cause: err.Error(),
 			Urgent: s != nil, Text: fmt.Sprintf("This node can't notify %s: %v", recipient, err), Remedy: way.remedy(recipient, err, outbox.Temporary),
-		}, true
+		}), true
 	}
 	if way.program == "" {
 		if err := channels.Validate(way.channel, channels.Settings(way.settings)); err != nil {
-			return events.Problem{
-				Urgent: true, Text: fmt.Sprintf("%s can't be notified: %v", recipient, err), Remedy: "Correct alert.d/" + recipient,
-			}, true
+			return cantNotify(problem.ChannelInvalid, recipient, err.Error(), err, "Correct alert.d/"+recipient), true
 		}
 	}
 	if way.calls() {
@@ -177,12 +179,22 @@ func (c *channelSender) problem(recipient string, now time.Time) (p events.Probl
 	if s == nil || s.why.Fault == outbox.Temporary && now.Sub(s.since) < channelReportAfter {
 		return c.noButtons(recipient, way)
 	}
-	p = events.Problem{Urgent: true, Since: s.since, Text: fmt.Sprintf("%s can't be notified: %v", recipient, s.why)}
-	p.Remedy = way.remedy(recipient, nil, s.why.Fault) + "; notifications are tried again for a day"
 	if s.final {
-		p.Remedy = "Its notifications go to the fallback instead. After the repair, run: dmonitor notify --test " + recipient
+		p = cantNotify(problem.ChannelGivenUp, recipient, s.why.Error(), s.why,
+			"Its notifications go to the fallback instead. After the repair, run: dmonitor notify --test "+recipient)
+	} else {
+		remedy := way.remedy(recipient, nil, s.why.Fault) // It names the program or service, which is a part of the cause.
+		p = cantNotify(problem.ChannelFails, recipient, problem.Facts(s.why, remedy), s.why, remedy+"; notifications are tried again for a day")
 	}
+	p.Since = s.since
 	return p, true
+}
+
+// cantNotify returns the problem that a recipient is out of reach.
+func cantNotify(code problem.Code, recipient, cause string, why error, remedy string) events.Problem {
+	return problem.New(code, events.Problem{
+		Subject: recipient, Cause: cause, Urgent: true, Text: fmt.Sprintf("%s can't be notified: %v", recipient, why), Remedy: remedy,
+	})
 }
 
 // remedy returns what to do if there is no route to a recipient (err), or an attempt fails.

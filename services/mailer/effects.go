@@ -8,6 +8,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -111,6 +112,7 @@ func (m *Mailer) work(ctx context.Context, id uint64, slot chan struct{}, do fun
 		}()
 		if err != nil {
 			r.Outcome, r.Error = outbox.Unknown, err.Error()
+			r.NoLeader = errors.Is(err, problem.ErrNoLeader)
 			if errors.Is(err, bus.ErrConflict) {
 				r.Outcome = outbox.Refused
 			}

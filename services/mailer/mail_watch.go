@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -68,9 +69,10 @@ func (m *Mailer) watchRoute(ctx context.Context, r *mailRoute) {
 	for ctx.Err() == nil && m.mailRoute() == r {
 		report := outbox.Report{Key: routeProblem}
 		if f, remedy := r.obstacle(true); f != nil && len(m.mailRecipients()) > 0 {
-			report.Problem = &events.Problem{
-				Kind: "mail", Urgent: true, Recipient: events.EverybodyByMail, Text: "No notification can be sent by mail: " + f.Text, Remedy: remedy,
-			}
+			report.Problem = new(problem.New(problem.MailServerUnusable, events.Problem{
+				Cause:  f.Text,
+				Urgent: true, Recipient: events.EverybodyByMail, Text: "No notification can be sent by mail: " + f.Text, Remedy: remedy,
+			}))
 		}
 		m.report(report)
 		select {

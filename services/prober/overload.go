@@ -7,6 +7,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/admit"
 )
@@ -23,7 +24,7 @@ func (p *Prober) expire(ctx context.Context) {
 	}
 	// It isn't urgent: that would take the node out of service and stop its heartbeat, although it runs all the other checks.
 	if o, ok := p.overload(); ok {
-		p.o.Problems.Report(events.ProblemOverload, events.Problem{Kind: events.ProblemOverload, Text: o.Text(), Remedy: o.Remedy()})
+		p.o.Problems.Report(events.ProblemOverload, problem.New(problem.Overloaded, events.Problem{Cause: o.Text(), Text: o.Text(), Remedy: o.Remedy()}))
 	} else {
 		p.o.Problems.Resolve(events.ProblemOverload)
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
-	"github.com/dmonitor/dmonitor/services/prober/runner"
 )
 
 const (
@@ -22,8 +22,8 @@ func (p *Prober) reportWorker(now time.Time) {
 	if p.o.Problems == nil {
 		return
 	}
-	if problem, ok := workerProblem(state, now); ok {
-		p.o.Problems.Report(keyWorker, problem)
+	if found, ok := workerProblem(state, now); ok {
+		p.o.Problems.Report(keyWorker, found)
 	} else {
 		p.o.Problems.Resolve(keyWorker)
 	}
@@ -34,10 +34,11 @@ func workerProblem(s worker.State, now time.Time) (events.Problem, bool) {
 	if s.Faults == 0 || now.Sub(s.At) > faultShown {
 		return events.Problem{}, false
 	}
-	return events.Problem{
-		Kind: runner.ProblemKind,
+	at := s.At.UTC().Format("15:04:05 UTC")
+	return problem.New(problem.WorkerFailed, events.Problem{
+		Cause: problem.Facts(s.Last, at, s.Faults),
 		Text: fmt.Sprintf("the process that runs the included plugins %s (%s, %s since the start)",
-			s.Last, s.At.UTC().Format("15:04:05 UTC"), events.Count(int(s.Faults), "fault")),
+			s.Last, at, events.Count(int(s.Faults), "fault")),
 		Remedy: "nothing, if it is rare: checks go on, and no result was affected. Otherwise, report it as a bug of dmonitor",
-	}, true
+	}), true
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
@@ -157,9 +158,10 @@ func (r *reporter) reportUnstored(err error) {
 	case err == nil:
 		r.to.Resolve(keyFiles)
 	default:
-		r.to.Report(keyFiles, events.Problem{
-			Kind: kindConfig, Text: fmt.Sprintf("the cluster has no copy of the latest files in %s, so they would be lost with this node: %v", r.dir, err),
+		r.to.Report(keyFiles, problem.New(problem.FilesUnstored, events.Problem{
+			Subject: r.dir, Cause: err.Error(),
+			Text:   fmt.Sprintf("the cluster has no copy of the latest files in %s, so they would be lost with this node: %v", r.dir, err),
 			Remedy: "keep a copy of the folder until this line disappears; dmonitor config list --all shows what is stored",
-		})
+		}))
 	}
 }

@@ -55,5 +55,5 @@ func (c *contributor) reportFlaws(ctx context.Context) {
 		found := slices.Concat(source.OrphanedChecks(*c.catalog), confdir.Flaws(*c.catalog, nodes, 0), source.UnwarnedSenders(*c.catalog))
 		c.flaws = flaws{c.catalog, nodes, found}
 	}
-	c.report.updateFlaws(withSources(slices.Concat(c.flaws.found, confdir.FlawsOnCall(*c.catalog, time.Now())), c.catalog), *c.catalog)
+	c.report.updateFlaws(slices.Concat(c.flaws.found, confdir.FlawsOnCall(*c.catalog, time.Now())), *c.catalog)
 }

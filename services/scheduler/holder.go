@@ -21,14 +21,11 @@ func isApart(source string, c *events.Catalog) bool {
 	return slices.ContainsFunc(c.Sources, func(s events.Source) bool { return s.Name == source })
 }
 
-// withSources names the source in each flaw of a file that no node has.
-func withSources(flaws confdir.Problems, c *events.Catalog) confdir.Problems {
-	for i := 0; len(c.Sources) > 0 && i < min(len(flaws), maxReports); i++ {
-		if source := sourceOf(flaws[i].File, c); isApart(source, c) {
-			flaws[i].Message += " (the file is in the source " + source + ")"
-		}
-	}
-	return flaws
+// inSource names the source in the flaw of a file that no node has.
+func inSource(flaw events.Problem, source string) events.Problem {
+	flaw.Source = source
+	flaw.Text += " (the file is in the source " + source + ")"
+	return flaw
 }
 
 // sourceOf returns the source whose file is in force; empty if the merged configuration doesn't say that.

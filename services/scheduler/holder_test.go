@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -50,10 +51,16 @@ func TestFlawInASourceThatIsNoNode(t *testing.T) {
 		{Node: "x", Source: events.Source{Kind: events.SourceOld, Name: "tokyo.old"}, Recipients: []events.Recipient{{Address: "ann@example.com"}}},
 		{Node: "fra", Recipients: []events.Recipient{{Address: "slack/ops"}}},
 	})
-	flaws := withSources(confdir.Problems{{File: "alert.d/ann@example.com", Message: "odd"}, {File: "alert.d/slack/ops", Message: "odd"}}, &c)
-	for i, want := range []string{": odd (the file is in the source tokyo.old)", "fra: odd"} {
-		if got := holderOf(flaws[i].File, &c) + ": " + flaws[i].Message; got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
+	list := &problemList{}
+	r := reporter{to: list}
+	r.updateFlaws(confdir.Problems{{File: "alert.d/ann@example.com", Message: "odd"}, {File: "alert.d/slack/ops", Message: "odd"}}, c)
+	var got []string
+	for _, p := range list.all {
+		got = append(got, p.Node+"|"+p.Source+"|"+p.Text)
+	}
+	slices.Sort(got)
+	want := []string{"fra||alert.d/slack/ops: odd", "|tokyo.old|alert.d/ann@example.com: odd (the file is in the source tokyo.old)"}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
 	}
 }

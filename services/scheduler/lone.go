@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -20,7 +21,6 @@ import (
 // applied folder keep the default with which they were stored. Such a check is lone: one node's bad line wakes people.
 
 const (
-	kindAgree = "agree"
 	loneEvery = 3 * time.Second
 	// loneLooks is how often the files are read after a change. They are stored a moment after their checks are in force.
 	loneLooks = 3
@@ -32,7 +32,7 @@ func (s *Scheduler) reportLone(ctx context.Context) {
 	if s.o.Problems == nil {
 		return
 	}
-	defer s.o.Problems.Resolve(kindAgree)
+	defer s.o.Problems.Resolve(problem.KindAgree)
 	tick := proc.NewTicker(loneEvery)
 	defer tick.Stop()
 	var seen *version
@@ -55,9 +55,9 @@ func (s *Scheduler) reportLone(ctx context.Context) {
 			s.log.Debug().Err(err).Msg("can't read which files ask for agree: 1; trying again")
 			looks--
 		case len(lone) == 0:
-			s.o.Problems.Resolve(kindAgree)
+			s.o.Problems.Resolve(problem.KindAgree)
 		default:
-			s.o.Problems.Report(kindAgree, loneProblem(lone))
+			s.o.Problems.Report(problem.KindAgree, loneProblem(lone))
 		}
 	}
 }
@@ -150,10 +150,10 @@ func loneProblem(lone []events.Definition) events.Problem {
 	if len(lone) > loneNamed {
 		names = append(names, "…")
 	}
-	return events.Problem{
-		Kind: kindAgree,
-		Text: fmt.Sprintf("one node alone still decides %s, although there are several sites: %s", events.Count(len(lone), "check"), strings.Join(names, ", ")),
+	return problem.New(problem.DecidesAlone, events.Problem{
+		Cause: problem.Facts(len(lone), names),
+		Text:  fmt.Sprintf("one node alone still decides %s, although there are several sites: %s", events.Count(len(lone), "check"), strings.Join(names, ", ")),
 		Remedy: "if a node has DMONITOR_AGREE=1, remove it and restart that node; " + strings.Join(slices.Compact(remedies), "; ") +
 			`. If one node is enough for a check, write "agree: 1" into it`,
-	}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -16,7 +17,6 @@ type Problems interface {
 }
 
 const (
-	kindConfig = "config"  // of events.Problem
 	keyPublish = "config " // of the one problem that isn't in a file
 	maxReports = 20        // problems of files that are reported; the others are counted
 )
@@ -39,9 +39,10 @@ func (r *reporter) update(problems confdir.Problems, inForce events.Catalog) {
 	problems = slices.DeleteFunc(slices.Clone(problems), func(p confdir.Problem) bool { return p.File == confdir.NodesFile }) // The process reports it.
 	for i, p := range problems {
 		if i == maxReports {
-			now["config and more"] = events.Problem{
-				Kind: kindConfig, Text: fmt.Sprintf("%s has %d more problems", r.dir, len(problems)-i), Remedy: "to list them all: dmonitor validate",
-			}
+			now["config and more"] = problem.New(problem.MoreFilesInvalid, events.Problem{
+				Subject: r.dir, Cause: problem.Facts(len(problems) - i),
+				Text: fmt.Sprintf("%s has %d more problems", r.dir, len(problems)-i), Remedy: "to list them all: dmonitor validate",
+			})
 			break
 		}
 		now["config "+p.String()] = problemOf(r.dir, p, inForce)
@@ -59,15 +60,43 @@ func (r *reporter) updateFlaws(flaws confdir.Problems, inForce events.Catalog) {
 		if i >= maxReports && !isUrgent(p) {
 			continue
 		}
-		where := p.File
-		if p.Line > 0 {
-			where = fmt.Sprintf("%s:%d", where, p.Line)
+		found := flawOf(p, &inForce)
+		if source := sourceOf(p.File, &inForce); i < maxReports && isApart(source, &inForce) {
+			found = inSource(found, source)
 		}
-		now["flaw "+p.String()] = events.Problem{
-			Kind: kindConfig, Text: where + ": " + p.Message, Remedy: p.Remedy, Node: holderOf(p.File, &inForce), Urgent: isUrgent(p),
-		}
+		now["flaw "+p.String()] = found
 	}
 	r.flaws = r.replace(r.flaws, now)
+}
+
+// flawOf returns a flaw of the merged configuration as a problem.
+func flawOf(p confdir.Problem, inForce *events.Catalog) events.Problem {
+	where := p.File
+	if p.Line > 0 {
+		where = fmt.Sprintf("%s:%d", where, p.Line)
+	}
+	found := func(code problem.Code, subject, cause string) events.Problem {
+		return problem.New(code, events.Problem{
+			Subject: subject, Cause: cause, Text: where + ": " + p.Message, Remedy: p.Remedy, Node: holderOf(p.File, inForce), Urgent: isUrgent(p),
+		})
+	}
+	switch top, name, _ := strings.Cut(p.File, "/"); {
+	case top == confdir.AlertDir && p.MissingSecret != "": // The mailers report the same recipient and secret.
+		return found(problem.FileLacksSecret, name, p.MissingSecret)
+	case top == confdir.SecretsDir: // A secret can have no other flaw.
+		return found(problem.SecretDiffers, p.File, causeIn(p, ""))
+	default:
+		return found(problem.FileFlawed, where, causeIn(p, ""))
+	}
+}
+
+// causeIn returns what is wrong in a file, without the recipient or check that the file is named after.
+func causeIn(p confdir.Problem, effect string) string {
+	cause := problem.Facts(p.Message+effect, p.Remedy)
+	if top, name, _ := strings.Cut(p.File, "/"); top == confdir.AlertDir || top == confdir.HostsDir {
+		return problem.Gist(cause, name)
+	}
+	return cause
 }
 
 // isUrgent reports whether a flaw is that copies of the heartbeats' secret differ. Then jobs may report to addresses that no node knows.
@@ -120,7 +149,10 @@ func problemOf(dir string, p confdir.Problem, inForce events.Catalog) events.Pro
 	case top == confdir.PeopleDir && fallsToGroup(name, inForce.Logins):
 		effect = "; until it is corrected, a file with group may admit this person, perhaps with more rights"
 	}
-	return events.Problem{Kind: kindConfig, Text: where + ": " + p.Message + effect, Remedy: p.Remedy, Urgent: noChecks || nobody}
+	return problem.New(problem.FileInvalid, events.Problem{
+		Subject: where, Cause: causeIn(p, effect),
+		Text: where + ": " + p.Message + effect, Remedy: p.Remedy, Urgent: noChecks || nobody,
+	})
 }
 
 // fallsToGroup reports whether single sign-on may admit the owner of a file that isn't in force.
@@ -135,10 +167,11 @@ func (r *reporter) reportUnpublished(err error, checks int, urgent bool) {
 	if r.to == nil {
 		return
 	}
-	r.to.Report(keyPublish, events.Problem{
-		Kind: kindConfig, Text: fmt.Sprintf("can't publish the configuration in %s, so changes to its %d checks don't count: %v", r.dir, checks, err),
+	r.to.Report(keyPublish, problem.New(problem.ConfigUnpublished, events.Problem{
+		Subject: r.dir, Cause: problem.Facts(checks, err),
+		Text:   fmt.Sprintf("can't publish the configuration in %s, so changes to its %d checks don't count: %v", r.dir, checks, err),
 		Remedy: "do more than half of the nodes in nodes.txt run? If it is too large, shorten notes or use fewer args", Urgent: urgent,
-	})
+	}))
 }
 
 // resolveUnpublished resolves what reportUnpublished has reported.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -145,22 +146,21 @@ func (t *tender) problems() map[string]events.Problem {
 	all := map[string]events.Problem{}
 	for i := range t.all {
 		s := t.all[i].About()
-		p := events.Problem{
-			Kind: kindConfig, Since: s.Since,
-			Remedy: fmt.Sprintf("to keep them: %s; to stop them: %s", source.RestoreCommand(s.Name, t.o.Dir), source.DropCommand(s.Name)),
+		add := func(code problem.Code, node, cause, text string) {
+			all["source "+s.Name] = problem.New(code, events.Problem{
+				Subject: s.Name, Cause: cause, Node: node, Since: s.Since, Text: text,
+				Remedy: fmt.Sprintf("to keep them: %s; to stop them: %s", source.RestoreCommand(s.Name, t.o.Dir), source.DropCommand(s.Name)),
+			})
 		}
-		switch lacking := t.lacking[s.Name]; {
-		case s.Kind == events.SourceOld && len(lacking) > 0:
-			p.Node, p.Text = s.By, fmt.Sprintf("files that this node had are missing or have a mistake, such as %s; they stay in force as the source %s",
-				strings.Join(lacking, ", "), s.Name)
+		switch lacking := strings.Join(t.lacking[s.Name], ", "); {
+		case s.Kind == events.SourceOld && lacking != "":
+			add(problem.FilesLost, s.By, lacking,
+				fmt.Sprintf("files that this node had are missing or have a mistake, such as %s; they stay in force as the source %s", lacking, s.Name))
 		case s.Kind == events.SourceOld:
-			p.Node, p.Text = s.By, "files that this node had are newer than today's, or list more hosts; they stay in force as the source "+s.Name
+			add(problem.FilesOutdated, s.By, "", "files that this node had are newer than today's, or list more hosts; they stay in force as the source "+s.Name)
 		case s.Kind == events.SourceNode && slices.Contains(t.strays, s.Name):
-			p.Node, p.Text = s.Name, "this is not a node any more, but its files are still in force"
-		default:
-			continue
+			add(problem.SourceWithoutNode, s.Name, "", "this is not a node any more, but its files are still in force")
 		}
-		all["source "+s.Name] = p
 	}
 	return all
 }

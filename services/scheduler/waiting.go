@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -93,10 +94,11 @@ func (r *reporter) updateLists(waiting []events.GroupList) {
 	}
 	now := map[string]events.Problem{}
 	for _, l := range waiting {
-		now["waits "+l.Group] = events.Problem{
-			Kind: kindConfig, Text: fmt.Sprintf("%s/%s: %s", r.dir, confdir.ListOf(l), confdir.WhyWaits(l)),
+		now["waits "+l.Group] = problem.New(problem.ListWaits, events.Problem{
+			Subject: r.dir + "/" + confdir.ListOf(l), Cause: problem.Facts(l.Group, confdir.WhyWaits(l)),
+			Text:   fmt.Sprintf("%s/%s: %s", r.dir, confdir.ListOf(l), confdir.WhyWaits(l)),
 			Remedy: "correct the list, or accept it: dmonitor groups accept " + l.Group,
-		}
+		})
 	}
 	r.waits = r.replace(r.waits, now)
 }

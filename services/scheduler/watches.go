@@ -3,6 +3,7 @@ package scheduler
 import (
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -16,6 +17,10 @@ func (r *reporter) reportWatches(p *confdir.Problem) {
 	case p == nil:
 		r.to.Resolve(keyWatches)
 	default:
-		r.to.Report(keyWatches, events.Problem{Kind: kindConfig, Text: strings.TrimSuffix(r.dir, "/") + ": " + p.Message, Remedy: p.Remedy})
+		dir := strings.TrimSuffix(r.dir, "/")
+		r.to.Report(keyWatches, problem.New(problem.FolderUnwatched, events.Problem{
+			Subject: dir, Cause: causeIn(*p, ""),
+			Text: dir + ": " + p.Message, Remedy: p.Remedy,
+		}))
 	}
 }

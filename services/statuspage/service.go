@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -279,9 +280,10 @@ func (s *Service) report(err error) {
 		if errors.Is(err, customer.ErrUnreadable) {
 			remedy = "upgrade this node, or rename the page's folder in status.d: it then gets its past from the history"
 		}
-		s.o.Problems.Report(key, events.Problem{
-			Kind: "status-page", Text: "this node can't update its status pages, or notify their recipients: " + err.Error(),
+		s.o.Problems.Report(key, problem.New(problem.StatusPagesStale, events.Problem{
+			Cause:  err.Error(),
+			Text:   "this node can't update its status pages, or notify their recipients: " + err.Error(),
 			Remedy: remedy,
-		})
+		}))
 	}
 }

@@ -15,6 +15,7 @@ var Rules = []Rule{
 	{"testhelp", "helpers for tests are imported by tests only", testHelpersOnlyInTests},
 	{"pure-imports", "pure packages import pkg/events and the standard library, and nothing that reaches the machine", pureImports},
 	{"pure-clock", "pure packages never read the clock and never wait", pureClock},
+	{"problems", "every problem of dmonitor itself has a row in the table in internal/base/problem", problemsFromTable},
 	{"package-doc", "every package has a doc comment", packageDoc},
 	{"paths", "every path that the pages for contributors name exists", namedPaths},
 	{"replace", "only pkg/bus/folder writes and replaces files, so that a power cut leaves the old one or the new one", replacesFiles},

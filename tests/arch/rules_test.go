@@ -63,6 +63,12 @@ var broken = []struct {
 	gone string // a file to remove
 	want string // part of the finding
 }{
+	{name: "a problem without the table", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `func f() any { return events.Problem{Kind: "x"} }`}, want: "problem.New"},
+	{name: "an empty problem to fill in", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = &events.Problem{}`}, want: "problem.New"},
+	{name: "a declared problem to fill in", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p events.Problem`}, want: "problem.New"},
+	{name: "an allocated problem to fill in", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = new(events.Problem)`}, want: "problem.New"},
+	{name: "a problem in a map", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = map[int]events.Problem{1: {Kind: "x"}}`}, want: "problem.New"},
+	{name: "a code without a row", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = problem.New("x", events.Problem{})`}, want: "problem.New"},
 	{name: "events imports bus", rule: "layers", edit: files{"pkg/events/x.go": src("events", Prefix+"pkg/bus")}, want: "pkg/events may not import pkg/bus"},
 	{name: "bus imports a service", rule: "layers", edit: files{"pkg/bus/x.go": src("bus", Prefix+"services/arbiter")}, want: "pkg/bus may not import services/arbiter"},
 	{name: "a service imports another", rule: "layers", edit: files{"services/mailer/x.go": src("mailer", Prefix+"services/arbiter")}, want: "services/mailer may not import services/arbiter"},

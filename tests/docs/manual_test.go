@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 )
 
 // files returns the text of the project's files whose paths match.
@@ -29,25 +31,47 @@ func files(t *testing.T, pattern string) map[string]string {
 
 const product = `^(cmd|internal|pkg|plugins|services)/.*\.(go|html)$`
 
-// The runbook has a row for each word with which status begins a problem: its own words, and the kinds of problems that nodes report.
+// Each problem in the table names a section of the runbook, which has a row for its kind.
 func TestRunbookHasEveryProblem(t *testing.T) {
 	t.Parallel()
-	runbook := files(t, `^docs/operations/runbook\.md$`)["docs/operations/runbook.md"]
-	word := regexp.MustCompile(`What: +"([A-Z ]+)"|events\.Problem\{\s*Kind: +"([a-z-]+)"|\b(?:[pP]roblemKind|\w+Problem|kindConfig|kindSite) += "([a-z]+)"`)
+	sections := map[problem.Anchor]string{}
+	for _, section := range strings.Split(runbook(t), "\n## ")[1:] {
+		heading, text, _ := strings.Cut(section, "\n")
+		sections[problem.Anchor(slug(heading))] = text
+	}
+	for _, code := range problem.Codes() {
+		row := code.Row()
+		if word := strings.ToUpper(row.Kind); !hasRow(sections[row.Runbook], word) {
+			t.Errorf("%s: the runbook has no section #%s with a row for %s", code, row.Runbook, word)
+		}
+	}
+}
+
+// The runbook also has a row for each problem that status finds by itself.
+func TestRunbookHasEveryFinding(t *testing.T) {
+	t.Parallel()
+	page := runbook(t)
+	word := regexp.MustCompile(`What: +"([A-Z ]+)"`)
 	seen := map[string]bool{}
 	for name, text := range files(t, product) {
 		for _, m := range word.FindAllStringSubmatch(text, -1) {
-			what := strings.ToUpper(m[1] + m[2] + m[3])
-			seen[what] = true
-			if !strings.Contains(runbook, "\n| `"+what+"` |") {
-				t.Errorf("%s reports %s, and the runbook has no row for it", name, what)
+			seen[m[1]] = true
+			if !hasRow(page, m[1]) {
+				t.Errorf("%s reports %s, and the runbook has no row for it", name, m[1])
 			}
 		}
 	}
-	if len(seen) < 20 {
+	if len(seen) < 15 {
 		t.Errorf("only these were found: %v", seen)
 	}
 }
+
+func runbook(t *testing.T) string {
+	t.Helper()
+	return files(t, `^docs/operations/runbook\.md$`)["docs/operations/runbook.md"]
+}
+
+func hasRow(text, word string) bool { return strings.Contains(text, "\n| `"+word+"` |") }
 
 // A message that names a page finds it.
 func TestMessagesNameExistingPages(t *testing.T) {

@@ -19,11 +19,13 @@ var (
 	dottedQuad = regexp.MustCompile(`\b\d{1,3}(?:\.\d{1,3}){3}\b`)
 )
 
-// Facts joins several values to one cause.
+// Facts joins several values to one cause. It leaves out nil and empty strings.
 func Facts(values ...any) string {
 	var all []string
 	for _, v := range values {
-		all = append(all, fmt.Sprint(v))
+		if v != nil && v != "" {
+			all = append(all, fmt.Sprint(v))
+		}
 	}
 	return strings.Join(all, "; ")
 }

@@ -17,7 +17,7 @@ func legacyCause(p events.Problem) string { return p.Kind + "\n" + p.Text + "\n"
 
 // AdoptFacts gives each problem of an older node the facts of a newer node's problem that says exactly the same. So the two share a line
 // during an upgrade.
-func AdoptFacts(all []*events.Problem) {
+func AdoptFacts(all ...*events.Problem) {
 	coded := map[string]*events.Problem{}
 	for _, p := range all {
 		if !isLegacy(*p) {

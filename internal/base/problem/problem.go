@@ -7,8 +7,10 @@ package problem
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -38,8 +40,8 @@ func Same(a, b events.Problem) bool {
 
 // Group is equal for the problems that people read in one line.
 type Group struct {
-	code           Code
-	subject, cause string
+	code                   Code
+	subject, cause, source string
 }
 
 // GroupOf returns the group of a problem.
@@ -49,18 +51,28 @@ func GroupOf(p events.Problem) Group {
 	}
 	row := Code(p.Code).Row()
 	g := Group{code: cmp.Or(row.GroupedWith, Code(p.Code)), cause: p.Cause}
+	if row.GroupedWith == "" { // The other service knows no source.
+		g.source = p.Source
+	}
 	if !row.Grouped {
 		g.subject = p.Subject
 	}
 	return g
 }
 
+// ErrNoLeader is how the bus itself finds that it has lost its majority.
+var ErrNoLeader = errors.New("the log of outages has no leader")
+
+// NoLeader is the first fact in the cause of a problem that comes from ErrNoLeader.
+const NoLeader = "no-leader"
+
 // FollowsLostMajority reports whether the bus has refused something in the way that it does without a majority.
 func FollowsLostMajority(p events.Problem) bool {
 	if isLegacy(p) {
 		return legacyFollowsLostMajority(p)
 	}
-	return Code(p.Code).Row().NeedsMajority && isUnavailable(p.Cause)
+	isLeaderless := strings.HasPrefix(p.Cause, NoLeader) || isUnavailable(p.Cause)
+	return isLeaderless && Code(p.Code).Row().NeedsMajority
 }
 
 // IsInNoFolder reports whether a problem is in a file that no node has, but an old or an applied source.

@@ -7,7 +7,8 @@ type Row struct {
 	Runbook Anchor
 	// NeedsMajority is set if a lost majority can explain the problem. See FollowsLostMajority.
 	NeedsMajority bool
-	// Grouped is set if subjects with the same cause share a line, which ends with "the same for". Otherwise each has its own.
+	// Grouped is set if subjects with the same cause share a line, which ends with "the same for". Leave it out if the remedy for
+	// one subject doesn't show what to do for the others.
 	Grouped bool
 	// GroupedWith is the code with which another service reports the same subject and cause; empty: none does.
 	GroupedWith Code
@@ -88,11 +89,11 @@ var table = map[Code]Row{
 
 	AlertsUnstored: {Kind: KindAlerts, Runbook: checks}, // It keeps its line without a majority, because it says how many alerts wait.
 
-	SenderLacksKey:   {Kind: KindInbound, Runbook: checks, Grouped: true},
+	SenderLacksKey:   {Kind: KindInbound, Runbook: checks},
 	SenderSharesKey:  {Kind: KindInbound, Runbook: checks, Grouped: true},
 	ResponderUnknown: {Kind: KindInbound, Runbook: checks, Grouped: true},
-	RequestUnclear:   {Kind: KindInbound, Runbook: checks, Grouped: true},
-	RequestRefused:   {Kind: KindInbound, Runbook: checks, Grouped: true},
+	RequestUnclear:   {Kind: KindInbound, Runbook: checks},
+	RequestRefused:   {Kind: KindInbound, Runbook: checks},
 
 	BeatPortUnusable:   {Kind: KindBeats, Runbook: checks},
 	BeatSecretMissing:  {Kind: KindBeats, Runbook: checks},
@@ -113,7 +114,7 @@ var table = map[Code]Row{
 	RetriesUnstored:    {Kind: KindMail, Runbook: notifications, NeedsMajority: true},
 
 	ChannelLacksSecret: {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	PersonLacksSteps:   {Kind: KindChannel, Runbook: notifications, Grouped: true},
+	PersonLacksSteps:   {Kind: KindChannel, Runbook: notifications},
 	ChannelUnusable:    {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	ChannelInvalid:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	ChannelFails:       {Kind: KindChannel, Runbook: notifications, Grouped: true},

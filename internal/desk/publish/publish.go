@@ -21,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -34,7 +35,6 @@ const (
 	publishWait  = 20 * time.Second
 	// reportAfter is how long publishing may fail before that is a problem. An election takes less.
 	reportAfter = time.Minute
-	problemKind = "checks"
 )
 
 // Problems collects the problems of a process.
@@ -116,12 +116,13 @@ func (p *Publisher) report(ctx context.Context, err error, lasts time.Duration) 
 	switch {
 	case p.o.Problems == nil:
 	case err == nil:
-		p.o.Problems.Resolve(problemKind)
+		p.o.Problems.Resolve(problem.KindChecks)
 	case lasts > reportAfter && p.o.Bus.Majority(ctx) == nil:
-		p.o.Problems.Report(problemKind, events.Problem{
-			Kind: problemKind, Text: "changes on the page or by the API, of checks or of who is on call, may not be in force: " + err.Error(),
+		p.o.Problems.Report(problem.KindChecks, problem.New(problem.EditsUnpublished, events.Problem{
+			Cause:  err.Error(),
+			Text:   "changes on the page or by the API, of checks or of who is on call, may not be in force: " + err.Error(),
 			Remedy: "It is tried again. If nodes have different versions, finish the upgrade.",
-		})
+		}))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -228,10 +229,11 @@ func (h *Health) Problems(server string, recipients []string, now time.Time) map
 			continue
 		}
 		refused++
-		out["mail to "+to] = events.Problem{
-			Kind: "mail", Recipient: to, Since: t.since, Text: fmt.Sprintf("%s can't be notified. The mail server's reply to %v", to, t.Failure),
+		out["mail to "+to] = problem.New(problem.MailboxRefused, events.Problem{
+			Subject: to, Cause: t.Error(),
+			Recipient: to, Since: t.since, Text: fmt.Sprintf("%s can't be notified. The mail server's reply to %v", to, t.Failure),
 			Remedy: "Correct or remove the address, or free the mailbox",
-		}
+		})
 	}
 	for key, p := range out {
 		p.Urgent = refused == len(recipients)
@@ -246,7 +248,10 @@ func (t *failing) problem(server string, now time.Time) (events.Problem, bool) {
 		return events.Problem{}, false
 	}
 	lasts, fault := now.Sub(t.since), t.Fault()
-	p := events.Problem{Kind: "mail", Since: t.since, Urgent: true, Text: t.describe(server), Remedy: t.Remedy()}
+	p := problem.New(problem.MailServerFails, events.Problem{
+		Subject: server, Cause: t.Error(),
+		Since: t.since, Urgent: true, Text: t.describe(server), Remedy: t.Remedy(),
+	})
 	switch {
 	case fault == Content && now.Sub(t.last) < shorterFollows && lasts < reportAfter:
 		return p, false

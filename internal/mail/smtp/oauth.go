@@ -9,6 +9,7 @@ import (
 
 	gosmtp "github.com/wneessen/go-mail/smtp"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -124,14 +125,16 @@ func (c *Client) renewalProblem(now time.Time) (events.Problem, bool) {
 	if f == nil || f.Temporary && now.Sub(since) < reportAfter {
 		return events.Problem{}, false
 	}
-	p := events.Problem{Kind: "mail", Since: since, Urgent: !f.Temporary, Remedy: f.Remedy}
+	recipient := ""
 	means := "This node gets no new OAuth token, so its mails stop when the last token expires: "
-	if p.Urgent {
-		p.Recipient = events.EverybodyByMail
+	if !f.Temporary {
+		recipient = events.EverybodyByMail
 		means = "This node gets no new OAuth token. All nodes share smtp_oauth, so expect all mail to stop when their tokens expire: "
 	}
-	p.Text = means + Brief(f.Text, MaxAnswer)
-	return p, true
+	answer := Brief(f.Text, MaxAnswer)
+	return problem.New(problem.TokenUnrenewed, events.Problem{
+		Cause: answer, Recipient: recipient, Since: since, Urgent: !f.Temporary, Text: means + answer, Remedy: f.Remedy,
+	}), true
 }
 
 // addRenewalProblem adds that problem to the others. Once mails have stopped, the server's problem continues it, and keeps its age: the

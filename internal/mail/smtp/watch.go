@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -67,6 +68,8 @@ func (c *Client) Watch(ctx context.Context, from string, recipients func() []str
 		for key, p := range found {
 			if reported[key] != p && c.problems != nil {
 				p.Remedy = c.words(p)
+				// The remedy names the file or variable to correct. Problems that need different edits must not share a line.
+				p.Cause = problem.Facts(p.Cause, problem.Gist(p.Remedy, p.Subject))
 				c.problems.Report(key, p)
 			}
 		}
@@ -97,10 +100,11 @@ func badSender(from string, recipients []string) (events.Problem, bool) {
 	if err != nil || elsewhere(a.Address) || !slices.ContainsFunc(recipients, elsewhere) {
 		return events.Problem{}, false
 	}
-	return events.Problem{
-		Kind: "mail", Text: fmt.Sprintf("The sender of the mails is %s, and many mail servers refuse a domain without a dot", a.Address),
-		Remedy: "Set DMONITOR_MAIL_FROM, or write this machine's mail domain to /etc/mailname",
-	}, true
+	return problem.New(problem.MailFromInvalid, events.Problem{
+		Subject: a.Address,
+		Text:    fmt.Sprintf("The sender of the mails is %s, and many mail servers refuse a domain without a dot", a.Address),
+		Remedy:  "Set DMONITOR_MAIL_FROM, or write this machine's mail domain to /etc/mailname",
+	}), true
 }
 
 // IsDue reports whether it is time to test the server without a mail.

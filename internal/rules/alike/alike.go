@@ -1,15 +1,13 @@
 // Package alike finds the reports about dmonitor itself that have one cause, so that people read each cause once. The web page and
 // dmonitor status both use it.
 //
-// Reports are texts, also from nodes of other releases. Two have one cause if they say the same, apart from the recipient, file or check that
-// they are about. In doubt they stay apart, which only costs a line. No report is dropped: each is named or counted in its group.
+// The table in internal/base/problem says which problems have one cause. In doubt they stay apart, which only costs a line. No report is
+// dropped: each is named or counted in its group.
 package alike
 
 import (
 	"fmt"
 	"strings"
-
-	"github.com/dmonitor/dmonitor/internal/base/problem"
 )
 
 // mostNamed is how many names a list has; the others are counted.
@@ -28,9 +26,6 @@ func Groups[T any, K comparable](all []T, key func(T) K) (groups [][]T) {
 	}
 	return groups
 }
-
-// Gist is problem.Gist.
-func Gist(text string, names ...string) string { return problem.Gist(text, names...) }
 
 // List joins names: "fra, nyc and sgp". It shortens a long list.
 func List(names []string) string {

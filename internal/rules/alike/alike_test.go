@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -12,6 +13,12 @@ import (
 
 func report(node, kind, text string) alike.Report {
 	return alike.Report{Node: node, Problem: events.Problem{Kind: kind, Text: text}}
+}
+
+// coded returns a report whose text is made of its facts.
+func coded(node string, code problem.Code, subject, cause string) alike.Report {
+	text := strings.TrimSpace(subject + " " + cause)
+	return alike.Report{Node: node, Problem: problem.New(code, events.Problem{Subject: subject, Cause: cause, Text: text})}
 }
 
 func urgent(r alike.Report, recipient string) alike.Report {
@@ -39,48 +46,69 @@ func TestCauses(t *testing.T) {
 				`[fra] f: unknown key "this node"; can't do this processing|[fra] this nodeset is odd`,
 		},
 		"each blocked address has to be delisted": {
-			[]alike.Report{report("fra", "mail", "554 203.0.113.10 is listed"), report("nyc", "mail", "554 203.0.113.11 is listed")},
+			[]alike.Report{coded("fra", problem.MailServerFails, "", "554 203.0.113.10 is listed"), coded("nyc", problem.MailServerFails, "", "554 203.0.113.11 is listed")},
 			"[fra] 554 203.0.113.10 is listed|[nyc] 554 203.0.113.11 is listed",
 		},
 		"also at the end of a sentence or in a name": {
 			[]alike.Report{
-				report("fra", "mail", "554 blocked: 203.0.113.10."), report("nyc", "mail", "554 blocked: 203.0.113.11."),
-				report("fra", "mail", "554 10.113.0.203.bl.test"), report("nyc", "mail", "554 11.113.0.203.bl.test"),
+				coded("fra", problem.MailServerFails, "", "554 blocked: 203.0.113.10."), coded("nyc", problem.MailServerFails, "", "554 blocked: 203.0.113.11."),
+				coded("fra", problem.MailServerFails, "", "554 10.113.0.203.bl.test"), coded("nyc", problem.MailServerFails, "", "554 11.113.0.203.bl.test"),
 			},
 			"[fra] 554 blocked: 203.0.113.10|[nyc] 554 blocked: 203.0.113.11|[fra] 554 10.113.0.203.bl.test|[nyc] 554 11.113.0.203.bl.test",
 		},
 		"each node has its own port and session": {
 			[]alike.Report{
-				urgent(report("nyc", "mail", "read tcp 10.0.0.2:40002->10.0.0.9:25: 421 busy a1sm7654321wr.2"), events.EverybodyByMail),
-				urgent(report("fra", "mail", "read tcp 10.0.0.1:40001->10.0.0.9:25: 421 busy b2sm1234567ed.9"), events.EverybodyByMail),
+				urgent(coded("nyc", problem.MailServerFails, "", "read tcp 10.0.0.2:40002->10.0.0.9:25: 421 busy a1sm7654321wr.2"), events.EverybodyByMail),
+				urgent(coded("fra", problem.MailServerFails, "", "read tcp 10.0.0.1:40001->10.0.0.9:25: 421 busy b2sm1234567ed.9"), events.EverybodyByMail),
 			},
 			"urgent [fra nyc] read tcp 10.0.0.1:40001->10.0.0.9:25: 421 busy b2sm1234567ed.9",
 		},
 		"nobody is said to have a problem that he hasn't reported": {
 			[]alike.Report{
-				report("fra", "channel", "This node can't notify x/a: no program"), report("nyc", "channel", "This node can't notify x/a: no program"),
-				report("fra", "channel", "This node can't notify x/b: no program"), report("nyc", "channel", "This node can't notify x/b: no program"),
-				report("sgp", "channel", "This node can't notify x/c: no program"),
+				coded("fra", problem.ChannelUnusable, "x/a", "no program"), coded("nyc", problem.ChannelUnusable, "x/a", "no program"),
+				coded("fra", problem.ChannelUnusable, "x/b", "no program"), coded("nyc", problem.ChannelUnusable, "x/b", "no program"),
+				coded("sgp", problem.ChannelUnusable, "x/c", "no program"),
 			},
-			"[fra nyc] the node can't notify x/a: no program; the same for x/b and x/c (on sgp)",
+			"[fra nyc] x/a no program; the same for x/b and x/c (on sgp)",
+		},
+		"a reply may quote the recipient": {
+			[]alike.Report{coded("fra", problem.MailboxRefused, "a@x", "550 <a@x> no"), coded("fra", problem.MailboxRefused, "b@x", "550 <b@x> no")},
+			"[fra] a@x 550 <a@x> no; the same for b@x",
 		},
 		"the scheduler and the mailers miss one secret": {
 			[]alike.Report{
-				report("fra", "config", "alert.d/slack/a: the secret hook is missing, so slack/a can't be notified"),
-				urgent(report("fra", "channel", "slack/a can't be notified: the secret hook is missing"), "slack/a"),
-				urgent(report("fra", "channel", "slack/b can't be notified: the secret hook is missing"), "slack/b"),
+				coded("fra", problem.FileLacksSecret, "slack/a", "hook"),
+				urgent(coded("fra", problem.ChannelLacksSecret, "slack/a", "hook"), "slack/a"),
+				urgent(coded("fra", problem.ChannelLacksSecret, "slack/b", "hook"), "slack/b"),
 			},
-			"urgent [fra] slack/a can't be notified: the secret hook is missing; the same for slack/b",
+			"urgent [fra] slack/a hook; the same for slack/b",
 		},
 		"other reasons stay apart, and the urgent one is first": {
 			[]alike.Report{
-				report("fra", "mail", "a@x can't be notified: 550 no such user"),
-				urgent(report("fra", "mail", "b@x can't be notified: 552 mailbox full"), "b@x"),
-				report("fra", "channel", "slack/a can't be notified: the secret one is missing"),
-				report("fra", "channel", "slack/b can't be notified: the secret two is missing"),
+				coded("fra", problem.MailboxRefused, "a@x", "550 no such user"),
+				urgent(coded("fra", problem.MailboxRefused, "b@x", "552 mailbox full"), "b@x"),
+				coded("fra", problem.ChannelLacksSecret, "slack/a", "one"), coded("fra", problem.ChannelLacksSecret, "slack/b", "two"),
 			},
-			"urgent [fra] b@x can't be notified: 552 mailbox full|[fra] a@x can't be notified: 550 no such user|" +
-				"[fra] slack/a can't be notified: the secret one is missing|[fra] slack/b can't be notified: the secret two is missing",
+			"urgent [fra] b@x 552 mailbox full|[fra] a@x 550 no such user|[fra] slack/a one|[fra] slack/b two",
+		},
+		"somebody has to acknowledge each unheard outage": {
+			[]alike.Report{coded("fra", problem.OutageUnheard, "a/ssh", "no mail"), coded("fra", problem.OutageUnheard, "b/ssh", "no mail")},
+			"[fra] a/ssh no mail|[fra] b/ssh no mail",
+		},
+		"a newer node's code has a line for each subject": {
+			[]alike.Report{coded("fra", "newer", "a", "odd"), coded("nyc", "newer", "a", "odd"), coded("nyc", "newer", "b", "odd")},
+			"[fra nyc] a odd|[nyc] b odd",
+		},
+		"older nodes share a line only if they say the same": {
+			[]alike.Report{
+				report("fra", "channel", "This node can't notify x/a"), report("nyc", "channel", "This node can't notify x/a"),
+				report("nyc", "channel", "This node can't notify x/b"),
+			},
+			"[fra nyc] the node can't notify x/a|[nyc] node nyc can't notify x/b",
+		},
+		"so do an older and a newer node": {
+			[]alike.Report{report("fra", "channel", "x/a no program"), coded("nyc", problem.ChannelUnusable, "x/a", "no program")},
+			"[fra nyc] x/a no program",
 		},
 	} {
 		var got []string

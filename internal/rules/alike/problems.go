@@ -2,11 +2,12 @@ package alike
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,18 +25,15 @@ type Cause struct {
 	Reports []Report
 }
 
-var (
-	// missingSecret matches the reports of the mailers and of the scheduler, which have different words for the rest.
-	missingSecret = regexp.MustCompile(`the secret \S+ is missing`)
-	// ofItself matches the first words of a text in which a node speaks of itself.
-	ofItself = regexp.MustCompile(`^[Tt]his node\b`)
-	// fileOf matches a file that is named after a recipient or a check, perhaps with a line.
-	fileOf = regexp.MustCompile(`(?:^|/)(?:alert|hosts)\.d/([^:]+)`)
-)
-
 // Causes lists each cause once, the urgent ones first.
 func Causes(all []Report) (causes []Cause) {
-	for _, group := range Groups(all, Report.gist) {
+	all = slices.Clone(all)
+	var problems []*events.Problem
+	for i := range all {
+		problems = append(problems, &all[i].Problem)
+	}
+	problem.AdoptFacts(problems...)
+	for _, group := range Groups(all, Report.group) {
 		causes = append(causes, causeOf(group))
 	}
 	slices.SortStableFunc(causes, func(a, b Cause) int { return urgentFirst(a.Problem, b.Problem) })
@@ -53,71 +51,23 @@ func urgentFirst(a, b events.Problem) int {
 	}
 }
 
-// about returns the recipient or file that a report is about: the first word that looks like one. It is empty if there is none.
-func (r Report) about() string {
-	switch {
-	case r.Problem.Kind == events.ProblemUnheard: // Somebody has to acknowledge each of these outages.
-		return ""
-	case r.Problem.Recipient == events.EverybodyByMail:
-		return ""
-	case r.Problem.Recipient != "":
-		return r.Problem.Recipient
-	}
-	for word := range strings.FieldsSeq(r.Problem.Text) {
-		if strings.ContainsAny(word, "/@") {
-			return strings.Trim(word, `.,:;()"`)
-		}
-	}
-	return ""
-}
+func (r Report) group() problem.Group { return problem.GroupOf(r.Problem) }
 
-// name is like about, but returns the recipient or check for its file.
-func (r Report) name() string {
-	about := r.about()
-	if match := fileOf.FindStringSubmatch(about); match != nil {
-		return match[1]
-	}
-	return about
-}
-
-// stoppingSecret returns the words about the missing secret because of which a recipient can't be notified; empty: the report is about
-// something else. A report that also counts other files says more than that.
-func (r Report) stoppingSecret() string {
-	text := r.Problem.Text
-	if !strings.Contains(text, "can't be notified") || strings.Contains(text, " other file") {
-		return ""
-	}
-	return missingSecret.FindString(text)
-}
-
-func (r Report) gist() string {
-	if secret := r.stoppingSecret(); secret != "" {
-		return secret
-	}
-	return Gist(r.Problem.Kind+"\n"+r.Problem.Text+"\n"+r.Problem.Remedy, r.about(), r.name())
-}
-
-// concerned returns how a list names what the report is about.
-func (r Report) concerned() string {
-	if r.stoppingSecret() != "" {
-		return r.name()
-	}
-	return r.about()
-}
+func (r Report) subject() string { return r.Problem.Subject }
 
 func causeOf(group []Report) Cause {
 	group = slices.Clone(group)
 	slices.SortStableFunc(group, func(a, b Report) int {
-		return cmp.Or(urgentFirst(a.Problem, b.Problem), cmp.Compare(a.concerned(), b.concerned()), cmp.Compare(a.Node, b.Node))
+		return cmp.Or(urgentFirst(a.Problem, b.Problem), cmp.Compare(a.subject(), b.subject()), cmp.Compare(a.Node, b.Node))
 	})
-	parts := Groups(group, Report.concerned)
+	parts := Groups(group, Report.subject)
 	c := Cause{Problem: group[0].Problem, Nodes: nodesOf(parts[0]), Reports: group}
 	for _, r := range group {
 		c.Since = moment.Sooner(c.Since, r.Problem.Since)
 	}
 	var others []string
 	for _, part := range parts[1:] {
-		name := part[0].concerned()
+		name := part[0].subject()
 		if nodes := nodesOf(part); !slices.Equal(nodes, c.Nodes) {
 			name += " (on " + strings.Join(nodes, ", ") + ")"
 		}
@@ -130,8 +80,21 @@ func causeOf(group []Report) Cause {
 // IsOfNodes reports whether Nodes have the problem. Otherwise they only report it.
 func (c Cause) IsOfNodes() bool {
 	isOfAll := c.Kind == events.ProblemUnheard || c.Kind == string(events.TroubleMajority)
-	isInNoFolder := strings.Contains(c.Text, "(the file is in the source ")
-	return !isOfAll && !isInNoFolder
+	return !isOfAll && !problem.IsInNoFolder(c.Problem)
+}
+
+// NeedsMajority reports whether a lost majority explains the cause.
+func (c Cause) NeedsMajority() bool { return problem.FollowsLostMajority(c.Problem) }
+
+// Consequences returns the end of a sentence about a lost majority: what the nodes report because of that, without the errors of the bus.
+func Consequences(causes []Cause) (text string) {
+	for _, c := range causes {
+		if c.NeedsMajority() {
+			what, _, _ := strings.Cut(c.Text, ": ")
+			text += "; on " + List(c.Nodes) + ": " + what
+		}
+	}
+	return text
 }
 
 func nodesOf(all []Report) (nodes []string) {
@@ -148,5 +111,12 @@ func naming(text string, nodes []string) string {
 	if len(nodes) == 1 {
 		who = "node " + nodes[0]
 	}
-	return ofItself.ReplaceAllLiteralString(text, who)
+	for _, itself := range []string{"this node", "This node"} {
+		rest, found := strings.CutPrefix(text, itself)
+		endsWord := strings.IndexFunc(rest, unicode.IsLetter) != 0
+		if found && endsWord {
+			return who + rest
+		}
+	}
+	return text
 }

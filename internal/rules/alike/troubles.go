@@ -1,9 +1,7 @@
 package alike
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -23,22 +21,4 @@ func (c Cause) Repeats(t events.Trouble) bool {
 			return false
 		}
 	})
-}
-
-// leaderless matches what the bus says when a log can't be used because there is no majority.
-var leaderless = regexp.MustCompile(`JetStream system temporarily unavailable|has no leader`)
-
-// NeedsMajority reports whether the bus has refused something in the way that it does without a majority. Alerts that wait stay a
-// problem of their own, which says how many they are.
-func (c Cause) NeedsMajority() bool { return c.Kind != "alerts" && leaderless.MatchString(c.Text) }
-
-// Consequences returns the end of a sentence about a lost majority: what the nodes report because of that, without the errors of the bus.
-func Consequences(causes []Cause) (text string) {
-	for _, c := range causes {
-		if c.NeedsMajority() {
-			what, _, _ := strings.Cut(c.Text, ": ")
-			text += "; on " + List(c.Nodes) + ": " + what
-		}
-	}
-	return text
 }

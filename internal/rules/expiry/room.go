@@ -3,6 +3,8 @@ package expiry
 import (
 	"fmt"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 )
 
 // How full RECORDS may be, in percent. The warning ends lower than it begins, so that it doesn't come and go.
@@ -45,11 +47,12 @@ func (r Room) next(f Facts) Room {
 
 func (r Room) warning() Warning {
 	w := Warning{
-		Kind: KindRecords, Key: "records", Since: r.Since, Noted: r.Since, Node: r.Node,
+		Code: problem.RecordsLow, Key: "records", Since: r.Since, Noted: r.Since, Node: r.Node,
 		Text:   fmt.Sprintf("the stream RECORDS is %d %% full; when it is full, notifications that have to wait can't be stored", r.Percent),
 		Remedy: "dmonitor status names the recipients whose notifications wait; repair or remove them, and close old alerts",
 	}
 	if r.Percent >= fullFrom {
+		w.Code = problem.RecordsFull
 		w.Text = "the stream RECORDS is full, so alerts, and notifications that have to wait, can't be stored"
 		w.Urgent = true
 	}

@@ -5,25 +5,23 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
-)
-
-// The kinds of problems.
-const (
-	KindExpiry  = "expiry"
-	KindRecords = "records"
 )
 
 // Warning is about something that will run out.
 type Warning struct {
-	Kind   string
-	Key    string // differs from that of all other warnings
-	Text   string
-	Remedy string
-	Since  time.Time
-	Noted  time.Time // when it was last news
-	Node   string    // that has seen it
-	Urgent bool
+	Code    problem.Code
+	Subject string
+	Cause   string
+	Key     string // differs from that of all other warnings
+	Text    string
+	Remedy  string
+	Since   time.Time
+	Noted   time.Time     // when it was last news
+	Left    time.Duration // until a credential expires; 0 or less: nothing will
+	Node    string        // that has seen it
+	Urgent  bool
 }
 
 // Warnings returns those that hold now, the most pressing first.
@@ -49,8 +47,9 @@ func (e Entry) warnedFrom() time.Time {
 
 func (e Entry) warning(now time.Time) Warning {
 	w := Warning{
-		Kind: KindExpiry, Key: fmt.Sprintf("%s %d", e.Holder(), e.Expires.Unix()), Text: e.Text(now), Remedy: e.Remedy(), Node: e.Node,
-		Since: moment.Later(e.warnedFrom(), e.First),
+		Code: problem.CredentialExpires, Subject: e.Holder(), Cause: e.Expires.UTC().Format(time.RFC3339),
+		Key: fmt.Sprintf("%s %d", e.Holder(), e.Expires.Unix()), Text: e.Text(now), Remedy: e.Remedy(), Node: e.Node,
+		Since: moment.Later(e.warnedFrom(), e.First), Left: e.Expires.Sub(now),
 	}
 	w.Noted = w.Since
 	if again := e.Expires.Add(-lastCall); !now.Before(again) {
@@ -65,5 +64,8 @@ func (e Entry) warning(now time.Time) Warning {
 
 // Problem returns the warning as a problem of dmonitor itself. All nodes report it in the name of one, so that it is listed once.
 func (w Warning) Problem() events.Problem {
-	return events.Problem{Kind: w.Kind, Text: w.Text, Remedy: w.Remedy, Since: w.Since, Urgent: w.Urgent, Node: w.Node}
+	return problem.New(w.Code, events.Problem{
+		Subject: w.Subject, Cause: w.Cause,
+		Text: w.Text, Remedy: w.Remedy, Since: w.Since, Urgent: w.Urgent, Node: w.Node,
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -88,7 +89,7 @@ func TestCredentialsOfAShortCommand(t *testing.T) {
 	run(t, cluster.Bus(0), ring, "fra")
 	_, elsewhere := run(t, cluster.Client(t), ring, "nyc")
 	p := elsewhere.await(t, "the credentials file of the operator ann expires in 10 days")[0]
-	if p.Urgent || p.Node != "fra" || p.Kind != expiry.KindExpiry || !strings.Contains(p.Remedy, "dmonitor creds operator ann") {
+	if p.Urgent || p.Node != "fra" || p.Kind != problem.KindExpiry || !strings.Contains(p.Remedy, "dmonitor creds operator ann") {
 		t.Errorf("got %+v", p)
 	}
 	command(90 * day)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -29,6 +30,7 @@ func merge(all []events.Health) []Problem {
 			if i < 0 {
 				i, out = len(out), append(out, Problem{Problem: p})
 			}
+			problem.AdoptFacts(&out[i].Problem, &p)
 			if p.Since.Before(out[i].Since) {
 				out[i].Since = p.Since
 			}
@@ -47,8 +49,9 @@ func merge(all []events.Health) []Problem {
 	return out
 }
 
+// same reports whether two entries would look alike. Causes joins those that differ only in their words.
 func same(a, b events.Problem) bool {
-	return a.Kind == b.Kind && a.Text == b.Text && a.Remedy == b.Remedy && a.Urgent == b.Urgent
+	return problem.Same(a, b) && a.Text == b.Text && a.Remedy == b.Remedy && a.Urgent == b.Urgent
 }
 
 // Problems lists the problems of dmonitor itself, the urgent ones first.

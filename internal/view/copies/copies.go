@@ -10,13 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-// Kind is the kind of the problem that arbiters report while copies are missing.
-const Kind = "copies"
 
 // Patience is how long adding copies may take while none grows. That is time enough to edit nodes.txt on one node after the other.
 const Patience = 2 * time.Minute
@@ -94,10 +92,11 @@ func (c *Count) Problem(since, now time.Time) (p *events.Problem, adding bool) {
 		what = events.Count(len(c.short), "stream")
 	}
 	have := fmt.Sprintf("%d of %d copies of %s are complete", c.Have, c.Want, what)
+	cause := have + "; " + c.cause
 	if !c.stuck && (c.grows || now.Sub(since) < Patience) {
-		return &events.Problem{Kind: Kind, Since: since, Text: "adding copies: " + have + "; " + c.cause, Remedy: c.remedy}, true
+		return new(problem.New(problem.CopiesAdding, events.Problem{Cause: cause, Since: since, Text: "adding copies: " + cause, Remedy: c.remedy})), true
 	}
-	return &events.Problem{Kind: Kind, Since: since, Text: "too few copies: " + have + "; " + c.cause, Remedy: c.remedy}, false
+	return new(problem.New(problem.CopiesMissing, events.Problem{Cause: cause, Since: since, Text: "too few copies: " + cause, Remedy: c.remedy})), false
 }
 
 // Sentence says how many nodes may fail.

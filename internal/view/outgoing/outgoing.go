@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -47,8 +48,8 @@ func (f *follower) address() events.SecretValue {
 	}
 	p := f.process
 	address, err := named.Secrets{Catalog: catalog, Ring: p.Ring(), Config: p.Env.Config}.Heartbeat()
-	if problem, has := problemOf(err); has {
-		p.Problems.Report(problemKey, problem)
+	if wrong, has := problemOf(err); has {
+		p.Problems.Report(problemKey, wrong)
 	} else {
 		p.Problems.Resolve(problemKey)
 	}
@@ -69,5 +70,5 @@ func problemOf(err error) (events.Problem, bool) {
 		remedy = secret.Remedy()
 	}
 	text := "this node sends no outgoing heartbeat, because heartbeat_url in " + confdir.ClusterFile + " can't be used: " + err.Error()
-	return events.Problem{Kind: "config", Text: text, Remedy: remedy}, true
+	return problem.New(problem.HeartbeatUnusable, events.Problem{Cause: err.Error(), Text: text, Remedy: remedy}), true
 }

@@ -3,7 +3,6 @@ package alerts
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"strings"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
 	"github.com/dmonitor/dmonitor/internal/source"
@@ -30,7 +30,6 @@ const (
 	refusalShownFor = time.Hour
 	// unclearShownFor is how long it is a problem that a request may not have done what it meant. A job may send only one each night.
 	unclearShownFor = 24 * time.Hour
-	problemKind     = "inbound"
 )
 
 // Problems collects the problems that a part of a process has.
@@ -146,19 +145,23 @@ func (d *Door) configure(c events.Catalog) {
 		case s.Err != nil:
 			k.deaf = k.deaf || published || s.Secret != ""
 			if published || s.Secret == "" { // The scheduler reports a missing secret that a file names.
-				k.problems["key "+s.Name] = problem(s.Name, "has no key on this node, so its alerts are refused: "+s.Err.Error(), "run as root: dmonitor inbound "+s.Name)
+				k.problems["key "+s.Name] = senderProblem(problem.SenderLacksKey, s.Name, s.Err.Error(),
+					"has no key on this node, so its alerts are refused: "+s.Err.Error(), "run as root: dmonitor inbound "+s.Name)
 			}
 		case s.SameAs == "":
 			k.byHash[s.Hash] = sender{s.Inbound, k.limits[s.Name], hosts}
 		case other.Secret != s.Secret || other.KeyHash != s.KeyHash: // It also reports what it can see without the secrets.
-			k.problems["key "+s.Name] = problem(s.Name, "has the same key as "+s.SameAs+", which gets the alerts of both", "give each file its own key")
+			k.problems["key "+s.Name] = senderProblem(problem.SenderSharesKey, s.Name, s.SameAs,
+				"has the same key as "+s.SameAs+", which gets the alerts of both", "give each file its own key")
 		}
 	}
 	d.keys.Store(k)
 }
 
-func problem(name, text, remedy string) events.Problem {
-	return events.Problem{Kind: problemKind, Text: fmt.Sprintf("%s/%s %s", confdir.InboundDir, name, text), Remedy: remedy}
+// senderProblem returns a problem whose text begins with the sender's file.
+func senderProblem(code problem.Code, name, cause, text, remedy string) events.Problem {
+	file := confdir.InboundDir + "/" + name
+	return problem.New(code, events.Problem{Subject: file, Cause: cause, Text: file + " " + text, Remedy: remedy})
 }
 
 // report replaces the problems that are shown, and returns the new ones.
@@ -171,20 +174,22 @@ func (d *Door) report(shown map[string]events.Problem) map[string]events.Problem
 			continue
 		}
 		if r := h.Unclear; d.o.Now().Sub(r.Time) < unclearShownFor {
-			now["unclear "+name] = problem(name, "sent a request that may leave an alert open: "+r.Reason, "see: dmonitor inbound "+name)
+			now["unclear "+name] = senderProblem(problem.RequestUnclear, name, r.Reason,
+				"sent a request that may leave an alert open: "+r.Reason, "see: dmonitor inbound "+name)
 		}
 		isShown := h.Refused.Reason == h.Unclear.Reason
 		if r := h.Refused; !isShown && !r.Time.Before(h.Accepted.Time) && d.o.Now().Sub(r.Time) < refusalShownFor {
-			now["refused "+name] = problem(name, "sent a request that was refused: "+r.Reason, "see: dmonitor inbound "+name)
+			now["refused "+name] = senderProblem(problem.RequestRefused, name, r.Reason,
+				"sent a request that was refused: "+r.Reason, "see: dmonitor inbound "+name)
 		}
 	}
 	for key := range shown {
 		if _, still := now[key]; !still {
-			d.o.Problems.Resolve(problemKind + " " + key)
+			d.o.Problems.Resolve(problem.KindInbound + " " + key)
 		}
 	}
 	for key, p := range now {
-		d.o.Problems.Report(problemKind+" "+key, p)
+		d.o.Problems.Report(problem.KindInbound+" "+key, p)
 	}
 	return now
 }

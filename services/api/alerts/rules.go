@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -75,7 +76,7 @@ func (d *Door) responderProblems(k *keys) map[string]events.Problem {
 		for i, name := range names {
 			names[i] = fmt.Sprintf("%q", events.Excerpt(name))
 		}
-		all["responder "+s.Name] = problem(s.Name,
+		all["responder "+s.Name] = senderProblem(problem.ResponderUnknown, s.Name, strings.Join(names, ", "),
 			"has no rule for the responder "+strings.Join(names, ", ")+", so its alerts may have reached the wrong people",
 			"add a rule such as: {labels: {responder: "+names[0]+"}, recipients: [rota/NAME]}")
 	}

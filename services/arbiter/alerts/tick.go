@@ -11,11 +11,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-const problemKey = "alerts"
 
 type metrics struct {
 	open, late    prometheus.Gauge
@@ -83,15 +82,18 @@ func (k *Keeper) show(s alert.Summary) {
 	switch {
 	case k.o.Problems == nil:
 	case s.Late == 0:
-		k.o.Problems.Resolve(problemKey)
+		k.o.Problems.Resolve(problem.KindAlerts)
 	default:
 		text := fmt.Sprintf("accepted alerts can't be stored in the history: %d of them wait", s.Late)
+		cause := problem.Facts(s.Late)
 		if why != nil {
+			cause = problem.Facts(s.Late, *why)
 			text += " (" + *why + ")"
 		}
-		k.o.Problems.Report(problemKey, events.Problem{
-			Kind: problemKey, Text: text, Since: s.Since, Urgent: true, Remedy: "start the missing nodes, or make room on their disks",
-		})
+		k.o.Problems.Report(problem.KindAlerts, problem.New(problem.AlertsUnstored, events.Problem{
+			Cause: cause,
+			Text:  text, Since: s.Since, Urgent: true, Remedy: "start the missing nodes, or make room on their disks",
+		}))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -28,7 +29,9 @@ func (j *Judgement) Problems() map[string]events.Problem {
 	listed := j.Unheard[:min(len(j.Unheard), mostListed)]
 	for i, o := range listed {
 		if i == len(listed)-1 {
-			o.Problem.Text += others(j.Unheard[len(listed):])
+			rest := others(j.Unheard[len(listed):])
+			o.Problem.Text += rest
+			o.Problem.Cause += rest
 		}
 		all[fmt.Sprintf("%s %d %s", events.ProblemUnheard, o.opened.Unix(), o.ID)] = o.Problem
 	}
@@ -59,10 +62,12 @@ func (c *outageCase) problem(s *story, now time.Time) events.Problem {
 	} else {
 		remedy += "to see what was tried: dmonitor why " + c.Check.String()
 	}
-	return events.Problem{
-		Kind: events.ProblemUnheard, Urgent: true, Remedy: remedy,
-		Text: fmt.Sprintf("nobody has heard that %s is down: %s", name, c.reason(s, now)),
-	}
+	reason := c.reason(s, now)
+	return problem.New(problem.OutageUnheard, events.Problem{
+		Subject: c.Check.String(), Cause: reason,
+		Urgent: true, Remedy: remedy,
+		Text: fmt.Sprintf("nobody has heard that %s is down: %s", name, reason),
+	})
 }
 
 // reason says what became of the notifications.

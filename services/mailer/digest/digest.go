@@ -45,7 +45,8 @@ type Finding struct {
 	DownSince    time.Time // when that began; zero: it isn't known
 	Unwanted     bool      // the recipient isn't notified of the check
 
-	Remedy string // what to do, if the finding is about dmonitor itself
+	Remedy string        // what to do, if the finding is about dmonitor itself
+	Left   time.Duration // until one of dmonitor's own credentials expires; 0 or less: nothing will
 }
 
 // Own returns a warning about dmonitor itself as a finding. Key tells it from all others.
@@ -76,7 +77,7 @@ func Write(all []Finding, from, until time.Time, zone *time.Location, onlyNew bo
 			partial = append(partial, f)
 		case isNew:
 			news = append(news, f)
-		case days(f.text()) >= 0:
+		case f.daysLeft() >= 0:
 			expires = append(expires, f)
 		default:
 			goesOn = append(goesOn, f)
@@ -164,7 +165,22 @@ const (
 
 var expiry = regexp.MustCompile(`expires in (\d+) (day|hour|minute)`)
 
-// days returns in how many days something expires; -1: it doesn't.
+// daysLeft returns in how many days something expires; -1: it doesn't.
+func (f *Finding) daysLeft() int {
+	const day = 24 * time.Hour
+	switch {
+	case !f.IsOwn():
+		return days(f.text())
+	case f.Left <= 0:
+		return -1
+	case f.Left < 2*day: // People read that in hours.
+		return 0
+	default:
+		return int(f.Left / day)
+	}
+}
+
+// days returns in how many days something expires according to a plugin's output; -1: it doesn't.
 func days(text string) int {
 	m := expiry.FindStringSubmatch(text)
 	if m == nil {
@@ -196,7 +212,7 @@ func group(all []Finding) (groups []*same) {
 		by[key].all = append(by[key].all, f)
 	}
 	left := func(s *same) int {
-		if n := days(s.all[0].text()); n >= 0 {
+		if n := s.all[0].daysLeft(); n >= 0 {
 			return n
 		}
 		return 1 << 30

@@ -212,7 +212,8 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 		s.touch(t)
 		if got.Outcome != Done || len(got.Found) != len(ids) {
 			s.learnLog(t, got, false) // The copies may have answered.
-			s.refusal, s.silent = got.Error, s.now
+			s.refusal = got.busError()
+			s.silent = s.now
 			then(nil)
 			return
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
@@ -204,10 +205,11 @@ func (s *State) postponed(r *row, store Store, got Result) {
 	default:
 		if got.Rejected {
 			s.do(note(Warning, r.story, "can't store the notification to %s; it waits in the queue", r.to).because(got.Error))
-			s.report(StoreProblem, s.Timing.Longest+time.Minute, events.Problem{
-				Kind: "mail", Text: "Notifications that wait for a retry can't be stored: " + got.Error,
+			s.report(StoreProblem, s.Timing.Longest+time.Minute, problem.New(problem.RetriesUnstored, events.Problem{
+				Cause:  got.Error,
+				Text:   "Notifications that wait for a retry can't be stored: " + got.Error,
 				Remedy: "Check the disk space, and why so many notifications can't be sent: dmonitor status",
-			})
+			}))
 		}
 		s.letGo(r, false, w.Due.Sub(s.now))
 	}

@@ -272,7 +272,7 @@ func (s *State) stored(r *row, got Result, record *events.Waiting) {
 		if got.Outcome != Refused || record.Due.IsZero() { // Otherwise another mailer was first.
 			s.do(note(Warning, r.story, "can't queue all notifications; trying again").because(got.Error))
 		}
-		s.refusal = got.Error
+		s.refusal = got.busError()
 		s.move(r, absent)
 		s.tryAgain(t)
 	}

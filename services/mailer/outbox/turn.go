@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -30,7 +31,7 @@ type turns struct {
 
 	overdue  map[*topic]bool // topics with events whose notices should have been sent by now
 	failing  time.Time       // since when the bus fails the probe
-	refusal  string          // why the last probe, or the last attempt to queue, has failed
+	refusal  busError        // why the last probe, or the last attempt to queue, has failed
 	handsOut time.Time       // when the queue was last found to work for a turn
 	probing  bool
 	probe    alarm
@@ -339,10 +340,11 @@ func (s *State) askForTurns(n *news) time.Time {
 		s.do(note(Warning, n.story, "%s: the notifications can't be queued, so people are notified without the queue", n.name()))
 	}
 	n.turnAsked = s.now
-	s.report(QueueProblem, 2*time.Minute, events.Problem{
-		Kind: "mail", Urgent: true, Text: "Notifications can't be queued, and are sent without the queue: " + s.refusal,
+	s.report(QueueProblem, 2*time.Minute, problem.New(problem.QueueFails, events.Problem{
+		Cause:  s.refusal.cause(),
+		Urgent: true, Text: "Notifications can't be queued, and are sent without the queue: " + s.refusal.text,
 		Remedy: "See what else dmonitor status reports, such as nodes that are gone or a full disk",
-	})
+	}))
 	s.do(Publish{&u})
 	return s.now.Add(told.Turn)
 }
@@ -367,7 +369,7 @@ func (s *State) probeBus() {
 		return
 	}
 	s.call(Probe{}, func(got Result) {
-		s.refusal = cmp.Or(got.Error, s.refusal)
+		s.refusal = cmp.Or(got.busError(), s.refusal)
 		switch {
 		case got.Outcome == Done || asked.Before(s.gap):
 			s.failing = time.Time{}

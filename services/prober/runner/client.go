@@ -12,6 +12,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -41,11 +42,8 @@ type Problems interface {
 	Resolve(key string)
 }
 
-// ProblemKind is the kind of all problems with running plugins.
-const ProblemKind = "plugins"
-
 // problemKey names the one problem that a Client reports.
-const problemKey = ProblemKind
+const problemKey = problem.KindPlugins
 
 // Options of a Client. Dial is needed.
 type Options struct {
@@ -272,10 +270,11 @@ func (c *Client) reportGone() {
 	}
 	c.o.Log.Error().Msg(text)
 	if c.o.Problems != nil {
-		c.o.Problems.Report(problemKey, events.Problem{
-			Kind: ProblemKind, Text: text, Urgent: true, Since: time.Now().Add(-c.timing.gone),
+		c.o.Problems.Report(problemKey, problem.New(problem.RunnerGone, events.Problem{
+			Cause: problem.Facts(c.why),
+			Text:  text, Urgent: true, Since: time.Now().Add(-c.timing.gone),
 			Remedy: "systemctl restart dmonitor-runner.socket; the log of that process: journalctl -u 'dmonitor-runner*'",
-		})
+		}))
 	}
 }
 

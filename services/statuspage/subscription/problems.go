@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -25,8 +26,11 @@ func (r *reporter) key() string { return "subscribers of " + r.page }
 
 func (r *reporter) resolve() { r.to.Resolve(r.key()) }
 
-func (r *reporter) say(text, remedy string) {
-	r.to.Report(r.key(), events.Problem{Kind: "subscribers", Text: "the status page " + r.page + " " + text, Remedy: remedy})
+func (r *reporter) say(code problem.Code, what, cause, remedy string) {
+	r.to.Report(r.key(), problem.New(code, events.Problem{
+		Subject: r.page, Cause: cause,
+		Text: "the status page " + r.page + " " + what + cause, Remedy: remedy,
+	}))
 }
 
 const cantSend = "can't send mail to its subscribers: "
@@ -41,16 +45,18 @@ func (r *reporter) report(s *state, err error) {
 	mistake, hasMistake := mistakeIn(r.node, s)
 	switch failure := s.mailing.Failure; {
 	case hasMistake:
-		r.say(cantSend+mistake.Text, mistake.Remedy)
+		r.say(problem.SubscriberMailFails, cantSend, mistake.Text, mistake.Remedy)
 	case failure.IsProblem(s.now):
-		r.say(cantSend+failure.Text, failure.Remedy+". This ends with the next mail that is accepted; subscribe to try it")
+		r.say(problem.SubscriberMailFails, cantSend, failure.Text, failure.Remedy+". This ends with the next mail that is accepted; subscribe to try it")
 	case s.mailing.Loss.Mails > 0:
-		r.say("has given up "+events.Count(s.mailing.Loss.Mails, "mail")+" to its subscribers, which waited too long",
+		r.say(problem.SubscriberMailLost, "has given up ", events.Count(s.mailing.Loss.Mails, "mail")+" to its subscribers, which waited too long",
 			"raise mails_per_minute, or the quota of its mail account. This ends after three days")
 	case refusal.Is(closed, refusal.Busy):
-		r.say("takes no new subscribers: "+closed.Error(), "if somebody abuses the form, block them at your proxy. The form opens again as the requests expire")
+		r.say(problem.SubscriptionsClosed, "takes no new subscribers: ", closed.Error(),
+			"if somebody abuses the form, block them at your proxy. The form opens again as the requests expire")
 	case closed != nil:
-		r.say("takes no new subscribers: "+closed.Error(), "remove some with dmonitor subscribers, or move to a mailing list")
+		r.say(problem.SubscriptionsClosed, "takes no new subscribers: ", closed.Error(),
+			"remove some with dmonitor subscribers, or move to a mailing list")
 	default:
 		r.resolve()
 	}
@@ -59,11 +65,11 @@ func (r *reporter) report(s *state, err error) {
 func (r *reporter) reportError(err error) {
 	switch {
 	case errors.Is(err, store.ErrListKey):
-		r.say(cantSend+err.Error(),
+		r.say(problem.SubscriberMailFails, cantSend, err.Error(),
 			"add that key to cluster.key on every node, as the second line. If it is lost, run: dmonitor subscribers "+r.page+" --remove-all --yes")
 	case r.failing.IsZero():
 		r.failing = time.Now()
 	case time.Since(r.failing) > busProblemAfter:
-		r.say(cantSend+err.Error(), "are more than half of the nodes up? The mails wait, and the node tries again by itself")
+		r.say(problem.SubscriberMailWaits, cantSend, err.Error(), "are more than half of the nodes up? The mails wait, and the node tries again by itself")
 	}
 }
