@@ -33,6 +33,8 @@ func sound() files {
 	for _, page := range guides {
 		tree[page] += "\n"
 	}
+	tree["services/mailer/legacy.go"] = reading(`regexp.MustCompile("^not sent to \\S+ again")`)
+	tree["services/mailer/legacy_test.go"] = reading(`try("not sent to ann again")`)
 	for _, entry := range purePackages {
 		dir := strings.Replace(entry, "...", "alert", 1)
 		if name := path.Base(dir); name != "round" {
@@ -113,6 +115,9 @@ var broken = []struct {
 	{name: "CONTRIBUTING.md names a lost file", rule: "paths", edit: files{"CONTRIBUTING.md": "copy `services/mailer/lost.go`\n"}, want: "CONTRIBUTING.md:1: services/mailer/lost.go does not exist"},
 	{name: "a service replaces a file", rule: "replace", edit: files{"services/mailer/x.go": use("mailer", "os", "Rename")}, want: "x.go:7: uses os.Rename"},
 	{name: "a service writes a file", rule: "replace", edit: files{"services/mailer/x.go": use("mailer", "os", "WriteFile")}, want: "uses os.WriteFile"},
+	{name: "a service reads its own words", rule: "english", edit: files{"services/mailer/x.go": reading(`_ = s == "not sent"`)}, want: `x.go:7: f looks for "not sent"`},
+	{name: "old sentences have no test", rule: "pinned", gone: "services/mailer/legacy_test.go", want: "has no legacy_test.go"},
+	{name: "an old sentence is reworded", rule: "pinned", edit: files{"services/mailer/legacy.go": reading(`_ = s == "never sent"`)}, want: `looks for "never sent"`},
 	{name: "a second way to write durations", rule: "once", edit: files{"services/mailer/x.go": src("mailer") + "\nfunc span() string { return \"\" }\n"}, want: "use events.Span"},
 	{name: "a second way to count", rule: "once", edit: files{"internal/mail/letter/x.go": src("letter") + "\nfunc plural() string { return \"\" }\n"}, want: "use events.Count"},
 	{name: "a second way to wait", rule: "once", edit: files{
@@ -234,5 +239,6 @@ func load(t *testing.T, all files) *Tree {
 	if err != nil {
 		t.Fatal(err)
 	}
+	tree.mayRead = nil
 	return tree
 }

@@ -1,0 +1,57 @@
+package arch
+
+// mayRead lists who may read words outside legacy.go, by reason. A place is a file with one of its functions or variables, a whole file,
+// or a package. A place that reads no words any more must leave the list.
+var mayRead = map[string][]string{
+	"the replies of hosts, and the errors of libraries; a plugin's own words never come back to it": {"plugins", "plugins/webcheck"},
+	"the files and requests of other tools": {
+		"cmd/dmonitor/imports", "cmd/dmonitor/imports/sqlite", "internal/rules/inbound", "internal/mail/letter/alert.go linksOf", "pkg/beat/copied.go",
+	},
+	"what people type, or write in their files": {
+		"cmd/dmonitor/heartbeat_add.go beatContent", "cmd/dmonitor/validate/hosts.go moreTime",
+		"internal/desk/backtestdesk/since.go ParseSince", "internal/desk/editor/form.go String", "internal/desk/notifydesk/link.go urlLine",
+		"internal/store/files/read.go keyInText", "internal/view/board/search.go hasWord", "internal/view/times.go readSpan",
+		"pkg/confdir/duration.go spelled", "pkg/confdir/oncall_line.go", "pkg/confdir/people_oncall.go absences",
+		"pkg/confdir/window_days.go dayListPart", "pkg/confdir/yaml.go bareCron", "pkg/events/secret_args.go secretPatterns",
+		"services/dashboard/edit_form.go CanTry", "services/prober/plugin/mask.go newMasker",
+	},
+	"the errors and the log of NATS": {
+		"cmd/dmonitor/connect.go whyNot", "internal/store/pruned.go IsFull", "pkg/bus/disk_state.go", "pkg/bus/records.go isGone",
+		"pkg/bus/embed/log.go", "pkg/bus/embed/recovery.go recovering", "pkg/bus/embed/storage.go", "services/prober/trace/trace.go refused",
+	},
+	"the errors of other libraries": {
+		"internal/access/provider.go verify", "internal/mail/smtp/login.go isNetwork", "pkg/bus/embed/probe.go handshakeError",
+		"internal/base/problem/cause.go", "pkg/confdir/yaml.go parse", "services/api/v1/call.go decode", "services/mailer/channels/failure.go unanswered",
+	},
+	"what ssh, Linux and other people's servers say": {
+		"cmd/dmonitor/setup/look.go", "cmd/dmonitor/setup/ssh.go realHost", "pkg/proc/child/stray_killer_linux.go markFromProc",
+		"internal/mail/smtp/microsoft.go says", "internal/mail/smtp/token/failure.go refusal", "services/mailer/channels/twilio_login.go onlyMayNotList",
+	},
+	"the output of a plugin, which has no fields": {
+		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
+		"pkg/events/beats.go Undecided", "pkg/events/result_address.go Address", "internal/rules/troublecode/troublecode.go OfResult",
+		"services/mailer/digest/digest.go expiry", "services/prober/plugin/selftest.go",
+	},
+	"the fixed marks of a format or a protocol, which only look like English": {
+		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go",
+		"pkg/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
+	},
+	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go"},
+
+	// The rest are our own words. Add nothing that decides who is notified, or how a command exits.
+	"a constant that the same process has just written": {
+		"internal/mail/letter/lasted.go downFor", "internal/mail/letter/view.go describeRecovery",
+		"internal/rules/history/report/customers.go ForCustomers", "pkg/bus/embed/options.go guard", "pkg/confdir/problem.go Missing",
+	},
+	"the parts of a mistake, KEY: MESSAGE; REMEDY, to show each in its place": {
+		"cmd/dmonitor/validate/channels.go checkChannels", "cmd/dmonitor/validate/key.go keyProblem", "demo/internal/shell/shell.go Run",
+		"internal/source/lines.go settingIn", "pkg/confdir/inbound_rules.go labelMatch", "services/dashboard/edit_mistakes.go",
+	},
+	"it only shortens what is printed, or avoids saying something twice": {
+		"cmd/dmonitor/apply_remote.go refusal", "cmd/dmonitor/validate/flaws.go notesOnFlaws", "pkg/confdir/inbound.go inboundKey",
+		"internal/mail/letter/current.go", "internal/mail/letter/view.go instead", "internal/mail/letter/where.go ownPart",
+		"internal/mail/letter/bulletin.go text", "internal/rules/alike/problems.go naming", "internal/rules/alike/problems.go Consequences",
+		"internal/rules/oncall/roster/news.go Title", "internal/view/why/fallback.go fallbacks",
+	},
+	"it chooses between two wordings of a diagnosis, which notifies nobody": {"internal/rules/cause/diagnosis.go"},
+}
