@@ -37,7 +37,7 @@ func (s *Setup) TestMail(ctx context.Context, p *plan.Plan) (rows []events.Trial
 		return err
 	})
 	// An earlier run has just sent these.
-	return slices.DeleteFunc(rows, func(r events.TrialRow) bool { return strings.HasPrefix(r.Failure, "not tried: this node sends") }), err
+	return slices.DeleteFunc(rows, isTooSoon), err
 }
 
 // awaitFiles gives the nodes the time to read and share a change. They say nothing when they have.

@@ -1,6 +1,10 @@
 package setup
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
 
 // legacyCause reads the cause from the error of a program up to 1.0.0, which reports none.
 func legacyCause(text string) Cause {
@@ -15,3 +19,8 @@ func legacyCause(text string) Cause {
 
 // isLegacyNodesNote reports whether a line says that nodes.txt stays. Up to 1.0.0, dmonitor config restore prints that for setup, too.
 func isLegacyNodesNote(line string) bool { return strings.Contains(line, "another nodes.txt") }
+
+// isTooSoon reports whether a node has just sent this test. Up to 1.0.0, it says so only in words.
+func isTooSoon(r events.TrialRow) bool {
+	return r.TooSoon || strings.HasPrefix(r.Failure, "not tried: this node sends")
+}
