@@ -20,7 +20,9 @@ const (
 	causeOther       orderCause = "other"
 )
 
-func (r reply) cause(kind events.OrderKind) orderCause { return cmp.Or(r.Cause, legacyCause(r.Error, kind)) }
+func (r reply) cause(kind events.OrderKind) orderCause {
+	return cmp.Or(r.Cause, legacyCause(r.Error, kind))
+}
 
 func tooManyOrders() reply {
 	return reply{End: true, Cause: causeBusy, Error: "too many orders at the same time; try again in a moment"}
