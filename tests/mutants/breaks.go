@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// file is a Go file of a pure package.
+// file is a Go file that can be broken.
 type file struct {
 	path        string // below the root of the project
 	packageName string

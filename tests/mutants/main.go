@@ -3,43 +3,33 @@
 //
 // A sample is the same breaks each time, apart from those in code that has changed. Each survivor needs a test. If it changes no
 // behaviour, it needs a line in harmless.txt instead.
+//
+// With -shells, it breaks the shells of the services instead. That takes much longer, because their tests wait for a real bus.
 package main
 
 import (
 	"cmp"
 	"context"
-	_ "embed"
-	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/dmonitor/dmonitor/tests/arch"
 )
 
-// leftOut are the pure packages that are not broken. They are the oldest ones, and much of what they promise is tested from outside: by
-// the simulators, the services and the browser.
-var leftOut = []string{
-	"pkg/beat", "internal/rules/customer", "internal/rules/history/report", "internal/rules/history/summary",
-	"internal/view/board", "internal/view/graph", "internal/view/why",
-	"services/arbiter/findings", "services/arbiter/round", "services/arbiter/trouble",
-	"services/mailer/batch", "services/mailer/digest", "internal/mail/letter", "services/mailer/outbox", "services/mailer/quiet",
-	"services/mailer/told", "services/scheduler/plan", "services/statuspage/site",
-}
-
-// harmless has a line for each known survivor that changes no behaviour: its id, its place and the reason.
-//
-//go:embed harmless.txt
-var harmless string
-
 // options say which breaks are tried.
 type options struct {
 	sample, size int
+	shares       []share
+	parallel     int
 	only         []string // ids, and beginnings of paths; empty: all
 	testFlags    []string
 }
@@ -47,9 +37,15 @@ type options struct {
 func main() {
 	var o options
 	flag.IntVar(&o.sample, "sample", 1, "the number of the sample")
-	flag.IntVar(&o.size, "size", 300, "how many breaks it has at most")
+	flag.IntVar(&o.size, "size", 0, "how many breaks each share of it has at most, instead of the usual numbers")
+	flag.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "how many breaks are tried side by side")
+	shells := flag.Bool("shells", false, "break the services' shells, not the pure packages")
 	only := flag.String("only", "", "ids of breaks, or beginnings of paths, with blanks between them: try no others")
 	flag.Parse()
+	o.shares = pureShares
+	if *shells {
+		o.shares = shellShares
+	}
 	o.only = strings.Fields(*only)
 	o.testFlags = flag.Args() // for example: -- -test.skip=TestSlow
 
@@ -63,7 +59,7 @@ func main() {
 }
 
 func run(ctx context.Context, o options) error {
-	all, err := mutantsIn(os.DirFS("."))
+	all, err := mutantsIn(os.DirFS("."), o.shares)
 	if err != nil {
 		return err
 	}
@@ -76,24 +72,60 @@ func run(ctx context.Context, o options) error {
 	}
 	defer os.RemoveAll(scratch)
 
+	var total score
+	for i, part := range o.shares {
+		breaks := slices.DeleteFunc(slices.Clone(all), func(m mutant) bool { return shareOf(m.dir(), o.shares) != i })
+		if len(breaks) == 0 {
+			continue
+		}
+		s, err := o.try(ctx, shuffled(breaks, o.sample), cmp.Or(o.size, part.size), scratch)
+		if err != nil {
+			return err
+		}
+		fmt.Printf("%s: %s\n", part.name, &s)
+		total.add(s)
+	}
+	fmt.Printf("sample %d: %s\n", o.sample, &total)
+	return total.err()
+}
+
+// try runs the tests with each of the first breaks that compile.
+func (o options) try(ctx context.Context, breaks []mutant, size int, scratch string) (s score, _ error) {
 	// About one break in ten doesn't compile, so there are more candidates than the sample needs.
-	candidates := firstOf(shuffled(all, o.sample), 2*o.size)
-	programs, err := buildAll(ctx, candidates, scratch, o.testFlags)
+	candidates := firstOf(breaks, 2*size)
+	programs, err := o.buildAll(ctx, candidates, scratch)
 	if err != nil {
-		return err
+		return s, err
 	}
 	compiled := slices.DeleteFunc(candidates, func(m mutant) bool { return !slices.Contains(programs[m.dir()].breaks, m) })
-	var s score
-	for _, m := range slices.SortedFunc(slices.Values(firstOf(compiled, o.size)), byPlace) {
+	var counting sync.Mutex
+	err = forEach(slices.SortedFunc(slices.Values(firstOf(compiled, size)), byPlace), o.parallel, func(m mutant) error {
 		caught, err := programs[m.dir()].catches(ctx, m)
 		if err != nil {
 			return err
 		}
+		counting.Lock()
+		defer counting.Unlock()
 		s.count(m, caught)
+		return nil
+	})
+	return s, err
+}
+
+// forEach calls do for all items, some of them side by side, and returns the first error.
+func forEach[T any](items []T, parallel int, do func(T) error) error {
+	errs := make([]error, len(items))
+	places := make(chan struct{}, max(1, parallel))
+	var running sync.WaitGroup
+	for i, item := range items {
+		places <- struct{}{}
+		running.Go(func() {
+			errs[i] = do(item)
+			<-places
+		})
 	}
-	fmt.Printf("sample %d: the tests caught %d of %d breaks; %d harmless and %d other ones survived\n",
-		o.sample, s.caught, s.tried(), s.harmless, s.unexplained)
-	return s.err()
+	running.Wait()
+	return cmp.Or(errs...)
 }
 
 func firstOf(all []mutant, n int) []mutant { return all[:min(len(all), n)] }
@@ -103,34 +135,31 @@ func byPlace(a, b mutant) int {
 }
 
 // buildAll returns a program for each package that has one of the breaks.
-func buildAll(ctx context.Context, breaks []mutant, scratch string, testFlags []string) (map[string]*program, error) {
+func (o options) buildAll(ctx context.Context, breaks []mutant, scratch string) (map[string]*program, error) {
 	programs := map[string]*program{}
 	for _, m := range breaks {
 		dir := m.dir()
 		if programs[dir] == nil {
-			programs[dir] = &program{dir: dir, scratch: filepath.Join(scratch, shortHash(dir)), flags: testFlags}
+			programs[dir] = &program{dir: dir, scratch: filepath.Join(scratch, shortHash(dir)), flags: o.testFlags, usesClock: !arch.IsPure(dir)}
 		}
 		programs[dir].breaks = append(programs[dir].breaks, m)
 	}
-	for _, p := range programs {
+	return programs, forEach(slices.Collect(maps.Values(programs)), o.parallel, func(p *program) error {
 		if err := os.Mkdir(p.scratch, 0o700); err != nil {
-			return nil, err
+			return err
 		}
-		if err := p.build(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return programs, nil
+		return p.build(ctx)
+	})
 }
 
-// mutantsIn returns all breaks in the pure packages of a tree.
-func mutantsIn(root fs.FS) (all []mutant, _ error) {
+// mutantsIn returns all breaks in those packages of a tree that have a share.
+func mutantsIn(root fs.FS, shares []share) (all []mutant, _ error) {
 	tree, err := arch.Load(root)
 	if err != nil {
 		return nil, err
 	}
 	for _, f := range tree.Files {
-		if f.Test || !arch.IsPure(f.Dir) || slices.Contains(leftOut, f.Dir) {
+		if f.Test || shareOf(f.Dir, shares) < 0 {
 			continue
 		}
 		source, err := fs.ReadFile(root, f.Path)
@@ -148,33 +177,4 @@ func mutantsIn(root fs.FS) (all []mutant, _ error) {
 
 func (m mutant) isAmong(idsOrPaths []string) bool {
 	return slices.ContainsFunc(idsOrPaths, func(wanted string) bool { return wanted == m.id || strings.HasPrefix(m.file.path, wanted) })
-}
-
-// score counts what became of the breaks.
-type score struct{ caught, harmless, unexplained int }
-
-func (s *score) tried() int { return s.caught + s.harmless + s.unexplained }
-
-// count also prints each survivor.
-func (s *score) count(m mutant, caught bool) {
-	switch {
-	case caught:
-		s.caught++
-	case strings.Contains(harmless, "\n"+m.id+" "):
-		s.harmless++
-		fmt.Println("harmless", m)
-	default:
-		s.unexplained++
-		fmt.Println("SURVIVED", m)
-	}
-}
-
-func (s *score) err() error {
-	switch {
-	case s.tried() == 0:
-		return errors.New("no break was found: run this in the project's root, and check -only")
-	case s.unexplained > 0:
-		return errors.New("give each survivor a test, or a line in tests/mutants/harmless.txt if it changes no behaviour")
-	}
-	return nil
 }

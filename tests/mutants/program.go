@@ -5,13 +5,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 )
 
@@ -23,6 +21,8 @@ type program struct {
 	breaks  []mutant
 	// limit is the processor time that a run may use. A break may cause an endless loop, and a busy machine mustn't look like one.
 	limit time.Duration
+	// usesClock says that the tests wait in real time, as those of a shell do.
+	usesClock bool
 }
 
 func (p *program) path() string { return filepath.Join(p.scratch, "tests") }
@@ -43,11 +43,14 @@ func (p *program) build(ctx context.Context) error {
 		}
 	}
 	p.limit = time.Hour
-	used, err := p.run(ctx, "")
+	unbroken, err := p.run(ctx, "")
 	if err != nil {
-		return fmt.Errorf("the tests of %s fail without a break: %w", p.dir, err)
+		return err
 	}
-	p.limit = 2*time.Second + 5*used
+	if unbroken.failed {
+		return fmt.Errorf("the tests of %s fail without a break:\n%s", p.dir, unbroken.output)
+	}
+	p.limit = 2*time.Second + 5*unbroken.used
 	return nil
 }
 
@@ -85,29 +88,4 @@ func (p *program) writeOverlay() (string, error) {
 	}
 	overlay := filepath.Join(p.scratch, "overlay.json")
 	return overlay, os.WriteFile(overlay, data, 0o600)
-}
-
-// catches reports whether a test fails with a break, or runs far too long.
-func (p *program) catches(ctx context.Context, m mutant) (bool, error) {
-	_, err := p.run(ctx, m.id)
-	if _, failed := errors.AsType[*exec.ExitError](err); failed {
-		return true, ctx.Err()
-	}
-	return false, err
-}
-
-// limited runs a program, if it exists, with $0 seconds of processor time and 4 GB of memory.
-const limited = `[ -e "$1" ] || exit 0; ulimit -t "$0"; ulimit -v 4000000; exec "$@"`
-
-// run runs the tests with the break that has an id, and returns the processor time that they used.
-func (p *program) run(ctx context.Context, id string) (time.Duration, error) {
-	args := []string{"-c", limited, strconv.Itoa(int(p.limit.Seconds())), p.path(), "-test.failfast", "-test.timeout=5m"}
-	tests := exec.CommandContext(ctx, "sh", append(args, p.flags...)...)
-	tests.Dir = p.dir
-	// A property test that fails would search for the smallest input, and store it in the tree.
-	tests.Env = append(os.Environ(), "MUTANT="+id, "RAPID_SEED=1", "RAPID_SHRINKTIME=1ms", "RAPID_NOFAILFILE=true")
-	if err := tests.Run(); err != nil {
-		return 0, err
-	}
-	return tests.ProcessState.UserTime() + tests.ProcessState.SystemTime(), nil
 }
