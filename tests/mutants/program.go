@@ -42,6 +42,10 @@ func (p *program) build(ctx context.Context) error {
 			return fmt.Errorf("compile the tests of %s: %w\n%s", p.dir, err, output)
 		}
 	}
+	if p.usesClock { // Each failure will be compared with a run without the break.
+		p.limit = 2 * time.Minute
+		return nil
+	}
 	p.limit = time.Hour
 	unbroken, err := p.run(ctx, "")
 	if err != nil {

@@ -75,7 +75,7 @@ func (p *program) run(ctx context.Context, id string, flags ...string) (outcome,
 
 	args := []string{"-c", limited, strconv.Itoa(int(p.limit.Seconds())), p.path(), "-test.failfast", "-test.timeout=10m"}
 	if p.usesClock {
-		args = append(args, "-test.parallel=32")
+		args = append(args, "-test.parallel=12")
 	}
 	tests := exec.CommandContext(untilFailure, "sh", slices.Concat(args, flags, p.flags)...)
 	tests.Dir = p.dir
