@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"go/ast"
 	"go/types"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -11,18 +13,37 @@ import (
 // the original calls the copy that the variable MUTANT names.
 
 // chooser is the file that a package gets beside its own ones. %s is the package's name.
-const chooser = "package %s\n\nimport \"os\"\n\nvar chosenMutant = os.Getenv(\"MUTANT\")\n"
+const chooser = `package %s
 
-// withCopies returns the text of a file that has all the given breaks, which must be in the order of the file.
+import (
+	"os"
+	"sync/atomic"
+)
+
+var chosenMutant = os.Getenv("MUTANT")
+
+type mutantPlace struct{ isReached atomic.Bool }
+
+func (p *mutantPlace) reach(id string) {
+	if p.isReached.Load() || p.isReached.Swap(true) {
+		return
+	}
+	if f, err := os.OpenFile(os.Getenv("MUTANTS_REACHED"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err == nil {
+		f.WriteString(id + " ")
+		f.Close()
+	}
+}
+`
+
+// withCopies returns the text of a file that has all the given breaks.
 func withCopies(source string, breaks []mutant) string {
-	var originals, copies strings.Builder
-	done := 0
+	var copies strings.Builder
+	inserted := map[int]string{} // by offset
 	for _, m := range breaks {
-		// The original calls the copy in the line of its opening brace.
-		body := offset(m.function.Body.Lbrace) + 1
-		originals.WriteString(source[done:body])
-		done = body
-		fmt.Fprintf(&originals, "if chosenMutant == %q { %s };", m.id, m.callOfCopy())
+		// The original calls the copy in the line of its opening brace. It also notes when it comes to the statement of the break.
+		inserted[offset(m.function.Body.Lbrace)+1] += fmt.Sprintf("if chosenMutant == %q { %s };", m.id, m.callOfCopy())
+		inserted[m.statement()] += fmt.Sprintf("place_%s.reach(%q);", m.id, m.id)
+		fmt.Fprintf(&copies, "\nvar place_%s mutantPlace\n", m.id)
 
 		// After this directive, the compiler names the mutant in its errors.
 		fmt.Fprintf(&copies, "\n//line %s:1\n", m.copyName())
@@ -30,7 +51,42 @@ func withCopies(source string, breaks []mutant) string {
 		copies.WriteString(source[offset(m.function.Pos()):offset(name.Pos())] + m.copyName())
 		copies.WriteString(source[offset(name.End()):m.from] + m.is + source[m.to:offset(m.function.End())] + "\n")
 	}
-	return originals.String() + source[done:] + copies.String()
+	for _, at := range slices.Backward(slices.Sorted(maps.Keys(inserted))) {
+		source = source[:at] + inserted[at] + source[at:]
+	}
+	return source + copies.String()
+}
+
+// statement returns the offset of the innermost statement around a break before which another one can stand.
+func (m mutant) statement() (at int) {
+	for node := range ast.Preorder(m.function.Body) {
+		for _, s := range statementsOf(node) {
+			if offset(s.Pos()) <= m.from && m.to <= offset(s.End()) && !isClause(s) {
+				at = offset(s.Pos())
+			}
+		}
+	}
+	return at
+}
+
+func statementsOf(node ast.Node) []ast.Stmt {
+	switch n := node.(type) {
+	case *ast.BlockStmt:
+		return n.List
+	case *ast.CaseClause:
+		return n.Body
+	case *ast.CommClause:
+		return n.Body
+	}
+	return nil
+}
+
+func isClause(s ast.Stmt) bool {
+	switch s.(type) {
+	case *ast.CaseClause, *ast.CommClause:
+		return true
+	}
+	return false
 }
 
 func (m mutant) copyName() string { return "mutant_" + m.id }

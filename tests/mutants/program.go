@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -19,6 +18,7 @@ type program struct {
 	scratch string   // a folder for the program and its overlay
 	flags   []string // for each run of the tests
 	breaks  []mutant
+	tests   []*test
 	// limit is the processor time that a run may use. A break may cause an endless loop, and a busy machine mustn't look like one.
 	limit time.Duration
 	// usesClock says that the tests wait in real time, as those of a shell do.
@@ -27,10 +27,9 @@ type program struct {
 
 func (p *program) path() string { return filepath.Join(p.scratch, "tests") }
 
-// build compiles the program, and drops the breaks that don't compile. The tests must pass without a break: otherwise every break would
-// count as caught.
+// build compiles the program, and drops the breaks that don't compile.
 func (p *program) build(ctx context.Context) error {
-	slices.SortFunc(p.breaks, func(a, b mutant) int { return cmp.Compare(a.from, b.from) })
+	slices.SortFunc(p.breaks, byPlace)
 	for {
 		output, err := p.compile(ctx)
 		if err == nil {
@@ -42,20 +41,7 @@ func (p *program) build(ctx context.Context) error {
 			return fmt.Errorf("compile the tests of %s: %w\n%s", p.dir, err, output)
 		}
 	}
-	if p.usesClock { // Each failure will be compared with a run without the break.
-		p.limit = 2 * time.Minute
-		return nil
-	}
-	p.limit = time.Hour
-	unbroken, err := p.run(ctx, "")
-	if err != nil {
-		return err
-	}
-	if unbroken.failed {
-		return fmt.Errorf("the tests of %s fail without a break:\n%s", p.dir, unbroken.output)
-	}
-	p.limit = 2*time.Second + 5*unbroken.used
-	return nil
+	return p.survey(ctx)
 }
 
 // compile leaves no program if the package has no tests.
