@@ -14,12 +14,15 @@ const us = events.Millis(time.Microsecond)
 
 var probedCheck = events.Check{Host: "www.example.com", Test: "https"}
 
-// probedState returns the state of an arbiter with one check and the nodes a and b.
-func probedState() *round.State {
+// probedState returns the state of an arbiter with the nodes a and b. It has probedCheck, and some checks that are sorted after it.
+func probedState(more ...events.Check) *round.State {
 	s := round.New("a")
-	round.Apply(s, round.CatalogChanged{Checks: []events.Definition{{
-		Run: events.Run{Check: probedCheck, Plugin: "check_http", Timeout: events.Millis(10 * time.Second)}, Interval: events.Millis(time.Minute), Agree: 2,
-	}}}, start)
+	var checks []events.Definition
+	for _, c := range append([]events.Check{probedCheck}, more...) {
+		run := events.Run{Check: c, Plugin: "check_http", Timeout: events.Millis(10 * time.Second)}
+		checks = append(checks, events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 2})
+	}
+	round.Apply(s, round.CatalogChanged{Checks: checks}, start)
 	for _, n := range []string{"a", "b"} {
 		round.Apply(s, round.NodePresent{Presence: &events.Presence{Node: n, Site: n, Plugins: []string{"check_http"}}}, start)
 	}

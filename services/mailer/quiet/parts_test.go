@@ -108,6 +108,7 @@ func TestQuietWithoutMajority(t *testing.T) {
 		{"silenced", event("www/ssh", events.Opened, "new"), true},
 		{"not silenced", event("db/ssh", events.Opened, "new"), false},
 		{"suppressed when it was committed", event("www/ssh", events.Opened, w.opened[check("www/ssh")].Outage), true},
+		{"not suppressed when it was committed", w.opened[check("db/ssh")], false},
 	} {
 		if got := b.Quiet(c.event, w.now); got != c.quiet {
 			t.Errorf("%s: quiet %t", c.name, got)

@@ -127,3 +127,16 @@ func TestForget(t *testing.T) {
 		t.Errorf("left: %v, %v, %v", b.checks, b.hosts, b.silences)
 	}
 }
+
+// An outage from before a check was added may be over, so it wakes nobody until the check has run. A later one is beyond doubt.
+func TestNewOutageOfANewCheckWakesAtOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, checks("db/ssh"), 1)
+	w.conf = checks("db/ssh", "www/ssh")
+	w.configure(all)
+	w.down("www/ssh")
+	o := w.opened[check("www/ssh")]
+	if st := w.books[0].Standing(o.Check, o.Outage, w.now); !st.Wakes {
+		t.Errorf("its standing is %+v", st)
+	}
+}
