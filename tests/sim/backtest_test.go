@@ -101,17 +101,9 @@ func (e *examiner) examine() {
 			}
 			continue
 		}
-		sofar := len(e.wrongs)
 		withA := comparison{e.a, &f, e.messages(was, name), before}
 		withB := comparison{e.b, &f, e.messages(would, name), after}
-		e.compare(name+", with A", withA.said, before[name])
-		e.compare(name+", with B", withB.said, after[name])
-		e.examineChange(&report, name, before[name], after[name])
-		e.stats["compared"]++
-		if len(e.wrongs) > sofar && (isCloseCall(was, name) || isCloseCall(would, name) || differByTies(withA, withB)) {
-			e.stats["close calls"]++
-			e.wrongs = e.wrongs[:sofar]
-		}
+		e.examineFailure(&report, withA, withB)
 	}
 	same, _ := mailer.Try(h, inForce, e.a.fate.catalog(justWritten(e.a.files)), goOn)
 	// A rota that was just written begins after the history, and the backtest is right to say so.
@@ -119,6 +111,20 @@ func (e *examiner) examine() {
 	if same.Changed+len(same.People)+len(same.Unknown) > 0 {
 		e.wrong("the same files make a difference: %s", same.Lines())
 	}
+}
+
+// examineFailure wants both runs and the report to say what has arrived about a failure, apart from close calls.
+func (e *examiner) examineFailure(report *backtest.Report, withA, withB comparison) {
+	name := withA.failure.name()
+	before := withA.settled()
+	after := withB.settled()
+	e.stats["compared"]++
+	if !alike(before, withA.arrived(), 0) || !alike(after, withB.arrived(), 0) {
+		e.stats["close calls"]++
+	}
+	e.compare(name+", with A", withA.said, before)
+	e.compare(name+", with B", withB.said, after)
+	e.examineChange(report, name, before, after)
 }
 
 // isUnknowable reports whether B makes an outage of an alert of which A has stored too little.

@@ -12,29 +12,6 @@ import (
 // A backtest has one mailer and no latencies. If two things are due together, three real mailers may take them in another order: see the
 // limits of package backtester. The examiner counts such close calls, and fails if there are many.
 
-// isCloseCall reports whether latencies decide about the messages of a failure. Somebody is due just as it ends, or together with another
-// check of its host: then either may be the one whose message waits.
-func isCloseCall(r backtest.Run, name string) bool {
-	i := slices.IndexFunc(r.Stories, func(s backtest.Story) bool { return nameOf(s.Check, s.Opened) == name })
-	if i < 0 {
-		return false
-	}
-	this := &r.Stories[i]
-	saysDownNear := func(s *backtest.Story, at time.Time, within time.Duration) bool {
-		return slices.ContainsFunc(s.Messages, func(m backtest.Message) bool { return m.Kind != backtest.End && m.Time.Sub(at).Abs() <= within })
-	}
-	for _, other := range r.Stories {
-		isSibling := other.Check.Host == this.Check.Host && other.Check != this.Check
-		isTogether := func(m backtest.Message) bool {
-			return m.Kind != backtest.End && saysDownNear(this, m.Time, batch.DefaultWaits.Follow+leeway)
-		}
-		if isSibling && slices.ContainsFunc(other.Messages, isTogether) {
-			return true
-		}
-	}
-	return saysDownNear(this, this.Closed, leeway)
-}
-
 // comparison has what a backtest says about a failure, and what has arrived in a world.
 type comparison struct {
 	world   *lived
@@ -43,30 +20,24 @@ type comparison struct {
 	inboxes map[string][]backtest.Notification // about all failures, by name
 }
 
-// differByTies reports whether the backtest differs from some worlds, and in each the first difference is between two things that were due
-// together. Any later message about that failure may follow from this one.
-func differByTies(all ...comparison) (differs bool) {
-	for _, c := range all {
-		if alike(c.said, c.arrived(), leeway) {
-			continue
-		}
-		if n, found := c.firstDifference(); !found || !c.isTie(n) {
-			return false
-		}
-		differs = true
-	}
-	return differs
-}
-
 func (c comparison) arrived() []backtest.Notification { return c.inboxes[c.failure.name()] }
 
-// firstDifference returns the earliest message that only the backtest has, or only the inboxes.
-func (c comparison) firstDifference() (n backtest.Notification, found bool) {
-	all := slices.Concat(without(c.said, c.arrived()), without(c.arrived(), c.said))
-	if len(all) == 0 {
-		return n, false
+// missing returns the messages that only the backtest has, and extra those that only the inboxes have.
+func (c comparison) missing() []backtest.Notification { return without(c.said, c.arrived()) }
+func (c comparison) extra() []backtest.Notification   { return without(c.arrived(), c.said) }
+
+// settled returns what would have arrived if each close call had gone as in the backtest. All other differences stay.
+func (c comparison) settled() []backtest.Notification {
+	all := slices.DeleteFunc(slices.Clone(c.arrived()), func(n backtest.Notification) bool {
+		return slices.Contains(c.extra(), n) && c.isCloseCall(n, c.missing())
+	})
+	for _, n := range c.missing() {
+		if c.isCloseCall(n, c.extra()) {
+			all = append(all, n)
+		}
 	}
-	return slices.MinFunc(all, func(a, b backtest.Notification) int { return a.Time.Compare(b.Time) }), true
+	slices.SortStableFunc(all, func(a, b backtest.Notification) int { return a.Time.Compare(b.Time) })
+	return all
 }
 
 func without(all, others []backtest.Notification) []backtest.Notification {
@@ -77,25 +48,67 @@ func without(all, others []backtest.Notification) []backtest.Notification {
 
 func isNear(a, b time.Time) bool { return a.Sub(b).Abs() <= leeway }
 
-func (c comparison) isTie(n backtest.Notification) bool {
-	if n.Kind == backtest.End { // It may be late, but never missing.
-		return c.waitsForAnother(n)
+// isCloseCall reports whether a tie explains a message that only one side has. instead are those that only the other side has.
+func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Notification) bool {
+	if slices.ContainsFunc(instead, func(o backtest.Notification) bool { return c.isMovedByTie(n, o) }) {
+		return true
 	}
-	return c.waitsForAnother(n) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n)
+	if n.Kind == backtest.End {
+		return c.endsTiedBeginning(n)
+	}
+	return c.mayBeLeftOut(n)
 }
 
-// waitsForAnother reports whether the same messages have arrived, and one was due together with a message about another failure. Either may
-// be the one that waits: for the pause of a storm, or for the other checks of its host.
-func (c comparison) waitsForAnother(n backtest.Notification) bool {
-	if !alike(c.said, c.arrived(), batch.DefaultWaits.Recover+leeway) {
+// mayBeLeftOut reports whether a message was due together with something that makes it needless.
+func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
+	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n)
+}
+
+// isMovedByTie reports whether two messages are the same one, which has waited on one side.
+func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
+	if a.To != b.To || a.Person != b.Person || a.Kind != b.Kind {
 		return false
 	}
-	isRival := func(o backtest.Notification) bool {
-		return o.To == n.To && o.Time.Sub(n.Time).Abs() <= batch.DefaultPauses.First+leeway
+	if b.Time.Before(a.Time) {
+		a, b = b, a
 	}
+	if a.Kind != backtest.End && (c.meetsAnswer(a) || c.meetsParent(a)) { // It waits until that cover ends.
+		return true
+	}
+	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a)
+}
+
+// endsTiedBeginning reports whether a tie has decided that the recipient of an end knows of the outage. Nobody else may lack an end.
+func (c comparison) endsTiedBeginning(end backtest.Notification) bool {
+	isBeginning := func(n backtest.Notification) bool { return n.To == end.To && n.Kind == backtest.Down }
+	own, other := c.said, c.arrived()
+	if !slices.Contains(own, end) {
+		own, other = other, own
+	}
+	if i := slices.IndexFunc(other, isBeginning); i >= 0 {
+		return isNear(other[i].Time, c.failure.until) // One message has said that it was down.
+	}
+	i := slices.IndexFunc(own, isBeginning)
+	return i >= 0 && c.mayBeLeftOut(own[i])
+}
+
+// hasRival reports whether a message was due together with one about another failure. Either may be the one that waits: for the pause of a
+// storm, or for the other checks of its host.
+func (c comparison) hasRival(n backtest.Notification) bool {
 	return slices.ContainsFunc(c.world.fate.failures, func(f failure) bool {
-		hostHasNews := f.check.Host == c.failure.check.Host && c.hasNewsAt(&f, n.Time)
-		return f.check != c.failure.check && (hostHasNews || slices.ContainsFunc(c.inboxes[f.name()], isRival))
+		getsWithin := func(wait time.Duration) bool {
+			return slices.ContainsFunc(c.inboxes[f.name()], func(o backtest.Notification) bool {
+				return o.To == n.To && o.Time.Sub(n.Time).Abs() <= wait+leeway
+			})
+		}
+		switch {
+		case f.check == c.failure.check:
+			return false
+		case f.check.Host == c.failure.check.Host:
+			return isNear(f.until, n.Time) || getsWithin(batch.DefaultWaits.Follow)
+		default:
+			return getsWithin(batch.DefaultPauses.First)
+		}
 	})
 }
 
