@@ -141,26 +141,36 @@ func decodeUncommitted(text []byte, node string) ([]events.Uncommitted, error) {
 	return all, nil
 }
 
-// writeUncommitted replaces the file as a whole, even in a power cut. If there are too many events, it leaves out the newest.
+// writeUncommitted replaces the file as a whole, even in a power cut.
 func writeUncommitted(data string, all []events.Uncommitted) error {
+	text, err := encodeUncommitted(all, maxUncommittedBytes)
+	if err == nil {
+		err = folder.Replace(filepath.Join(data, uncommittedFile), text)
+	}
+	if err != nil {
+		return fmt.Errorf("write the uncommitted events: %w", err)
+	}
+	return nil
+}
+
+// encodeUncommitted leaves out the newest events if the text would have more than so many bytes.
+func encodeUncommitted(all []events.Uncommitted, most int) ([]byte, error) {
+	const between, end = ",\n", "]\n"
 	text := []byte("[")
 	for _, u := range all {
 		record, err := events.Encode(&u)
 		if err != nil {
-			return fmt.Errorf("write the uncommitted events: %w", err)
+			return nil, err
 		}
-		if len(text)+len(record)+3 > maxUncommittedBytes {
+		if len(text)+len(between)+len(record)+len(end) > most {
 			break
 		}
 		if len(text) > 1 {
-			text = append(text, ",\n"...)
+			text = append(text, between...)
 		}
 		text = append(text, record...)
 	}
-	if err := folder.Replace(filepath.Join(data, uncommittedFile), append(text, "]\n"...)); err != nil {
-		return fmt.Errorf("write the uncommitted events: %w", err)
-	}
-	return nil
+	return append(text, end...), nil
 }
 
 // loadUncommitted reads the uncommitted events from before the restart.

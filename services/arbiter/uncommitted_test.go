@@ -220,3 +220,16 @@ func TestRemembersInTime(t *testing.T) {
 		t.Errorf("stored are %+v (%v)", all, err)
 	}
 }
+
+// The reader refuses the whole file if it has one byte too many.
+func TestUncommittedFileKeepsItsLimit(t *testing.T) {
+	t.Parallel()
+	both := []events.Uncommitted{uncommittedMajority(time.Now()), uncommittedOutage(events.Check{Host: "www", Test: "ssh"}, time.Now())}
+	whole, _ := encodeUncommitted(both, maxUncommittedBytes)
+	for limit, want := range map[int]int{len(whole): 2, len(whole) - 1: 1} {
+		text, _ := encodeUncommitted(both, limit)
+		if got, err := decodeUncommitted(text, "n0"); err != nil || len(got) != want {
+			t.Errorf("%d bytes have %d records, want %d (%v)", limit, len(got), want, err)
+		}
+	}
+}
