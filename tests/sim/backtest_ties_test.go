@@ -50,7 +50,7 @@ func isNear(a, b time.Time) bool { return a.Sub(b).Abs() <= leeway }
 
 // isCloseCall reports whether a tie explains a message that only one side has. instead are those that only the other side has.
 func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Notification) bool {
-	if slices.ContainsFunc(instead, func(o backtest.Notification) bool { return c.isMovedByTie(n, o) }) {
+	if slices.ContainsFunc(instead, func(o backtest.Notification) bool { return c.isMovedByTie(n, o) || c.followsTie(n, o) }) {
 		return true
 	}
 	if n.Kind == backtest.End {
@@ -66,7 +66,7 @@ func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 
 // isMovedByTie reports whether two messages are the same one, which has waited on one side.
 func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
-	if a.To != b.To || a.Person != b.Person || a.Kind != b.Kind {
+	if !isSame(a, b) {
 		return false
 	}
 	if b.Time.Before(a.Time) {
@@ -76,6 +76,30 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 		return true
 	}
 	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a)
+}
+
+// followsTie reports whether two messages are the same one, and as far apart as a tie has moved an earlier one. Escalations and answers
+// count from the first notification.
+func (c comparison) followsTie(said, arrived backtest.Notification) bool {
+	if !slices.Contains(c.said, said) {
+		said, arrived = arrived, said
+	}
+	if !isSame(said, arrived) || said.Kind == backtest.End {
+		return false
+	}
+	for _, first := range c.missing() {
+		explains := func(moved backtest.Notification) bool {
+			return c.isMovedByTie(first, moved) && isNear(said.Time.Add(moved.Time.Sub(first.Time)), arrived.Time)
+		}
+		if said.Time.Sub(first.Time) > leeway && slices.ContainsFunc(c.extra(), explains) {
+			return true
+		}
+	}
+	return false
+}
+
+func isSame(a, b backtest.Notification) bool {
+	return a.To == b.To && a.Person == b.Person && a.Kind == b.Kind
 }
 
 // endsTiedBeginning reports whether a tie has decided that the recipient of an end knows of the outage. Nobody else may lack an end.
