@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 	_ "time/tzdata"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func at(t testing.TB, text string) time.Time {
@@ -157,4 +159,27 @@ func FuzzSchedule(f *testing.F) {
 			t.Fatalf("after %v: %+v, and as %q: %+v", after, due, s, same)
 		}
 	})
+}
+
+func TestPeriodHasACrontabIfItDividesTheHourOrTheDay(t *testing.T) {
+	t.Parallel()
+	for period, want := range map[string]string{"1m": "* * * * *", "5m": "*/5 * * * *", "7m": "", "1h": "0 * * * *", "6h": "0 */6 * * *", "24h": "0 0 * * *"} {
+		s, err := ParseSchedule("every "+period, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := s.Crontab(); got != want {
+			t.Errorf("%s: %q, want %q", period, got, want)
+		}
+	}
+}
+
+func TestChecksShareAnEqualSchedule(t *testing.T) {
+	t.Parallel()
+	known := Specs{}
+	run := events.Run{Args: []string{"--expect=every 1h"}}
+	first, _ := known.Of(run)
+	if second, err := known.Of(run); err != nil || first.Expect != second.Expect {
+		t.Errorf("it is parsed twice (%v)", err)
+	}
 }

@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
 )
 
@@ -123,4 +125,25 @@ func TestOutageBecomesKnownLate(t *testing.T) {
 	l.after(unheard.Patience, "the earlier outage seems to last", 1)
 	l.committed(bus.Committed{Outage: late, Seq: 3})
 	l.after(time.Hour, "the later one is acknowledged", 0)
+}
+
+func TestReadableLogsAreNoComplaint(t *testing.T) {
+	l := newHearingLab(t)
+	log := &testkit.Log{}
+	l.log = zerolog.New(log)
+	l.after(time.Minute, "it has just begun", 0)
+	if log.Count("can't read") > 0 {
+		t.Errorf("the log has:\n%s", log)
+	}
+}
+
+// Each judgement sets the metric.
+func TestRunningArbiterKeepsJudgingWhatIsUnheard(t *testing.T) {
+	t.Parallel()
+	registry := prometheus.NewRegistry()
+	a := startWith(t, Options{Bus: bustest.New(t, 1).Bus(0), Node: "n0", Metrics: registry}, func(a *Arbiter) { a.hearing.gauge.Set(1) })
+	judged := func() bool { return gauge(t, registry, "dmonitor_outages_unheard") == 0 }
+	testkit.Eventually(t, "it has judged", judged)
+	a.hearing.gauge.Set(1)
+	testkit.Eventually(t, "it has judged again", judged)
 }

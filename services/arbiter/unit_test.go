@@ -276,3 +276,15 @@ func TestRestartWithAFastClockIsNoGap(t *testing.T) {
 		t.Errorf("the gap is %+v (%v)", gap, err)
 	}
 }
+
+func TestStoppingIsNoErrorOfTheConfiguration(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, bustest.New(t, 1), 1)
+	check := l.configure("www.example.com", 1)
+	a := startArbiter(t, l.cluster.Bus(0), "n0")
+	testkit.Eventually(t, "it has the configuration", func() bool { return a.view(check).Configured })
+	a.stop()
+	if a.logged("can't follow the configuration") {
+		t.Error("it logs an error")
+	}
+}

@@ -1,6 +1,7 @@
 package mailer
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -42,5 +43,16 @@ func TestDigestHasShortOutages(t *testing.T) {
 	data := in.Wait(t, 1)[0].Data
 	if got := smtptest.Parse(t, data).Get(t, "Subject"); got != "Warnings: 1 short outage" || !strings.Contains(string(data), "down for 40 s") {
 		t.Errorf("subject %q\n%s", got, data)
+	}
+}
+
+func TestFailedReadingOfShortOutagesIsRepeated(t *testing.T) {
+	t.Parallel()
+	m, _ := idle(t, bustest.New(t, 1).Bus(0), "")
+	c := events.Catalog{Checks: map[events.Check]events.Definition{ssh: {For: events.Millis(time.Minute)}}}
+	ended, stop := context.WithCancel(t.Context())
+	stop()
+	if _, err := m.readShortOutages(ended, time.Now(), &c); err == nil || !m.warned.short.readTo.IsZero() {
+		t.Errorf("the error is %v, and the logs count as read to %v", err, m.warned.short.readTo)
 	}
 }

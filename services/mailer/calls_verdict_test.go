@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -368,5 +369,18 @@ func TestSMSThatNeverLeavesTwilio(t *testing.T) {
 	n.Receive(twiliotest.To, "OK", time.Now())
 	if texts := n.sentTexts(2); !strings.HasPrefix(texts[1], "Nothing is acknowledged, because you may not have seen") {
 		t.Errorf("we have sent %q", texts)
+	}
+}
+
+// The sender of an SMS asks for its fate sooner than the other mailers do.
+func TestMailerKnowsItsOwnSMS(t *testing.T) {
+	t.Parallel()
+	m, _ := idle(t, bustest.New(t, 1).Bus(0), "")
+	for by, want := range map[string]bool{m.node: true, "another": false} {
+		d := events.Delivery{Notice: by, Recipient: "twilio/ann", Outcome: events.Sent, Time: time.Now(), By: by, Answer: "SM" + by}
+		m.channels.learn(d)
+		if got := m.channels.texts.all[d.Answer].own; got != want {
+			t.Errorf("the SMS of %s is its own: %t", by, got)
+		}
 	}
 }

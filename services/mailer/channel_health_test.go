@@ -1,11 +1,14 @@
 package mailer
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // Recipients that lack the same program share a line.
@@ -31,5 +34,39 @@ func TestChannelProblemsAreGroupedByCause(t *testing.T) {
 	}
 	if group("person/ann") == group("person/bob") {
 		t.Errorf("each person has her own file to correct: %+v", all)
+	}
+}
+
+func TestWrongSettingsOutweighAFailureThatMayPass(t *testing.T) {
+	t.Parallel()
+	c := channelSender{states: map[string]*channelState{}}
+	now := time.Now()
+	for _, step := range []struct {
+		fault      outbox.Fault
+		text, want string
+	}{
+		{outbox.Temporary, "timeout", "timeout"},
+		{outbox.Temporary, "busy", "busy"},
+		{outbox.BadSettings, "wrong token", "wrong token"},
+		{outbox.Temporary, "timeout", "wrong token"},
+		{outbox.BadSettings, "wrong room", "wrong room"},
+	} {
+		c.failed("slack/ops", &outbox.Failure{Fault: step.fault, Text: step.text}, now)
+		if got := c.lastFailure("slack/ops", now).why.Text; got != step.want {
+			t.Errorf("after %q, the reason is %q, want %q", step.text, got, step.want)
+		}
+	}
+}
+
+func TestChannelThatCannotWorkIsReportedAtTheFirstLook(t *testing.T) {
+	t.Parallel()
+	found := &list{all: map[string]events.Problem{}}
+	m, log := idle(t, bustest.New(t, 1).Bus(0), "", func(o *Options) { o.Problems = found })
+	m.catalog.Store(new(catalogOf(events.Recipient{Address: "slack/ops"})))
+	once, stop := context.WithCancel(t.Context())
+	stop()
+	m.channels.watch(once)
+	if _, reported := found.get("notify slack/ops"); !reported || log.Count("slack/ops") == 0 {
+		t.Errorf("it is reported: %t, and the log has:\n%s", reported, log)
 	}
 }

@@ -117,3 +117,13 @@ func FuzzServerInClusterFile(f *testing.F) {
 		}
 	})
 }
+
+func TestUnusableServerIsNamedByATestMail(t *testing.T) {
+	t.Parallel()
+	m, _ := idle(t, bustest.New(t, 1).Bus(0), "")
+	m.takeCatalog(events.Cluster{SMTPURL: "gopher://127.0.0.1"})
+	f, remedy := m.sendTestMail(t.Context(), letter.Letter{})
+	if f == nil || f.Fault != outbox.BadSettings || !strings.Contains(remedy, confdir.ClusterFile) {
+		t.Errorf("the failure is %+v, and the remedy %q", f, remedy)
+	}
+}

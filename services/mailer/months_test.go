@@ -128,3 +128,10 @@ func TestAMonthWaitsForTheFiguresFromBeforeAPause(t *testing.T) {
 		}
 	}
 }
+
+func TestMailersBeginAMonthAtDifferentTimes(t *testing.T) {
+	t.Parallel()
+	if fra := newMonths(&Mailer{node: "fra"}); fra.turn == newMonths(&Mailer{node: "nyc"}).turn {
+		t.Errorf("both begin after %v", fra.turn)
+	}
+}

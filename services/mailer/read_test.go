@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // overtaking is a bus that answers about an end first. Then another mailer records WAS DOWN, and then it answers about the beginning.
@@ -45,5 +46,18 @@ func TestNoticesAreSearchedSideBySide(t *testing.T) {
 	found, err := findNotices(ctx, b, []string{b.beginning.ID, b.end.ID})
 	if err != nil || found[0].Delivery == nil || found[1].Delivery == nil {
 		t.Errorf("found %+v, %v; want both deliveries", found, err)
+	}
+}
+
+func TestLastEventIsReadOnRequestHoweverOldItIs(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	commit(t, b, hostDown(1, time.Now()), 0)
+	for last, want := range map[bool]int{false: 0, true: 1} {
+		m, _ := idle(t, b, "")
+		err := m.readEvents(t.Context(), outbox.ReadEvents{Since: time.Now().Add(time.Hour), Last: last})
+		if err != nil || len(m.steps) != want {
+			t.Errorf("asked for the last events: %t; the outbox gets %d, want %d (%v)", last, len(m.steps), want, err)
+		}
 	}
 }

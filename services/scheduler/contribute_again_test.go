@@ -32,6 +32,9 @@ func TestContributeAfterAnUpgrade(t *testing.T) {
 		if n := adminsWith(3); n != 0 {
 			t.Errorf("%d admins while a node doesn't know that role", n)
 		}
+		if n := b.log.Count("/etc/dmonitor/people.d/ann"); n != 1 {
+			t.Errorf("the file that waits is logged %d times:\n%s", n, b.log)
+		}
 		if n := adminsWith(4); n != 1 {
 			t.Errorf("%d admins after the upgrade, want 1", n)
 		}

@@ -15,17 +15,18 @@ func TestHolderOf(t *testing.T) {
 		return events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: test}}, Group: group, From: from}
 	}
 	c := events.Catalog{
-		Checks: map[events.Check]events.Definition{},
-		Hosts:  map[string]events.HostFile{"db": {From: "osaka"}},
-		Lists:  []events.GroupList{{Group: "mail", Node: "nyc"}, {Group: "web", Node: "fra"}},
-		Rotas:  map[string]events.Rota{"ops": {From: "sin"}},
+		Checks:  map[events.Check]events.Definition{},
+		Hosts:   map[string]events.HostFile{"db": {From: "osaka"}},
+		Lists:   []events.GroupList{{Group: "mail", Node: "nyc"}, {Group: "web", Node: "fra"}},
+		Rotas:   map[string]events.Rota{"ops": {From: "sin"}},
+		Cluster: &events.Cluster{From: "lon"},
 	}
 	for _, d := range []events.Definition{check("db", "ssh", "", "tokyo"), check("www", "http", "web", "osaka"), check("www", "ping", "", "tokyo")} {
 		c.Checks[d.Check] = d
 	}
 	for file, want := range map[string]string{
 		"hosts.d/db/ssh": "tokyo", "hosts.d/db/_host": "osaka", "groups.d/web/http": "osaka", "groups.d/web/hosts": "fra", "groups.d/mail": "nyc",
-		"oncall.d/Ops": "sin", "alert.d/ops@example.com": "", ".": "",
+		"oncall.d/Ops": "sin", "cluster.yaml": "lon", "alert.d/ops@example.com": "", ".": "",
 	} {
 		if got := holderOf(file, &c); got != want {
 			t.Errorf("%s: %q, want %q", file, got, want)

@@ -79,4 +79,9 @@ func TestKnownNodes(t *testing.T) {
 	if names, mine := s.knownNodes(t.Context()); !mine || !slices.Equal(names, []string{"a-prober", "paris", "tokyo"}) {
 		t.Errorf("%q, %t", names, mine)
 	}
+	s.names = nodeNames{}
+	s.knownNodes(t.Context())
+	if names := s.names.known(time.Now().Add(time.Hour)); names != nil {
+		t.Errorf("no node has announced itself, but the time for that has begun, with %q", names)
+	}
 }

@@ -22,3 +22,13 @@ func TestEndedAlertsAreBounded(t *testing.T) {
 		t.Errorf("%d outages and %d findings are left; that of the check: %v", len(b.spans), len(b.findings), b.spans["own"])
 	}
 }
+
+func TestCatalogHasAlertsThatAreWarnings(t *testing.T) {
+	t.Parallel()
+	b := New()
+	disk := events.Check{Host: "db", Test: "disk"}
+	b.Finding(events.Finding{Kind: events.FindingWarning, Check: disk, Alert: &events.Alert{}, ReportedBy: "prometheus"})
+	if got := b.WithAlerts().Alerts; got[disk].By != "prometheus" {
+		t.Errorf("the alerts are %+v", got)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -44,4 +45,15 @@ func TestNextCountsFromTheEndOfAWait(t *testing.T) {
 	b.Remark(events.Remark{ID: "r", Outage: "o", Check: ssh, Kind: events.Reminded, Step: 1, Time: ended})
 	b.Remark(events.Remark{ID: "r2", Outage: "o", Check: ssh, Kind: events.Reminded, Step: 2, Time: due})
 	wantNext(due, "boss@x", ended.Add(15*time.Minute))
+}
+
+func TestCardQuotesThePresentFailure(t *testing.T) {
+	t.Parallel()
+	for status, want := range map[events.Status]string{events.Fail: "now", events.OK: "at first"} {
+		c := board.Card{Now: []events.NodeVote{{Vote: status.Vote(), Status: status, Output: "now"}}}
+		c.Votes = []events.NodeVote{{Vote: events.Down, Status: events.Fail, Output: "at first"}}
+		if got := c.Output(); got != want {
+			t.Errorf("a node reports %s, and the card says %q", status, got)
+		}
+	}
 }

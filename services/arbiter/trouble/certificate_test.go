@@ -33,3 +33,13 @@ func TestCertificatesAreReported(t *testing.T) {
 	w.pass(time.Hour)
 	w.wantLog("began certificate", "grew certificate", "ended certificate")
 }
+
+func TestRepeatedReportDoesNotPutOffACertificatesTrouble(t *testing.T) {
+	w := newWorld(t, 1)
+	there(w)
+	for range 3 {
+		w.all(trouble.Uncertified{Problems: []events.Problem{{Text: "a.test has no certificate"}}})
+		w.pass(trouble.DefaultRules().Again / 2)
+	}
+	w.wantLog("began certificate")
+}

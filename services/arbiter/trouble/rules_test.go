@@ -270,6 +270,9 @@ func TestMajority(t *testing.T) {
 	w.wantLog()
 	w.pass(time.Second, nodesUp(w, "fra"))
 	w.wantLog("began majority", "ended majority")
+	if got := w.log[1].Reason; !strings.HasPrefix(got, "there is a majority again, after ") {
+		t.Errorf("its end says %q", got)
+	}
 	if first := w.arbiters[0].said[2]; w.log[0].ID != first.ID || w.log[0].By != "a0" {
 		t.Errorf("on record is %+v, said was %+v", w.log[0], first)
 	}

@@ -108,3 +108,13 @@ Down for one node only, which is no outage:
 		t.Errorf("only what is new: %q\n%s", title, text)
 	}
 }
+
+func TestWarningsThatDifferOnlyInNumbersShareALine(t *testing.T) {
+	t.Parallel()
+	full := func(host, output string) Finding {
+		return Finding{Finding: events.Finding{Check: events.Check{Host: host, Test: "disk"}, Output: output, Texts: []string{"disk full"}}}
+	}
+	if lines := group([]Finding{full("db", "disk 91% full"), full("www", "disk 95% full")}); len(lines) != 1 {
+		t.Errorf("%d lines", len(lines))
+	}
+}

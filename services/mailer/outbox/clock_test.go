@@ -480,3 +480,12 @@ func TestTurnStaysDoubtfulAfterAStepOfTheClock(t *testing.T) {
 		t.Error("the DOWN would get no correction")
 	}
 }
+
+func TestStartMovesWithAStepOfTheClock(t *testing.T) {
+	t.Parallel()
+	s := New(Options{Node: "a", Timing: DefaultTiming}, momenttest.Reading(noon.Add(1000*day), 0))
+	s.Step(Tick{}, momenttest.Reading(noon, second))
+	if s.mayHaveExpired(noon.Add(-hour)) {
+		t.Error("the deliveries of an hour ago count as expired")
+	}
+}

@@ -185,3 +185,15 @@ func BenchmarkStep(b *testing.B) {
 		}
 	}
 }
+
+func TestBeginningIsKeptOnlyWhileItWaits(t *testing.T) {
+	o, x := oneOutage(t)
+	x.opening = &Event{}
+	for _, wait := range []*news{{}, nil} {
+		x.wait = wait
+		o.forget(o.t)
+		if kept := x.opening != nil; kept != (wait != nil) {
+			t.Errorf("it waits: %t, and is kept: %t", wait != nil, kept)
+		}
+	}
+}

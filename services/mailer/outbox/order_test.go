@@ -293,3 +293,18 @@ func TestWasDownHoldsUpNoDown(t *testing.T) {
 		})
 	}
 }
+
+// Nothing else would set the alarm of the new parcel.
+func TestRowThatLeavesItsParcelIsLookedAtAgain(t *testing.T) {
+	o, x := oneOutage(t)
+	rowToAnn(x, 1, queued, noon)
+	up := rowToAnn(x, 2, queued, noon)
+	other := rowToAnn(o.storyOf(topicKey{check: check(db)}, "other", noon), 1, queued, noon)
+	p := &parcel{rows: []*row{up, other}, since: noon}
+	up.hand = &hand{parcel: p}
+	other.hand = &hand{parcel: p}
+	o.t.dirty = false
+	if _, goes := o.keepOrder(p); !goes || up.hand.parcel == p || !o.t.dirty {
+		t.Errorf("the parcel goes: %t, with the UP: %t; its topic is looked at: %t", goes, up.hand.parcel == p, o.t.dirty)
+	}
+}

@@ -474,3 +474,21 @@ func TestHostInOneThread(t *testing.T) {
 	got := w.lastMail().Thread[w.open[check("h/2")].Outage]
 	w.expect(got == "message 1", "it replies to %q", got)
 }
+
+func TestDoubtedSilenceIsJudgedAgainAfterAnElection(t *testing.T) {
+	o, _ := oneOutage(t)
+	o.others = true
+	o.gap = noon
+	o.book.Silence(events.Silence{ID: "s", Pattern: "www", From: noon.Add(-hour), Until: noon.Add(hour)}, noon)
+	if doubts := o.doubtsSilence(); !doubts || !o.next.Equal(noon.Add(o.Timing.Election)) {
+		t.Errorf("it doubts: %t, until %v", doubts, o.next)
+	}
+}
+
+func TestSteadyIsNotOwedWithoutTheLastOutageOfItsEpisode(t *testing.T) {
+	o, _ := oneOutage(t)
+	o.steady(&events.Remark{Kind: events.Steady, Check: check(www), Outage: "unknown", Time: noon}, ann, true)
+	if len(o.wants) > 0 {
+		t.Errorf("%d notices are owed", len(o.wants))
+	}
+}

@@ -221,3 +221,17 @@ func TestAnElectionEndsNoPause(t *testing.T) {
 	w.wantEach(ann, names, "DOWN")
 	w.expect(!slices.ContainsFunc(w.inbox, func(m mail) bool { return m.Turn }), "a message was sent by turn")
 }
+
+func TestNoticeGetsNoSecondPause(t *testing.T) {
+	o, x := oneOutage(t)
+	r := rowToAnn(x, 1, queued, noon)
+	p := &parcel{rows: []*row{r}}
+	r.hand = &hand{parcel: p, tasks: []Task{{}}}
+	r.pause.until = noon.Add(-second)
+	storm := o.storm(o.stormOf(r))
+	storm.Held(o.Timing.Storm, noon.Add(minute), noon)
+	o.holdForStorm(p)
+	if got := storm.Until(o.Timing.Storm, noon).Sub(noon); got != o.Timing.Storm.First {
+		t.Errorf("it waits for %v more", got)
+	}
+}

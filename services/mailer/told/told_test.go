@@ -600,3 +600,12 @@ func TestRenewForASlowServer(t *testing.T) {
 		t.Error("renewed a claim that others may have taken over")
 	}
 }
+
+func TestClaimCountsIfItOvertakesItsAnnouncement(t *testing.T) {
+	u := decision(events.Opened, "r1", noon)
+	r := newRun("nyc")
+	r.now = at(30)
+	r.b.Told(toldBy("fra", u, true, r.now, "a@example.com", "b@example.com"), r.now)
+	r.until(at(45), u, three, yes)
+	r.want(t)
+}

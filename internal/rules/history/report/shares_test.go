@@ -74,3 +74,19 @@ func TestGapInAnOutage(t *testing.T) {
 		t.Errorf("%s; the table has %v unmonitored", got, r.Checks[0].Unmonitored)
 	}
 }
+
+// An older version's day has no intervals, so the remarks say which of two outages was planned.
+func TestOnlySilencesAndMaintenanceMakeAnOutagePlanned(t *testing.T) {
+	l := open(t, december)
+	for hour, cause := range map[int]events.Cause{2: events.BySilence, 14: events.ByParent} {
+		o := opened(www, at(5, hour, 0))
+		l.AddOutage(o)
+		l.AddOutage(closed(o, at(5, hour, 40)))
+		l.AddRemark(events.Remark{Outage: o.Outage, Check: www, Event: events.Opened, Cause: cause, Until: at(5, hour, 30)})
+	}
+	l.AddHour(events.Summary{Period: events.Day, Check: www, From: at(5, 0, 0), Up: minutes(24*60 - 80), Down: minutes(50), Silenced: minutes(30)})
+	got := lengths(l.Report(catalog(map[events.Check]float64{www: 99}), every))
+	if want := []string{"down for 10 min, silenced for 30 min", "down for 40 min"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

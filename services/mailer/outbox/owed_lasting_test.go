@@ -1,0 +1,46 @@
+package outbox
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func TestEscalationCountsFromItsOwnOutage(t *testing.T) {
+	w := newWorld(t, 1, to(ann), after(5*minute, bob))
+	w.flap(www, 1, minute)
+	slow := w.hold(checked, sendTo(ann))
+	w.down(www)
+	w.wait(10 * second)
+	slow.end()
+	w.wait(10 * minute)
+	w.want(bob, "7m10s DOWN www/ssh")
+}
+
+func TestEditOfACheckNotifiesNobodyOfAnOldOutage(t *testing.T) {
+	o, x := oneOutage(t)
+	for age, want := range map[time.Duration]bool{hour: true, 2 * tooOld: false} {
+		o.catalog = &events.Catalog{Checks: map[events.Check]events.Definition{check(www): {Recipients: []string{bob}, Edited: noon}}}
+		people, _ := o.due(x, nil, []events.Recipient{after(minute, bob)}, noon.Add(-age))
+		if len(people) != 1 || people[0].timed != want {
+			t.Errorf("for an outage of %v, these are due: %+v", age, people)
+		}
+	}
+}
+
+func TestOnlyAQueuedNoticeCountsAsLostAfterAWhile(t *testing.T) {
+	o, x := oneOutage(t)
+	for name, c := range map[string]struct {
+		is   state
+		age  time.Duration
+		want bool
+	}{
+		"just queued": {queued, second, true}, "queued long ago": {queued, hour, false},
+		"an old record": {waiting, hour, true}, "just sent": {sent, second, false},
+	} {
+		if got := o.onItsWay(rowToAnn(x, 1, c.is, noon.Add(-c.age))); got != c.want {
+			t.Errorf("%s: it is on its way: %t", name, got)
+		}
+	}
+}
