@@ -125,11 +125,11 @@ func TestAuditOfOrders(t *testing.T) {
 		ID: events.RemarkID(outage, events.Acknowledged, 1), Outage: outage, Check: events.Check{Host: "www", Test: "ssh"}, Kind: events.Acknowledged, Step: 1,
 		Time: time.Now().Add(time.Second), By: "kim@example.com", Reason: "on it",
 	}))
-	form := AuditEntry{ID: "x", Time: time.Now().Add(2 * time.Second), Kind: AuditCheck, By: "ann", Action: "added", Target: "db1/ssh", AsFile: true, Detail: AuditAsFile}
+	form := AuditEntry{ID: "x", Time: time.Now().Add(2 * time.Second), Kind: AuditCheck, By: "ann", Action: "added", Target: "db1/ssh", AsFile: true, Detail: "nonsense"}
 	ok(NewAudit(b).Record(ctx, form))
 	ok(NewAudit(b).Record(ctx, form))
 	see(t, filesOf(map[string]int{"db1": 1}), NewFileAudit(b, filesOf(nil), time.Now()))
-	silenced, lifted, acked, added := "ann silenced db*: for 1h (deploy now)", "bob removed the silence of db*", "kim@example.com acknowledged www/ssh: on it", "ann added db1/ssh: as a file"
+	silenced, lifted, acked, added := "ann silenced db*: for 1h (deploy now)", "bob removed the silence of db*", "kim@example.com acknowledged www/ssh: on it", "ann added db1/ssh: nonsense"
 	wantAudit(t, b, AuditFilter{}, silenced, lifted, acked, added)
 	wantAudit(t, b, AuditFilter{By: "ann"}, silenced, added)
 	wantAudit(t, b, AuditFilter{Kind: AuditAck}, acked)

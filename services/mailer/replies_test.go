@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -24,6 +25,9 @@ func TestOKAfterTheSecondTry(t *testing.T) {
 	}
 	n.Receive(twiliotest.To, "OK", time.Now())
 	n.acknowledged(o, "call/ann")
+	if is, err := n.bus.FindOutage(t.Context(), o.Outage); err != nil || is.By.Code != remarkcode.SMS {
+		t.Errorf("acknowledged by %+v, %v", is.By, err)
+	}
 }
 
 // TestOKAfterACallThatRangOut: a mailbox has taken an earlier call about something else, so nobody knows which she means.

@@ -192,6 +192,9 @@ func (w *world) story() []string {
 
 func (w *world) wantLog(lines ...string) {
 	w.t.Helper()
+	for _, t := range w.log {
+		w.checkCode(t)
+	}
 	if got := w.story(); !slices.Equal(got, lines) {
 		w.t.Fatalf("after %v the log says %q, want %q", w.now.Sub(start), got, lines)
 	}

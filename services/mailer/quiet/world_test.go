@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -161,9 +162,22 @@ func (w *world) carryOut(d Decision, event, outage string) bool {
 		w.say("(%s %s: %s)", d.Remark.Event, d.Check, d.Remark.Cause)
 	}
 	for _, b := range w.books {
-		b.Remark(*d.Remark)
+		b.Remark(w.garbled(*d.Remark))
 	}
 	return true
+}
+
+// garbled returns a remark without the words of a wait. It wants an older mailer to read from the words what the fields say.
+func (w *world) garbled(r events.Remark) events.Remark {
+	old := events.Remark{Reason: r.Reason}
+	waits := r.Cause == events.ByFor && r.Event == events.Opened
+	if remarkcode.IsFirst(&old) != (r.Code == remarkcode.First) || remarkcode.SaysWait(&old, r.For.Duration(), r.Code) != waits {
+		w.t.Fatal("the words and the fields differ: ", r)
+	}
+	if waits {
+		r.Reason = "nonsense"
+	}
+	return r
 }
 
 // hear records what people know after a notification.
