@@ -27,10 +27,11 @@ RELEASED := -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASED)
 # Most tests wait for something, so many of them run at the same time. With the race detector they need the processor themselves. At its
 # end, each program with it waits for other threads: a second, if nothing else is set.
-TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -parallel 32)
+AT_ONCE := $(shell cores=$$(getconf _NPROCESSORS_ONLN); echo $$((cores < 4 ? 4 : cores)))
+TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -p $(AT_ONCE) -parallel 16)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,bench,browser,cluster,compose,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,upgrade,years
+TAGS := acme,alertmanager,bench,browser,cluster,compose,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,system,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -39,13 +40,19 @@ TESTFLAGS ?=
 SEED ?= 0
 export RAPID_SEED := $(if $(filter 0,$(SEED)),1,$(SEED))
 TEST += $(if $(filter 0,$(SEED)),,-count=1)
+# A test waits 20 s for what must come (internal/testrun). That is too little for the heavy targets and the race detector.
+ifneq ($(RACE)$(filter-out test test-short,$(MAKECMDGOALS)),)
+export TEST_PATIENCE ?= 4m
+endif
 # How long each fuzz target runs: a time, or a number of inputs such as 20000x.
 FUZZTIME ?= 10s
 COMPOSE  ?= $(shell docker compose version >/dev/null 2>&1 && echo docker compose || echo docker-compose)
 
+### Try it
+
 .PHONY: help
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^### / { print gap substr($$0, 5); gap = "\n" } /^[a-z-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: demo
 demo: ## three nodes, a host that goes down and an inbox, on this machine; needs Go alone
@@ -59,6 +66,8 @@ up: ## the same as containers, with an inbox on http://localhost:8025
 down: ## stop the containers and delete their data
 	$(COMPOSE) down -v --remove-orphans
 
+### Every day
+
 .PHONY: build
 build: ## all programs into bin/, static
 	$(GO) build -buildvcs=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$(VERSION)" -o bin/ $(MAINS)
@@ -66,28 +75,59 @@ build: ## all programs into bin/, static
 # After this time, Go ends the tests of a package, and names those that hang. The gate waits twice as long, so that it gets these names.
 HANGS := 12m
 
+.PHONY: test-short
+test-short: ## the quick tests, as "go test -short ./..." runs them; also on a Mac
+	$(TEST) -short $(TESTFLAGS) ./...
+
 .PHONY: test
-test: ## all tests but the heavy ones below
-	@.ci/need /usr/lib/nagios/plugins/check_tcp=monitoring-plugins-basic python3=python3 gpg=gnupg gpg-agent=gnupg gpgv=gpgv
-	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE) & whole=$$!;) \
-	$(TEST) -timeout $(HANGS) $(TESTFLAGS) $(patsubst ./tests/...,./tests/sim,$(PACKAGES)); code=$$?; wait $$whole && exit $$code
+test: ## all tests but those below; needs Linux, and only Go, make and git
+	$(TEST) -timeout $(HANGS) $(TESTFLAGS) $(patsubst ./tests/...,$(SIMULATORS),$(PACKAGES)); code=$$?; \
+	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE) &&) exit $$code
 
 # Go's cache of passed tests sees changes in a test's own module only. These tests read the whole tree, so they always run.
-# tests/sim only imports the product. The benchmarks have no tests.
-WHOLE = $(filter-out %/tests/sim $(GATE),$(shell $(GO) list ./tests/... | grep -v /tests/bench/))
+# The simulators only import the product. The benchmarks have no tests.
+WHOLE = $(filter-out $(GATE),$(shell $(GO) list ./tests/... | grep -v -e /tests/bench/ -e /tests/sim))
 GATE  = %/tests/gate %/tests/supply
+# The gate leaves these to "make sim", which runs the same tests with more stories.
+SIMULATORS := ./tests/sim/...
+
+.PHONY: lint
+lint: $(GOLANGCI_LINT) ## the linters of .golangci.yml, formatting included
+	$(GOLANGCI_LINT) run $(PACKAGES)
+
+.PHONY: fmt
+fmt: $(GOLANGCI_LINT) ## correct the formatting
+	$(GOLANGCI_LINT) fmt $(MODULES)
+
+.PHONY: clean
+clean: ## delete all build results
+	rm -rf bin dist .cache
+
+### More tests of the packages
 
 .PHONY: test-gate
 test-gate: ## the tests of the gate's own scripts and tools
 	$(TEST) -count=1 $(TESTFLAGS) ./tests/gate ./tests/supply
 
-# The files with tests that wait for elections and time-outs of real members.
-ELECTIONS = $(shell grep -rl --include='*_test.go' '^//go:build elections' cmd demo internal pkg services plugins)
+# $(call only,TAG) gives "go test" the arguments for the tests with a build tag, without the other tests of their packages.
+tagged = $(shell grep -rl --include='*_test.go' '^//go:build $(1)' cmd demo internal pkg services plugins tests)
+only   = -tags $(1) $(addprefix ./,$(sort $(dir $(tagged)))) \
+	  -run "^($$(awk -F '[ (]' '/^func (Test|Fuzz)/ { print $$2 }' $(tagged) | paste -sd '|' -))\$$"
+
+.PHONY: test-system
+test-system: ## the tests that need Python, gpg, curl, systemd, Nagios' plugins or root
+	@.ci/need /usr/lib/nagios/plugins/check_tcp=monitoring-plugins-basic python3=python3 gpg=gnupg gpg-agent=gnupg gpgv=gpgv \
+	  curl=curl systemd-analyze=systemd /sbin/setcap=libcap2-bin
+	$(TEST) -count=1 -timeout $(HANGS) $(call only,system) $(TESTFLAGS)
 
 .PHONY: test-elections
 test-elections: ## the tests that wait for elections and time-outs, which "make test" leaves out
-	$(TEST) -tags elections -count=1 -timeout 24m $(addprefix ./,$(sort $(dir $(ELECTIONS)))) \
-	  -run "^($$(awk -F '[ (]' '/^func (Test|Fuzz)/ { print $$2 }' $(ELECTIONS) | paste -sd '|'))\$$" $(TESTFLAGS)
+	$(TEST) -count=1 -timeout 24m $(call only,elections) $(TESTFLAGS)
+
+.PHONY: test-bare
+test-bare: ## the short run and "make test" as an ordinary user, on a Debian with only Go, make and git; needs root
+	.ci/bare 127.0.0.1/32 go test -short -count=1 ./...
+	.ci/bare 127.0.0.1/8 make test TESTFLAGS=-count=1
 
 # The tests about large numbers, which "make test" runs with few: their files and names.
 VOLUMES = $(shell grep -rl --include='*_test.go' testkit.Volume cmd internal pkg services plugins)
@@ -97,19 +137,12 @@ test-volume: ## the tests with thousands of notifications or random stories in f
 	DMONITOR_TEST_VOLUME=all $(GO) test -count=1 -v -timeout 9m $(addprefix ./,$(sort $(dir $(VOLUMES)))) \
 	  -run "^($$(awk -F '[ (]' '/^func Test/ { name = $$2 } /testkit\.Volume\(/ { print name }' $(VOLUMES) | paste -sd '|'))\$$" $(TESTFLAGS)
 
-.PHONY: test-install
-test-install: ## "go install" of the latest commit from a git URL, and the demo with the installed program
-	@.ci/need git=git
-	$(GO) test -tags install -count=1 -v -timeout 9m $(TESTFLAGS) ./tests/install
+### Tests with real nodes and servers
 
 .PHONY: test-cluster
 test-cluster: ROUNDS = 6
 test-cluster: ## real nodes on this machine, killed, frozen and restarted (6 minutes)
 	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
-
-.PHONY: test-compose
-test-compose: ## the containers: an outage, its mail, and the same with one node killed
-	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/compose
 
 .PHONY: test-mta
 test-mta: ## mail through a real mail server (Exim), and MQTT through a real broker (Mosquitto); downloaded, not installed
@@ -128,17 +161,6 @@ test-alertmanager: ## alerts of a real Alertmanager in three formats, on three n
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts
 	@.ci/need /usr/bin/python3=python3 /usr/lib/python3/dist-packages/icalendar=python3-icalendar chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	$(GO) test -tags browser -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/browser
-
-.PHONY: test-container
-test-container: ## from "docker run" to an outage's push, with Chromium and a real ntfy (downloaded, not installed); needs Docker and "make images"
-	@.ci/need git=git chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
-	@SUITE=trixie .ci/unpack .cache/ntfy ntfy
-	$(GO) test -tags browser,compose -count=1 -v -timeout 14m -run '^TestContainer$$' $(TESTFLAGS) ./tests/browser
-
-.PHONY: pictures
-pictures: ## the pictures in docs/pictures, taken anew by a real browser
-	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
-	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'Pictures$$' ./tests/browser -pictures $(CURDIR)/docs/pictures
 
 .PHONY: test-metrics
 test-metrics: ## metrics, Prometheus rules and dashboard by Prometheus' own promtool (downloaded, not installed)
@@ -178,6 +200,8 @@ test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (
 test-years: ## three nodes whose clocks jump through three years, with a wrong boot (5 minutes)
 	$(GO) test -tags years -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/years
 
+### Packages and releases
+
 # What to build packages for.
 ARCHS ?= amd64 arm64
 
@@ -199,6 +223,28 @@ release: $(NFPM) $(MD2MAN) ## dist/release, signed, for any web server; needs RE
 .PHONY: man
 man: $(MD2MAN) ## the manual pages, in dist/man
 	@MD2MAN=$(MD2MAN) packaging/build man
+
+.PHONY: pictures
+pictures: ## the pictures in docs/pictures, taken anew by a real browser
+	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
+	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'Pictures$$' ./tests/browser -pictures $(CURDIR)/docs/pictures
+
+### Tests of the installation
+
+.PHONY: test-install
+test-install: ## "go install" of the latest commit from a git URL, and the demo with the installed program
+	@.ci/need git=git
+	$(GO) test -tags install -count=1 -v -timeout 9m $(TESTFLAGS) ./tests/install
+
+.PHONY: test-compose
+test-compose: ## the containers: an outage, its mail, and the same with one node killed
+	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/compose
+
+.PHONY: test-container
+test-container: ## from "docker run" to an outage's push, with Chromium and a real ntfy (downloaded, not installed); needs Docker and "make images"
+	@.ci/need git=git chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
+	@SUITE=trixie .ci/unpack .cache/ntfy ntfy
+	$(GO) test -tags browser,compose -count=1 -v -timeout 14m -run '^TestContainer$$' $(TESTFLAGS) ./tests/browser
 
 FOR_DEB := debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
 
@@ -228,16 +274,11 @@ images: ## the Debian and the Docker images that test-deb and test-compose keep 
 	$(GO) test -tags deb -count=1 -timeout 28m $(TESTFLAGS) ./tests/deb -only-debian & debian=$$!; \
 	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) -run '^TestImages$$' ./tests/compose; code=$$?; wait $$debian && exit $$code
 
+### Search for faults
+
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (10s); TARGETS="FuzzJudge FuzzWrite" tries those
 	@.ci/fuzz $(FUZZTIME) $(TARGETS)
-
-# How much "make bench" measures: rounds of the runner, rounds of the whole pipeline, and outages. With one round of the
-# pipeline, the run is short, and only shows that everything works.
-ROUNDS  ?= 10
-TENS    ?= 5
-OUTAGES ?= 100
-COMMA   := ,
 
 # "make sim" simulates SEEDS stories, beginning with number FIRST. With SEED it simulates only that one, and prints it.
 SEEDS ?= 3000
@@ -261,6 +302,15 @@ chaos: ROUNDS = 30
 chaos: ## ROUNDS (30) outages in which real nodes are killed, frozen or stopped; SEED=7 repeats the same ones
 	$(GO) test -tags cluster ./tests/cluster -run 'TestKillRounds$$' -count=1 -v -timeout 24h -rounds $(ROUNDS) -seed $(SEED)
 
+### Measure
+
+# How much "make bench" measures: rounds of the runner, rounds of the whole pipeline, and outages. With one round of the
+# pipeline, the run is short, and only shows that everything works.
+ROUNDS  ?= 10
+TENS    ?= 5
+OUTAGES ?= 100
+COMMA   := ,
+
 .PHONY: bench
 bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (55 minutes)
 	@.ci/need cc=gcc dig=bind9-dnsutils ss=iproute2
@@ -282,13 +332,7 @@ compare: ## measure dmonitor's column of docs/reference/compared.md; logs and ma
 	@rm -rf .cache/compared
 	.ci/in-memory $(GO) test -tags bench -count=1 -v -parallel 8 -timeout 20m $(TESTFLAGS) ./tests/bench/compared
 
-.PHONY: lint
-lint: $(GOLANGCI_LINT) ## the linters of .golangci.yml, formatting included
-	$(GOLANGCI_LINT) run $(PACKAGES)
-
-.PHONY: fmt
-fmt: $(GOLANGCI_LINT) ## correct the formatting
-	$(GOLANGCI_LINT) fmt $(MODULES)
+### Check the build and its parts
 
 .PHONY: vuln
 vuln: $(GOVULNCHECK) ## known vulnerabilities in what the programs really call
@@ -325,10 +369,6 @@ QUICK := "-gcflags=all=-N -l -dwarf=false"
 cross: ## compile everything, with the tests, for macOS and 32-bit ARM
 	GOOS=darwin GOARCH=arm64 $(GO) vet $(QUICK) $(PACKAGES)
 	GOOS=linux GOARCH=arm $(GO) build $(QUICK) -ldflags="-s -w" $(MAINS)
-
-.PHONY: clean
-clean: ## delete all build results
-	rm -rf bin dist .cache
 
 $(GOLANGCI_LINT):
 	GOBIN=$(TOOLS) .ci/retry $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0

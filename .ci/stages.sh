@@ -26,6 +26,9 @@ begin() {
   # "make alone" runs the whole of "go vet" on everything. The stages that test need not repeat a part of it, each for itself.
   export TESTFLAGS=-vet=off
 
+  # Nobody waits for these runs, and their machines may be busy.
+  export TEST_PATIENCE=4m
+
   # Go's runtime has a thread that wakes up every 20 microseconds while a program works. With dozens of nodes that adds up. The kernel
   # may therefore end a sleep a millisecond late, in all processes of the run. Nodes then take less processor time.
   { echo 1000000 >/proc/self/timerslack_ns; } 2>/dev/null

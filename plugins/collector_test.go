@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // TestCollectorFollowsTheWork: a worker begins with a small heap, gets a large one while it collects often, and a small one afterwards.
@@ -18,7 +20,7 @@ func TestCollectorFollowsTheWork(t *testing.T) {
 	if got := first.Load(); got != calmPercent {
 		t.Errorf("at the start: %d %%", got)
 	}
-	for end := time.Now().Add(time.Minute); latest.Load() != busyPercent; runtime.GC() {
+	for end := time.Now().Add(testrun.Patience()); latest.Load() != busyPercent; runtime.GC() {
 		if time.Now().After(end) {
 			t.Fatal("a worker that collects without a pause keeps the small heap")
 		}

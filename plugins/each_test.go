@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // addressBook is a resolver with the addresses of each name. The word "servfail" makes the query for IPv6 addresses fail.
@@ -39,6 +41,7 @@ const noRoute = "fe80::1"
 // farm starts web servers on one port: 127.0.0.1 and 127.0.0.2 work, 127.0.0.3 answers 500. The other addresses refuse connections.
 func farm(t *testing.T) (port string) {
 	t.Helper()
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	for range 20 {
 		port = "0"
 		for _, status := range []struct {
@@ -120,6 +123,7 @@ func TestEachAddress(t *testing.T) {
 
 // An address that never answers takes the whole time, and the others are judged all the same.
 func TestEachAddressWithinTheTimeout(t *testing.T) {
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	t.Parallel()
 	port := serve(t, says("SSH-2.0-x\r\n"))
 	l, err := net.Listen("tcp", "127.0.0.2:"+port) // accepts, and says nothing

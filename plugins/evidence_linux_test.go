@@ -5,8 +5,6 @@ import (
 	"net"
 	"testing"
 	"time"
-
-	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
 // A node that is too busy to read an answer doesn't make the host slow.
@@ -34,26 +32,5 @@ func TestBusyNodeIsNotTheHost(t *testing.T) {
 	readOnce(conn)
 	if took, _ := k.now(); took[phaseAnswer] > hosts+slack+time.Since(late) || took[phaseConnect] >= time.Hour {
 		t.Errorf("%v, but the host answered in %v", took, hosts)
-	}
-}
-
-func TestEvidenceWithoutAnswers(t *testing.T) {
-	t.Parallel()
-	const root = "0 0"
-	for want, in := range map[string]inside{
-		"ok 127.0.0.1 icmp":                      {Groups: root, Args: []string{"ping", "127.0.0.1", "-p", "1", "-W", "60"}},
-		"fail 127.0.0.1 icmp":                    {Groups: root, Args: []string{"ping", "127.0.0.1", "-p", "1", "-W", "60", "-c", "0,0%"}},
-		"fail 198.51.100.1 icmp connect timeout": {Groups: root, Args: []string{"ping", "198.51.100.1", "-p", "1", "-W", "0.2"}},
-		"fail 198.51.100.1 connect timeout":      {Args: []string{"tcp", "198.51.100.1", "-p", "22", "-t", "0.5"}},
-		"unknown without evidence":               {Args: []string{"tcp", "192.0.2.1", "-p", "22"}},
-	} {
-		t.Run(want, func(t *testing.T) {
-			t.Parallel()
-			in.Env = map[string]string{frames.EvidenceVariable: "1"}
-			exit, out := runElsewhere(t, in)
-			if _, got := readEvidence(t, exit, out); got != want {
-				t.Errorf("%s: %q", got, out)
-			}
-		})
 	}
 }

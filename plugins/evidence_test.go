@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
@@ -171,6 +172,7 @@ func TestAnUnclearErrorIsNoWrongAnswer(t *testing.T) {
 }
 
 func TestEvidenceOfAnswers(t *testing.T) {
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	t.Parallel()
 	const cutPage = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"
 	shop, refuses := newShop(t, false), closedPort(t)

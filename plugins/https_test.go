@@ -148,7 +148,7 @@ func TestHTTPS(t *testing.T) {
 func TestNoAuthoritiesHere(t *testing.T) {
 	t.Parallel()
 	if !haveRoots() {
-		t.Fatal("this machine has no certificate authorities; install ca-certificates")
+		t.Fatal("the certificate authorities are not found")
 	}
 	roots := x509.SystemRootsError{}
 	if err := new(trust).explain(roots, "x.example"); !isOwn(err) {

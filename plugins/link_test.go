@@ -9,7 +9,11 @@ import (
 
 func TestLink(t *testing.T) {
 	t.Parallel()
-	home, dir := t.TempDir(), t.TempDir()
+	home, err := filepath.EvalSymlinks(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
 	touch := func(path string) string {
 		t.Helper()
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -32,7 +36,7 @@ func TestLink(t *testing.T) {
 	symlink(other, dir+"/check_tcp")           // somebody else's: stays
 	touch(dir + "/check_http")                 // somebody's own plugin: stays
 	symlink("nowhere", dir+"/check_https.new") // left over by a run that was killed
-	err := Link(self, dir)
+	err = Link(self, dir)
 	for _, want := range []string{"check_tcp: there is a symlink to " + other, "check_http: there is a file of that name"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Link: %v, want %q", err, want)

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // These addresses are only values: nothing here opens a socket.
@@ -110,6 +112,7 @@ func runForEditor(t *testing.T, line string) outcome {
 }
 
 func TestNoWayLeadsAnEditorToLoopback(t *testing.T) {
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	t.Parallel()
 	inside := newCounted(t, "127.0.0.1", func(http.ResponseWriter, *http.Request) {})
 	byName := "http://inside.example.com:" + inside.port

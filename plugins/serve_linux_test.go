@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
@@ -18,6 +19,7 @@ const workerEnv = "DMONITOR_TEST_WORKER"
 
 // TestAllInWorker runs the other tests once more, with all plugins in one worker: the results are the same.
 func TestAllInWorker(t *testing.T) {
+	testrun.Long(t, "runs the other tests again")
 	t.Parallel()
 	if os.Getenv(workerEnv) != "" {
 		return

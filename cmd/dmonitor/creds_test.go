@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -29,7 +30,7 @@ func keyedBus(t *testing.T) (*bus.Bus, *key.Ring) {
 
 func busWithKey(t *testing.T, ring *key.Ring) *bus.Bus {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testrun.Patience())
 	defer cancel()
 	b, err := bus.Open(ctx, bus.Options{
 		Node: "a", Data: t.TempDir(), ClientListen: "127.0.0.1:0", Key: func() *key.Ring { return ring },

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 )
@@ -32,8 +33,7 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, commands)
 }
 
-// patience is the limit for every wait. An election takes up to 9 s, and machines are shared.
-const patience = 2 * time.Minute
+var patience = testrun.Patience()
 
 // until runs a command until its output matches a pattern: until 'PATTERN' COMMAND [ARG...]
 // To start dmonitor takes processor time that the nodes need, so until waits longer than the command runs.
@@ -65,6 +65,7 @@ var nets atomic.Int32
 // play runs the sessions in a folder.
 func play(t *testing.T, dir string) {
 	t.Helper()
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	testscript.Run(t, sessions(dir))
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/dmonitor/dmonitor/internal/shape"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -19,6 +20,7 @@ import (
 // What the commands print with --json keeps all fields that are recorded in testdata/shapes, and every command with that flag has a record.
 // The session in testdata/answers asks the questions.
 func TestJSONShapes(t *testing.T) {
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	t.Parallel()
 	today := map[string]shape.Shape{}
 	t.Cleanup(func() { // The session is a parallel subtest, so it ends after this function.

@@ -5,11 +5,14 @@ import (
 	"os/exec"
 	"sync"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // A fixed port is taken even if programs are being started at the same time: each of them has, for a moment, a copy of every
 // socket of this process.
 func TestPortIsTakenWhileProgramsStart(t *testing.T) {
+	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
 	stop := make(chan struct{})
 	var starters sync.WaitGroup
 	t.Cleanup(func() { close(stop); starters.Wait() })

@@ -14,12 +14,13 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience is how long a test waits for what must happen, on a machine however busy.
-const patience = 2 * time.Minute
+var patience = testrun.Patience()
 
 // start runs an inbox until the test ends.
 func start(t *testing.T, o Options) *Inbox {

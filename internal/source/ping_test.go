@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
 
 // A node publishes its file a moment after the command has written it.
 func TestOnlyOneNodeCreatesThePing(t *testing.T) {
 	b := bustest.New(t, 1).Bus(0)
-	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
 	defer stop()
 	var written atomic.Int32
 	var running sync.WaitGroup

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -29,7 +30,7 @@ type dated struct {
 // backdate makes a stream have only these messages, numbered from 1, and no consumers. It needs a snapshot, because the server dates all
 // other messages itself.
 func backdate(ctx context.Context, js jetstream.JetStream, name string, log ...dated) error {
-	ctx, stop := context.WithTimeout(ctx, time.Minute)
+	ctx, stop := context.WithTimeout(ctx, testrun.Patience())
 	defer stop()
 	stream, err := js.Stream(ctx, name)
 	if err != nil {

@@ -1,8 +1,6 @@
 package beat
 
 import (
-	"os/exec"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -65,42 +63,6 @@ var calendars = []string{
 	"minutely", "hourly", "daily", "weekly", "monthly", "quarterly", "semiannually", "yearly", "03:00", "02:30", "02:00", "*:0/20", "*:*:0/30",
 	"Mon..Fri 03:00", "Sat,Sun 2:15:30", "Mon-Wed,Friday *-*-* 01..03:10,50", "Sat..Sun", "Fri *-*-13", "*-02-29 12:00", "*-*-31", "*-*~01 23:59",
 	"Mon *-05~07/1", "*-*~1..3", "*-1/3-1..7/2 6/6:00", "2026..2030-03,10-25..29 02:45", "27-01-01", "12-24 18:00", "Sun, *-*-1..7 04:00",
-}
-
-// The runs of each calendar are those that systemd would start, also on both days on which the clocks change.
-func TestAgreesWithSystemd(t *testing.T) {
-	if _, err := exec.LookPath("systemd-analyze"); err != nil {
-		t.Fatal("this test needs systemd-analyze: apt-get install systemd")
-	}
-	elapse := regexp.MustCompile(`(?:Next elapse|Iter\w*\.? #\d+): \w+ (\S+ \S+) UTC`)
-	for _, zone := range []string{"UTC", "Europe/Berlin", "America/New_York"} {
-		for _, base := range []string{"2026-03-07 23:30:00", "2026-03-28 23:30:00", "2026-10-24 23:30:00", "2026-11-01 04:30:00"} {
-			args := []string{"calendar", "--iterations=9", "--base-time=" + base + " UTC"}
-			var asked []string
-			for _, text := range calendars {
-				args, asked = append(args, text+" "+zone), append(asked, text+" "+zone)
-			}
-			cmd := exec.Command("systemd-analyze", args...)
-			cmd.Env = []string{"TZ=UTC"}
-			out, err := cmd.CombinedOutput()
-			answers := strings.Split(string(out), "\n\n")
-			if err != nil || len(answers) != len(asked) {
-				t.Fatalf("%v\n%s", err, out)
-			}
-			for i, text := range asked {
-				s, after, times := schedule(t, "calendar "+text), at(t, base), elapse.FindAllStringSubmatch(answers[i], -1)
-				for _, m := range times {
-					if after = s.Next(after).At; !after.Equal(at(t, m[1])) {
-						t.Errorf("%s from %s: %v, systemd has %s", text, base, after.UTC(), m[1])
-						break
-					}
-				}
-				if len(times) == 0 || len(times) < 9 && !s.Next(after).At.IsZero() {
-					t.Errorf("%s from %s: systemd has only\n%s", text, base, answers[i])
-				}
-			}
-		}
-	}
 }
 
 func TestWrongSchedules(t *testing.T) {

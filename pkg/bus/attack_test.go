@@ -14,6 +14,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -52,7 +53,7 @@ func TestAnswersAreNotDirectedElsewhere(t *testing.T) {
 			if last = msg.Subject == "elsewhere.last"; !last {
 				t.Errorf("%s: %q", msg.Subject, msg.Data)
 			}
-		case <-time.After(bustest.Patience):
+		case <-time.After(testrun.Patience()):
 			t.Fatal("the last message has not arrived")
 		}
 	}
@@ -63,7 +64,7 @@ func aloneWithKey(t *testing.T, ring *key.Ring) *bus.Bus {
 	b, err := bus.Open(within(t), bus.Options{Node: "n0", Data: t.TempDir(), ClientListen: "127.0.0.1:0", Key: fixed(ring)})
 	must(t, err)
 	t.Cleanup(func() {
-		ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 		defer stop()
 		must(t, b.Close(ctx))
 	})
@@ -94,7 +95,7 @@ func TestStrangersAtTheClientPort(t *testing.T) {
 	conn, err := net.Dial("tcp", addr)
 	must(t, err)
 	defer conn.Close()
-	must(t, conn.SetDeadline(time.Now().Add(bustest.Patience)))
+	must(t, conn.SetDeadline(time.Now().Add(testrun.Patience())))
 	in := bufio.NewReader(conn)
 	greeting, err := in.ReadString('\n')
 	must(t, err)
@@ -160,7 +161,7 @@ func TestOperatorsAnswersAreNotDirectedElsewhere(t *testing.T) {
 			if last = msg.Subject == "elsewhere.last"; !last {
 				t.Errorf("%s: %q", msg.Subject, msg.Data)
 			}
-		case <-time.After(bustest.Patience):
+		case <-time.After(testrun.Patience()):
 			t.Fatal("the last message has not arrived")
 		}
 	}

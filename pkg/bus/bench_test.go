@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -33,7 +34,7 @@ func pair(b *testing.B, source key.Source) (from, to *bus.Bus) {
 		})
 		must(b, err)
 		b.Cleanup(func() {
-			ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+			ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 			defer stop()
 			_ = m.Close(ctx)
 		})

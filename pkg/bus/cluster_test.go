@@ -13,6 +13,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -128,7 +129,7 @@ func plainTCP(t *testing.T, c *bustest.Cluster) {
 	conn, err := net.Dial("tcp", strings.TrimPrefix(c.Bus(2).ClientURL(), "nats://"))
 	must(t, err)
 	defer conn.Close()
-	must(t, conn.SetDeadline(time.Now().Add(bustest.Patience)))
+	must(t, conn.SetDeadline(time.Now().Add(testrun.Patience())))
 	in := bufio.NewReader(conn)
 	line := func() string {
 		s, err := in.ReadString('\n')

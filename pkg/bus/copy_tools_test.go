@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -58,7 +59,7 @@ func TestAToolGetsAStatusLine(t *testing.T) {
 	} {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(b.ClientURL(), "nats://"))
 		must(t, err)
-		must(t, conn.SetDeadline(time.Now().Add(bustest.Patience)))
+		must(t, conn.SetDeadline(time.Now().Add(testrun.Patience())))
 		fmt.Fprintf(conn, "CONNECT {\"headers\":true}\r\nSUB in 1\r\nPUB %s in %d\r\n%s\r\n", toolGet, len(body), body)
 		got := 0
 		in := bufio.NewScanner(conn)
@@ -124,7 +125,7 @@ func TestRepliesReachNobodyElse(t *testing.T) {
 		for _, reply := range listeners {
 			must(t, nc.PublishRequest(get, reply, []byte(`{"seq":1}`)))
 			must(t, nc.PublishRequest(get, live, []byte(`{"seq":1}`)))
-			_, err = echo.NextMsg(bustest.Patience)
+			_, err = echo.NextMsg(testrun.Patience())
 			must(t, err)
 		}
 	}
@@ -145,7 +146,7 @@ func TestAccountsStayLocal(t *testing.T) {
 	live, err := tool.QueueSubscribeSync(events.AllOutages, "workers")
 	must(t, err)
 	must(t, tool.Flush())
-	_, err = tool.Request(toolGet, nil, bustest.Patience) // Its inbox is older than the reload, too.
+	_, err = tool.Request(toolGet, nil, testrun.Patience()) // Its inbox is older than the reload, too.
 	must(t, err)
 	nodes := c.Options(1).Nodes
 	must(t, c.Bus(1).SetNodes(append([]string{"127.0.0.1:1"}, nodes...)))
@@ -155,7 +156,7 @@ func TestAccountsStayLocal(t *testing.T) {
 		_, err := live.NextMsg(time.Second)
 		return err == nil
 	})
-	_, err = tool.Request(toolGet, nil, bustest.Patience)
+	_, err = tool.Request(toolGet, nil, testrun.Patience())
 	must(t, err)
 	if strings.Contains(c.Log(), "Unknown account") {
 		t.Error("a member has heard of the account")

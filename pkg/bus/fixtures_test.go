@@ -8,8 +8,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -22,7 +22,7 @@ type lockedBuffer = testkit.Log
 // within returns a context that ends when a test has waited long enough.
 func within(t testing.TB) context.Context {
 	t.Helper()
-	ctx, stop := context.WithTimeout(t.Context(), bustest.Patience)
+	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
 	t.Cleanup(stop)
 	return ctx
 }
@@ -53,8 +53,8 @@ func receive[T any](t testing.TB, what string, ch <-chan T) T {
 	select {
 	case v := <-ch:
 		return v
-	case <-time.After(bustest.Patience):
-		t.Fatalf("waited %v in vain: %s", bustest.Patience, what)
+	case <-time.After(testrun.Patience()):
+		t.Fatalf("waited %v in vain: %s", testrun.Patience(), what)
 		panic("not reached")
 	}
 }

@@ -9,13 +9,14 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
 
 // The system account may remove members, so nobody from outside may use it.
 func systemAccount(t *testing.T, c *bustest.Cluster) {
-	trust := []nats.Option{nats.Timeout(bustest.Patience)}
+	trust := []nats.Option{nats.Timeout(testrun.Patience())}
 	if c.Options(0).Key != nil {
 		trust = append(trust, nats.Secure(c.Options(0).Key().DialTLS()))
 	}

@@ -10,12 +10,13 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func openLone(t *testing.T) (*member, context.Context) {
 	t.Helper()
-	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
 	t.Cleanup(stop)
 	b, err := Open(ctx, Options{Node: "n1", Data: t.TempDir(), ClientListen: "127.0.0.1:0", Log: zerolog.Nop()})
 	if err != nil {

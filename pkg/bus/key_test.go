@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -34,7 +35,7 @@ func lone(t *testing.T, name, other string, source key.Source, log io.Writer) *b
 	})
 	must(t, err)
 	t.Cleanup(func() {
-		ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 		defer stop()
 		must(t, b.Close(ctx))
 	})
@@ -65,7 +66,7 @@ func TestStrangersReadNothing(t *testing.T) {
 			raw, err := net.Dial("tcp", member.ClusterAddr())
 			must(t, err)
 			t.Cleanup(func() { raw.Close() })
-			must(t, raw.SetDeadline(time.Now().Add(bustest.Patience)))
+			must(t, raw.SetDeadline(time.Now().Add(testrun.Patience())))
 			conn := hello(raw)
 			got, err := io.ReadAll(conn)
 			if _, clear := conn.(*net.TCPConn); clear && bytes.HasPrefix(got, []byte{21}) { // an alert of TLS
@@ -80,7 +81,7 @@ func TestStrangersReadNothing(t *testing.T) {
 		conn, err := tls.Dial("tcp", member.ClusterAddr(), key.RouteTLS(fixed(ours), "n1", nil))
 		must(t, err)
 		defer conn.Close()
-		must(t, conn.SetDeadline(time.Now().Add(bustest.Patience)))
+		must(t, conn.SetDeadline(time.Now().Add(testrun.Patience())))
 		got := make([]byte, 5)
 		if _, err := io.ReadFull(conn, got); err != nil || string(got) != "INFO " {
 			t.Errorf("read %q, %v", got, err)
@@ -163,7 +164,7 @@ func mint(t *testing.T, r *key.Ring, kind events.CredentialKind, name string) *k
 func credsOptions(c *key.Creds) []nats.Option {
 	return []nats.Option{
 		nats.UserJWT(c.JWT, c.Sign), nats.Secure(c.TLS()), nats.MaxReconnects(-1), nats.ReconnectWait(50 * time.Millisecond),
-		nats.IgnoreAuthErrorAbort(), nats.CustomInboxPrefix(events.InboxPrefix(c.Kind, c.Name)), nats.Timeout(bustest.Patience),
+		nats.IgnoreAuthErrorAbort(), nats.CustomInboxPrefix(events.InboxPrefix(c.Kind, c.Name)), nats.Timeout(testrun.Patience()),
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -95,7 +96,7 @@ func TestLoneMemberFreesQuietLeaseOfFormerProcess(t *testing.T) {
 // openReady returns a lone member that is ready.
 func openReady(t *testing.T, data string) *Bus {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), testkit.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testrun.Patience())
 	t.Cleanup(cancel)
 	b, err := Open(ctx, Options{Node: "n0", Data: data, ClientListen: "127.0.0.1:0", Log: zerolog.Nop()})
 	if err != nil {

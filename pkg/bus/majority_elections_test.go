@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -122,7 +123,7 @@ func TestRefusedOrder(t *testing.T) {
 	eventually(t, "it to know that it is alone", func() bool { return c.Bus(lone).Majority(within(t)) != nil })
 	for _, o := range []events.Order{ack, silence} {
 		o.By = "nobody"
-		patient, stop := context.WithTimeout(t.Context(), bustest.Patience/4)
+		patient, stop := context.WithTimeout(t.Context(), testrun.Patience()/4)
 		if _, err := c.Bus(lone).Do(patient, o, nil); err == nil || patient.Err() != nil {
 			t.Errorf("%s without a majority, or tried for all the time there was: %v", o.Kind, err)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -176,7 +177,7 @@ func turns(t *testing.T, c *bustest.Cluster) {
 	}
 	asking(1)
 	// A pull that lasts, so that the other process is certainly asking when the next notice comes.
-	other, err := cons.Fetch(1, jetstream.FetchPriorityGroup("senders"), jetstream.FetchPrioritized(0), jetstream.FetchMaxWait(bustest.Patience))
+	other, err := cons.Fetch(1, jetstream.FetchPriorityGroup("senders"), jetstream.FetchPrioritized(0), jetstream.FetchMaxWait(testrun.Patience()))
 	must(t, err)
 	asking(2)
 	put(next)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -41,7 +42,7 @@ func TestCredentialsAreReadAnew(t *testing.T) {
 	t.Cleanup(func() { must(t, b.Close(context.WithoutCancel(t.Context()))) })
 	until := func(what string, holds func() bool) {
 		t.Helper()
-		for end := time.Now().Add(bustest.Patience); !holds(); time.Sleep(20 * time.Millisecond) {
+		for end := time.Now().Add(testrun.Patience()); !holds(); time.Sleep(20 * time.Millisecond) {
 			if time.Now().After(end) {
 				t.Fatalf("not seen: %s; the log:\n%s", what, log.String())
 			}

@@ -7,15 +7,15 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A notice on its way to the queue ends a rest, even if the queue never stores it.
 func TestHeardNoticeEndsTheRest(t *testing.T) {
 	t.Parallel()
 	b := openReady(t, t.TempDir())
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testrun.Patience())
 	defer cancel()
 	r := rest{b: b}
 	stop, err := r.listen()
@@ -38,7 +38,7 @@ func TestRoundEndsTheRest(t *testing.T) {
 	t.Parallel()
 	b := openReady(t, t.TempDir())
 	SlowWrites(b, 0)
-	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testrun.Patience())
 	defer cancel()
 	r := rest{b: b}
 	stop, err := r.listen()

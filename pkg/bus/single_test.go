@@ -17,6 +17,7 @@ import (
 	"github.com/rs/zerolog"
 	"go.uber.org/goleak"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
@@ -141,7 +142,7 @@ func TestMain(m *testing.M) {
 	if data == "" {
 		os.Exit(m.Run())
 	}
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	b, err := bus.Open(ctx, bus.Options{Node: "alone", Data: data, ClientListen: "127.0.0.1:0", Log: zerolog.Nop()})
 	if err == nil {

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience is how long a change may take to be seen on a busy machine.
-const patience = 2 * time.Minute
+var patience = testrun.Patience()
 
 // never is an interval of reading again that no test lives to see: a change that is found then was reported by the kernel.
 const never = 24 * time.Hour

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // Load takes a file of the right mode, and says of another what to do about it.
@@ -74,7 +76,7 @@ func TestLoadPipe(t *testing.T) {
 		if err == nil || !strings.HasSuffix(err.Error(), "not a regular file") {
 			t.Error(err)
 		}
-	case <-time.After(time.Minute):
+	case <-time.After(testrun.Patience()):
 		t.Error("still waiting")
 	}
 }

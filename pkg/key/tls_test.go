@@ -15,9 +15,11 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
-const patience = 2 * time.Minute
+var patience = testrun.Patience()
 
 // always is a source that never changes.
 func always(r *Ring) Source { return func() *Ring { return r } }

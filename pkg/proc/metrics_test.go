@@ -14,11 +14,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// patience bounds every wait.
-const patience = 2 * time.Minute
+var patience = testrun.Patience()
 
 // served is a process of pages alone.
 type served struct {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -13,13 +12,14 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // manager is a service manager's socket: it collects the messages.
 func manager(t *testing.T, watchdog time.Duration) *lines {
 	t.Helper()
-	addr := filepath.Join(t.TempDir(), "notify")
+	addr := testrun.SocketPath(t)
 	conn, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: addr, Net: "unixgram"})
 	if err != nil {
 		t.Fatal(err)

@@ -8,11 +8,11 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// waiting is many times what anything here takes: machines are busy.
-const waiting = 2 * time.Minute
+var waiting = testrun.Patience()
 
 // lines is a log whose lines can be searched.
 type lines struct{ testkit.Log }

@@ -10,19 +10,22 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/port"
 )
 
-// Patience is how long a test waits for what must come. It is many times what was measured, because machines are busy.
+// Patience is a deadline for a caller's own waits that is long enough on a busy machine.
 const Patience = 4 * time.Minute
 
 // Eventually waits until a condition holds, or fails the test. It checks less and less often, because that takes time that the
 // tested code needs. The pauses differ, so that it can't always miss a condition that comes and goes.
+//
+// It waits for 20 s, or for the duration in TEST_PATIENCE.
 func Eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	for began := time.Now(); !holds(); pause(time.Since(began)) {
-		if time.Since(began) > Patience {
-			t.Fatalf("waited %v in vain: %s", Patience, what)
+		if time.Since(began) > testrun.Patience() {
+			t.Fatalf("waited %v in vain: %s", testrun.Patience(), what)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -98,7 +99,7 @@ func agreed(t *testing.T, all []*runningArbiter, c events.Check, want round.Cond
 // catchUp waits until all copies of the logs are complete. An arbiter that starts reads any of them.
 func catchUp(t *testing.T, cl *bustest.Cluster) {
 	t.Helper()
-	ctx, stop := context.WithTimeout(t.Context(), bustest.Patience)
+	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
 	defer stop()
 	for i := range cl.Len() {
 		if err := cl.Bus(i).CatchUp(ctx); err != nil {
@@ -344,7 +345,7 @@ func silentNode(t *testing.T, cl *bustest.Cluster) {
 // whether there is another one.
 func troubleIs(b *bus.Bus, k events.TroubleKey, event events.TroubleEvent, want bool) func() bool {
 	return func() bool {
-		ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 		defer stop()
 		last, err := b.LastTroubles(ctx)
 		return err == nil && last[k].Event != "" && (last[k].Event == event) == want

@@ -14,6 +14,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -71,7 +72,7 @@ func startWith(t *testing.T, o Options, prepare ...func(*Arbiter)) *runningArbit
 // view returns the arbiter's view of a check; the zero View if it doesn't know the check.
 func (a *runningArbiter) view(c events.Check) round.View {
 	a.t.Helper()
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	var v round.View
 	if err := a.do(ctx, func() { v, _ = round.ViewOf(a.state, c) }); err != nil {
@@ -112,7 +113,7 @@ func (l *lab) configureCheck(c events.Check, agree int) events.Check {
 	}
 	put := events.Contribution{Node: "p0", Checks: []events.Definition{d}, Time: time.Now()}
 	testkit.Eventually(l.t, "the configuration can be written", func() bool { // An earlier test may have cut the links.
-		ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 		defer stop()
 		return l.cluster.Bus(0).PutContribution(ctx, put) == nil
 	})
@@ -132,7 +133,7 @@ func (l *lab) all(c events.Check, s events.Status) {
 // history returns the events of a check in the log, oldest first.
 func history(t *testing.T, b *bus.Bus, c events.Check) []bus.Committed {
 	t.Helper()
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	var out []bus.Committed
 	err := b.Outages(ctx, time.Time{}, func(o bus.Committed) error {
@@ -166,7 +167,7 @@ func wantEvents(t *testing.T, b *bus.Bus, c events.Check, want ...events.Event) 
 
 func lastIs(b *bus.Bus, c events.Check, want events.Event) func() bool {
 	return func() bool {
-		ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 		defer stop()
 		o, err := b.LastOutage(ctx, c)
 		return err == nil && o.Event == want
@@ -175,7 +176,7 @@ func lastIs(b *bus.Bus, c events.Check, want events.Event) func() bool {
 
 func nothingIn(t *testing.T, b *bus.Bus, c events.Check) {
 	t.Helper()
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	if o, err := b.LastOutage(ctx, c); !errors.Is(err, bus.ErrNotFound) {
 		t.Fatalf("the log has %v (%v), want nothing", o.Outage, err)

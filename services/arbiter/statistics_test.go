@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -40,7 +41,7 @@ func (c *wallClock) by(a *Arbiter) {
 // hoursOf returns the summaries of a check by their beginning, including the current hour.
 func hoursOf(t *testing.T, b *bus.Bus, c events.Check, p events.Period) map[time.Time]events.Summary {
 	t.Helper()
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	all := map[time.Time]events.Summary{}
 	err := b.SummariesOf(ctx, c, p, time.Time{}, func(s events.Summary) error {
@@ -55,7 +56,7 @@ func hoursOf(t *testing.T, b *bus.Bus, c events.Check, p events.Period) map[time
 
 // stored reports whether the log has an hour or a day.
 func stored(b *bus.Bus, p events.Period, from time.Time) bool {
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	found := false
 	err := b.Summaries(ctx, p, time.Time{}, func(s events.Summaries) error {
@@ -117,7 +118,7 @@ func TestStatisticsOfOneNode(t *testing.T) {
 
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "it counts as down", func() bool { return seconds(now(eleven).Down) >= 1 })
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	if err := b.PutSilence(ctx, events.Silence{ID: "s", Pattern: "www.*", From: clock.now(), Until: clock.now().Add(time.Hour), By: "bob"}); err != nil {
 		t.Fatal(err)

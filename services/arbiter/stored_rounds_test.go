@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,7 +18,7 @@ import (
 // roundsOf returns the stored rounds of a check, by their verdict.
 func roundsOf(t *testing.T, b *bus.Bus, c events.Check) map[events.Verdict][]events.Round {
 	t.Helper()
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	out := map[events.Verdict][]events.Round{}
 	if err := b.RoundsOf(ctx, c, time.Time{}, func(r events.Round) error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -73,7 +74,7 @@ func TestAcknowledgeHost(t *testing.T) {
 	if res := s.post("/do/unacknowledge", undo, ann); res.code != http.StatusSeeOther {
 		t.Fatalf("undo: %d", res.code)
 	}
-	for deadline := time.Now().Add(bustest.Patience); strings.Contains(page("/check/www.example.com/ssh"), "Acknowledged</span>"); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(testrun.Patience()); strings.Contains(page("/check/www.example.com/ssh"), "Acknowledged</span>"); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("it is still acknowledged")
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -67,7 +68,7 @@ func (s *stage) get(path string) answer {
 func (s *stage) ask(r *http.Request) answer {
 	s.t.Helper()
 	r.RequestURI = ""
-	ctx, stop := context.WithTimeout(context.Background(), bustest.Patience/2) // otherwise a stream that should have been refused would never end
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience()/2) // otherwise a stream that should have been refused would never end
 	defer stop()
 	r = r.WithContext(ctx)
 	res, err := s.srv.Client().Transport.RoundTrip(r)
@@ -94,7 +95,7 @@ func must(t *testing.T, err error) {
 // until polls a page until it contains all these texts, and returns it.
 func (s *stage) until(path string, want ...string) string {
 	s.t.Helper()
-	deadline := time.Now().Add(bustest.Patience)
+	deadline := time.Now().Add(testrun.Patience())
 	if end, ok := s.t.Deadline(); ok && end.Before(deadline) {
 		deadline = end.Add(-5 * time.Second) // so that there is time to report the missing text
 	}

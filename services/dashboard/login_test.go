@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -110,7 +111,7 @@ func TestLogin(t *testing.T) {
 	c := events.Contribution{Node: "n1", Time: now, Revoked: []events.Revocation{{Kind: events.CredentialOperator, Name: "alice", Before: time.Now().Add(time.Second)}}}
 	must(t, s.bus.PutContribution(context.Background(), c))
 	refused := func() bool { return s.post("/do/acknowledge", act, cookie).code == http.StatusForbidden }
-	for deadline := time.Now().Add(bustest.Patience); !refused(); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(testrun.Patience()); !refused(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("alice is revoked, and still acts")
 		}

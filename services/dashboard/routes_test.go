@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -30,7 +31,7 @@ type reader struct {
 func newReader(t *testing.T, first string) *reader {
 	jar, err := cookiejar.New(nil)
 	must(t, err)
-	return &reader{t, &http.Client{Jar: jar, Timeout: bustest.Patience}, first}
+	return &reader{t, &http.Client{Jar: jar, Timeout: testrun.Patience()}, first}
 }
 
 // open returns a page, its text, and its address after redirects.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -64,7 +65,7 @@ func TestTrialOnThePage(t *testing.T) {
 	if res := s.post("/do/notify", to, ann); res.code != http.StatusSeeOther || res.to != trialsPath {
 		t.Fatalf("%d to %q\n%s", res.code, res.to, res.body)
 	}
-	if took := time.Since(began); took > bustest.Patience/2 {
+	if took := time.Since(began); took > testrun.Patience()/2 {
 		t.Errorf("the form took %v", took)
 	}
 	if about := <-asked; about.By != "ann" || len(about.Recipients) != 1 || about.Recipients[0] != "ops@example.com" {

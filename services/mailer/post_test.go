@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // patience is how long tests wait for something that should come at once: the machine may be busy.
-const patience = bustest.Patience
+var patience = testrun.Patience()
 
 // transportTo makes a client from a DMONITOR_SMTP_URL, whose connections go to addr, whatever the URL's host is.
 func transportTo(t testing.TB, url, addr string, change ...func(*smtp.Options)) *smtp.Client {

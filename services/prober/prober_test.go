@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -24,8 +25,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// patient is how long a test waits for something that must happen.
-const patient = 30 * time.Second
+var patient = testrun.Patience()
 
 // stage is a prober on a real bus, with subscriptions to everything that it publishes.
 type stage struct {

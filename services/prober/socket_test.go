@@ -3,11 +3,11 @@ package prober
 import (
 	"context"
 	"net"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
@@ -17,7 +17,7 @@ import (
 func TestSocket(t *testing.T) {
 	t.Parallel()
 	s := &stage{
-		t: t, bus: bustest.New(t, 1).Bus(0), dir: t.TempDir(), socket: filepath.Join(t.TempDir(), "s"),
+		t: t, bus: bustest.New(t, 1).Bus(0), dir: t.TempDir(), socket: testrun.SocketPath(t),
 		results: make(chan events.Result, 1000), presence: make(chan events.Presence, 1000),
 	}
 	s.plugin("web", "echo OK")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
@@ -132,7 +132,7 @@ func (r *rig) removal() {
 
 // whoLeads: the metric is 1 on the node that holds the lease, even if another one held it before, and 0 on all others.
 func (r *rig) whoLeads() {
-	deadline := time.Now().Add(bustest.Patience)
+	deadline := time.Now().Add(testrun.Patience())
 	for {
 		leader, right := r.leader(), 0
 		for i, p := range r.parts {

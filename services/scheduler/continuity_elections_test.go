@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
@@ -132,7 +132,7 @@ func (r *rig) complete(what string, watch time.Duration, do func() []int) {
 	from := r.since
 	<-time.After(watch)
 	to := time.Now()
-	deadline := to.Add(bustest.Patience)
+	deadline := to.Add(testrun.Patience())
 	for _, i := range alive {
 		missing, worst := r.missing(i, from, to)
 		for len(missing) > 0 && time.Now().Before(deadline) {
@@ -240,7 +240,7 @@ func (r *rig) restartScheduler(i int) {
 	const knows = "using the merged configuration of all nodes"
 	before := r.parts[i].log.Count(knows)
 	r.startScheduler(i)
-	for deadline := time.Now().Add(bustest.Patience); r.parts[i].log.Count(knows) == before; <-time.After(10 * time.Millisecond) {
+	for deadline := time.Now().Add(testrun.Patience()); r.parts[i].log.Count(knows) == before; <-time.After(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			r.Fatalf("%s has no checks", r.parts[i].name)
 		}

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A group's list may come from a program. Each way to fail has a reason of its own.
@@ -36,7 +36,7 @@ func TestHostPrograms(t *testing.T) {
 		}
 	}
 	p := NewHostPrograms(dir, child.Limits{})
-	p.timeout = testkit.Patience
+	p.timeout = testrun.Patience()
 	if _, ok, _ := p.HostList("groups.d/good/hosts"); ok || len(p.missed) != 1 {
 		t.Error("a program has a result before it runs")
 	}

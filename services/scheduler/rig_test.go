@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -134,7 +135,7 @@ func (r *rig) count() int {
 // untilSince is until for all jobs but the first ones.
 func (r *rig) untilSince(from int, what string, enough func([]received) bool) []received {
 	r.Helper()
-	deadline := time.After(bustest.Patience)
+	deadline := time.After(testrun.Patience())
 	for {
 		r.mu.Lock()
 		got, seen := r.got[from:len(r.got):len(r.got)], r.seen
@@ -176,9 +177,9 @@ func (r *rig) leader() int { return r.leaderSeenBy(0) }
 
 func (r *rig) leaderSeenBy(member int) int {
 	r.Helper()
-	deadline := time.Now().Add(bustest.Patience)
+	deadline := time.Now().Add(testrun.Patience())
 	for time.Now().Before(deadline) {
-		ctx, cancel := context.WithTimeout(context.Background(), bustest.Patience)
+		ctx, cancel := context.WithTimeout(context.Background(), testrun.Patience())
 		holder, err := r.cluster.Bus(member).LeaseHolder(ctx, events.LeaseScheduler)
 		cancel()
 		for i, p := range r.parts {
@@ -194,7 +195,7 @@ func (r *rig) leaderSeenBy(member int) int {
 
 func (r *rig) waitLog(i int, want string) {
 	r.Helper()
-	for deadline := time.Now().Add(bustest.Patience); r.parts[i].log.Count(want) == 0; <-time.After(10 * time.Millisecond) {
+	for deadline := time.Now().Add(testrun.Patience()); r.parts[i].log.Count(want) == 0; <-time.After(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			r.Fatalf("%s did not log %q, but:\n%s", r.parts[i].name, want, r.parts[i].log)
 		}
@@ -230,7 +231,7 @@ func (r *rig) everyNode(host string, times int, but ...int) func([]received) boo
 // no majority with only one other.
 func (r *rig) settle() {
 	r.Helper()
-	for deadline := time.Now().Add(bustest.Patience); !r.settled(); <-time.After(50 * time.Millisecond) {
+	for deadline := time.Now().Add(testrun.Patience()); !r.settled(); <-time.After(50 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			r.Fatal("the members don't catch up")
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -51,7 +52,7 @@ func publish(t *testing.T, b *bus.Bus, node string, source key.Source) *testkit.
 // awaitRecipient waits for the recipient in the merged configuration, as a reader of the bus sees it.
 func awaitRecipient(t *testing.T, b *bus.Bus, what string, good func(events.Recipient) bool) events.Recipient {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), bustest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testrun.Patience())
 	defer cancel()
 	found := make(chan events.Recipient, 1)
 	_ = b.FollowCatalog(ctx, func(c events.Catalog) {

@@ -53,6 +53,7 @@ var house = []layer{
 	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker", "internal/base/problem"}},
 
 	{everywhere, nil},
+	{everyTest, nil},
 	onFloor("internal/base/named"), // It opens secrets, with pkg/confdir, pkg/key and pkg/proc.
 	{"internal/base", []string{"pkg/events"}},
 	onFloor("internal/rules/guard", "internal/source"), // Its tests compile folders. The package itself is pure, and so can't.
@@ -80,6 +81,9 @@ var house = []layer{
 // everywhere is the one package that all layers may import. It would be in the standard library if package time had it.
 const everywhere = "internal/base/moment"
 
+// everyTest is the one package that the tests of all layers may import.
+const everyTest = "internal/testrun"
+
 // layers finds imports in a direction that is not allowed, and folders that are missing in house.
 func layers(t *Tree) []Finding {
 	var found []Finding
@@ -91,7 +95,8 @@ func layers(t *Tree) []Finding {
 		}
 		for _, i := range f.Imports {
 			dir, ours := own(i.Path)
-			if !ours || dir == everywhere || below(dir, home) || slices.ContainsFunc(may, func(m string) bool { return below(dir, m) }) {
+			forAll := dir == everywhere || dir == everyTest
+			if !ours || forAll || below(dir, home) || slices.ContainsFunc(may, func(m string) bool { return below(dir, m) }) {
 				continue
 			}
 			found = append(found, Finding{f.at(i.Line), fmt.Sprintf("%s may not import %s", home, dir)})
@@ -155,7 +160,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
 	"pkg/testkit", "internal/shape", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
-	"internal/desk/desktest",
+	"internal/desk/desktest", everyTest,
 }
 
 func testHelpersOnlyInTests(t *Tree) []Finding {

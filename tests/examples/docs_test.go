@@ -115,3 +115,8 @@ func words[T ~string](list []T) []string {
 	}
 	return out
 }
+
+// wantLines returns what the examples print about the two events of TestProgramsOfThePage.
+func wantLines() []string {
+	return []string{"opened www.example.com/ssh 4806c730e350fee8-opened", "closed www.example.com/ssh 4806c730e350fee8-closed"}
+}

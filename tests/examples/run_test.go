@@ -1,3 +1,5 @@
+//go:build system
+
 package examples
 
 import (
@@ -16,16 +18,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
-
-// wantLines returns what the examples print about the two events of this test.
-func wantLines() []string {
-	return []string{"opened www.example.com/ssh 4806c730e350fee8-opened", "closed www.example.com/ssh 4806c730e350fee8-closed"}
-}
 
 // Without a cluster key, the programs in docs/guides/subscribe.md get each committed event once, also from before their start, and no
 // proposal that lost the race. tests/cluster tries them with a key, and with failures.
@@ -98,7 +96,7 @@ func propose(t *testing.T, b *bus.Bus) {
 	t.Helper()
 	opened, closed := golden(t, events.Opened), golden(t, events.Closed)
 	late := func(o events.Outage) events.Outage { o.By = "virginia-1"; return o }
-	ctx, stop := context.WithTimeout(t.Context(), bustest.Patience)
+	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
 	defer stop()
 	first, err := b.Propose(ctx, opened, 0)
 	if err != nil {
@@ -133,7 +131,7 @@ func directGet(t *testing.T, b *bus.Bus) {
 	if !strings.Contains(content(t, guide), "nats req '"+subject+"' '"+body+"'") {
 		t.Error("the page shows another request")
 	}
-	msg, err := b.Conn().Request(subject, []byte(strings.Replace(body, "43", "1", 1)), bustest.Patience)
+	msg, err := b.Conn().Request(subject, []byte(strings.Replace(body, "43", "1", 1)), testrun.Patience())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +214,7 @@ func (p *program) read(t *testing.T, from chan string) string {
 			t.Fatalf("%s ended; its errors: %q", p.name, drain(p.errors))
 		}
 		return line
-	case <-time.After(bustest.Patience):
+	case <-time.After(testrun.Patience()):
 		t.Fatalf("%s printed nothing; its errors: %q", p.name, drain(p.errors))
 	}
 	return ""

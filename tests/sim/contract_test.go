@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -187,7 +188,7 @@ func (r *realBus) must(err error) {
 
 // awaitGone gives the stream a moment to delete what its consumer has finished.
 func (r *realBus) awaitGone(notice string) {
-	for until := time.Now().Add(bustest.Patience); r.find(notice).Place != 0 && time.Now().Before(until); {
+	for until := time.Now().Add(testrun.Patience()); r.find(notice).Place != 0 && time.Now().Before(until); {
 		time.Sleep(time.Millisecond)
 	}
 }
@@ -221,7 +222,7 @@ func (r *realBus) find(notice string) outbox.Found {
 func (r *realBus) take() (h handed) {
 	select {
 	case h = <-r.tasks:
-	case <-time.After(bustest.Patience):
+	case <-time.After(testrun.Patience()):
 	}
 	return h
 }

@@ -2,5 +2,5 @@
 // "plugin:" and "args:" in a check's file, read by package confdir, started by the prober's Runner. dmonitor's included
 // plugins must give the same results.
 //
-// If the package is missing, .ci/need installs it (as root on Debian) or names it, and the tests fail.
+// "make test-system" installs that package, and runs the tests.
 package stockplugins

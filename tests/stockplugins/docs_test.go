@@ -1,3 +1,5 @@
+//go:build system
+
 package stockplugins
 
 import (
@@ -60,9 +62,6 @@ func TestPluginOfTheDocs(t *testing.T) { // not in parallel: see TestMain
 		}
 	}))
 	t.Cleanup(srv.Close)
-	if out, err := exec.CommandContext(t.Context(), "../../.ci/need", "curl=curl").CombinedOutput(); err != nil {
-		t.Fatalf("%s(%v)", out, err)
-	}
 	dir := t.TempDir()
 	write := func(port string) {
 		for name, script := range blocks(t, ownPlugins, "plugin") {

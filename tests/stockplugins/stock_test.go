@@ -1,3 +1,5 @@
+//go:build system
+
 package stockplugins
 
 import (
@@ -40,11 +42,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// prepare installs the stock plugins, and builds the included ones.
+// prepare builds the included plugins.
 func prepare() (err error) {
-	if out, err := exec.Command("../../.ci/need", stock+"/check_tcp=monitoring-plugins-basic").CombinedOutput(); err != nil {
-		return fmt.Errorf("%s(%w)", out, err)
-	}
 	if shipped, err = os.MkdirTemp("", "plugins"); err != nil {
 		return err
 	}

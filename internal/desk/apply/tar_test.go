@@ -43,7 +43,7 @@ func TestACheckoutIsTheSameInEveryForm(t *testing.T) {
 	run := func(script string) []byte {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
-		cmd.Dir, cmd.Env = dir, []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1"}
+		cmd.Dir, cmd.Env = dir, []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "COPYFILE_DISABLE=1"} // A Mac's tar adds files.
 		out, err := cmd.Output()
 		must(t, err)
 		return out

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
@@ -316,7 +317,7 @@ func TestConnectionIsKept(t *testing.T) {
 	}
 	tr.limits.Idle = time.Nanosecond
 	send(1)
-	for deadline := time.Now().Add(smtptest.Patience); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testrun.Patience()); ; time.Sleep(time.Millisecond) {
 		tr.pool.mu.Lock()
 		n := len(tr.pool.all)
 		tr.pool.mu.Unlock()
@@ -397,7 +398,7 @@ func TestLeave(t *testing.T) {
 				}
 			})
 			tr := clientTo(t, c.url, addr)
-			tr.limits.Idle = smtptest.Patience
+			tr.limits.Idle = testrun.Patience()
 			m := hello
 			m.To, m.Data = c.to, []byte("x\r\n")
 			if _, f := tr.Send(t.Context(), m); f == nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // tool is a sender with three hosts. It knows nothing of dmonitor's rules, only what fires.
@@ -91,6 +92,7 @@ func (w *world) pause() {
 
 // Seven minutes after the last request, each alert that still fires is open, and each resolved one has ended.
 func TestSimulationFromTheSendersSide(t *testing.T) {
+	testrun.Long(t, "plays many stories")
 	t.Parallel()
 	for seed := range *seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulateSenders(t, seed) })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -182,6 +183,7 @@ func (w *world) disturb() {
 // miss reports, the limits in the package comment apply; but the last firing has an outage, and the last event is true. The log
 // never has two open outages of one alert: see commit.
 func TestSimulation(t *testing.T) {
+	testrun.Long(t, "plays many stories")
 	t.Parallel()
 	var extra uint64
 	for seed := range *seeds {

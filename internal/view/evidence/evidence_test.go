@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -30,7 +31,7 @@ func must(t testing.TB, err error) {
 }
 
 func within(t testing.TB) context.Context {
-	ctx, stop := context.WithTimeout(t.Context(), bustest.Patience)
+	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
 	t.Cleanup(stop)
 	return ctx
 }
@@ -118,7 +119,7 @@ func TestGather(t *testing.T) {
 	}))
 
 	var e why.Evidence
-	for end := now.Add(bustest.Patience); len(e.Results) == 0 && time.Now().Before(end); { // results are stored a moment after they are published
+	for end := now.Add(testrun.Patience()); len(e.Results) == 0 && time.Now().Before(end); { // results are stored a moment after they are published
 		var err error
 		at := time.Now()
 		e, err = evidence.Gather(ctx, operator, www, at, at, nil)

@@ -1,8 +1,8 @@
 // Package bustest runs whole buses inside a test: real members, opened as production opens them, on free ports of the
 // loopback interface, with links that can be cut.
 //
-// A cluster of three takes 0.2 to 9 s to form: share one among the subtests of a package. Every wait in here has a deadline
-// (Patience), after which the test fails.
+// A cluster of three takes 0.2 to 9 s to form: share one among the subtests of a package. Every wait in here has a deadline,
+// after which the test fails: 20 s, or the duration in TEST_PATIENCE. With -short, a test that starts a bus is skipped.
 package bustest
 
 import (
@@ -17,12 +17,12 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
-// Patience is how long anything in a test bus may take: many times what was measured, because machines are busy. Only a test
-// that fails takes longer because of it.
+// Patience is a deadline for a caller's own waits that is long enough on a busy machine.
 const Patience = 4 * time.Minute
 
 // Cluster is a bus of some members, numbered from 0. Its methods fail the test when they can't do what they should.
@@ -77,6 +77,7 @@ const envKey = "DMONITOR_TEST_KEYED"
 
 func start(t testing.TB, folders []string, sources []key.Source) *Cluster {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	n := len(folders)
 	if sources == nil && os.Getenv(envKey) != "" {
 		ring := NewRing(t)
@@ -153,7 +154,7 @@ func (c *Cluster) connect() {
 func (c *Cluster) open(i int) {
 	c.t.Helper()
 	m := c.members[i]
-	ctx, stop := context.WithTimeout(context.Background(), Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	m.opts.Log = zerolog.New(c.log).Level(zerolog.DebugLevel).With().Timestamp().Str("node", m.opts.Node).Logger()
 	b, err := bus.Open(ctx, m.opts)
@@ -173,7 +174,8 @@ func (c *Cluster) aim(i int, addr string) {
 }
 
 func (c *Cluster) ready(i int) bool {
-	ctx, stop := context.WithTimeout(context.Background(), Patience)
+	// Several members hold one election after another.
+	ctx, stop := context.WithTimeout(context.Background(), max(testrun.Patience(), time.Duration(c.Len()-1)*30*time.Second))
 	defer stop()
 	if err := c.members[i].bus.Ready(ctx); err != nil {
 		c.t.Errorf("bustest: member %d: %v", i, err)
@@ -205,7 +207,7 @@ func (c *Cluster) Stop(i int) {
 		return
 	}
 	c.aim(i, "")
-	ctx, stop := context.WithTimeout(context.Background(), Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	if err := m.bus.Close(ctx); err != nil {
 		c.t.Errorf("bustest: stop member %d: %v", i, err)
@@ -266,7 +268,7 @@ func (c *Cluster) Client(t testing.TB) *bus.Bus {
 			urls = append(urls, m.bus.ClientURL())
 		}
 	}
-	ctx, stop := context.WithTimeout(context.Background(), Patience)
+	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	b, err := bus.Open(ctx, bus.Options{
 		URL: strings.Join(urls, ","), Node: "client", Key: c.members[0].opts.Key,
@@ -276,7 +278,7 @@ func (c *Cluster) Client(t testing.TB) *bus.Bus {
 		t.Fatalf("bustest: connect: %v", err)
 	}
 	t.Cleanup(func() {
-		ctx, stop := context.WithTimeout(context.Background(), Patience)
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 		defer stop()
 		_ = b.Close(ctx)
 	})

@@ -11,10 +11,11 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-const patience = 2 * time.Minute
+var patience = testrun.Patience()
 
 func within(t *testing.T) context.Context {
 	t.Helper()

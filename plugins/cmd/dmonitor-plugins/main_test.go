@@ -9,13 +9,16 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // build makes the real binary in a directory of its own.
 func build(t *testing.T) string {
 	t.Helper()
+	testrun.Long(t, "builds a program")
 	bin := filepath.Join(t.TempDir(), "dmonitor-plugins")
-	cmd := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-o", bin, ".")
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-s -w", "-o", bin, ".")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is released
 	out, err := cmd.CombinedOutput()
 	if err != nil {

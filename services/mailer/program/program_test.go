@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -31,7 +32,7 @@ func put(t *testing.T, script string, mode os.FileMode) (*Programs, string) {
 	if err := os.WriteFile(path, []byte(script), mode); err != nil {
 		t.Fatal(err)
 	}
-	return New(Options{Dirs: []string{filepath.Join(dir, "none"), dir}, Limits: child.DefaultLimits(0, 0), Timeout: testkit.Patience}), path
+	return New(Options{Dirs: []string{filepath.Join(dir, "none"), dir}, Limits: child.DefaultLimits(0, 0), Timeout: testrun.Patience()}), path
 }
 
 // TestExitCodes: the exit code says whether the notification was delivered, and whether to try again.
@@ -128,6 +129,7 @@ func TestFind(t *testing.T) {
 
 // TestNothingRemains: whatever a program leaves behind ends with it, and doesn't delay the result.
 func TestNothingRemains(t *testing.T) {
+	testrun.Long(t, "needs setsid")
 	t.Parallel()
 	for name, c := range map[string]struct{ script, reference string }{
 		"children that hold the output":   {"#!/bin/sh\nsleep 3600 & echo $! >\"$0.pid\"\necho 1\n", "1"},

@@ -68,6 +68,7 @@ func findWorker(dir string) int { return findChild(dir, "check_worker") }
 
 // findChild returns the child of this process that runs the included plugins of a folder under a name; 0 if there is none.
 func findChild(dir, name string) int {
+	dir, _ = filepath.EvalSymlinks(dir) // as the kernel names it
 	children, _ := filepath.Glob("/proc/self/task/*/children")
 	for _, file := range children {
 		pids, _ := os.ReadFile(file)

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -26,6 +27,7 @@ func limited(t *testing.T, portable bool, l child.Limits) (*Runner, string) {
 // TestMemoryEater: a plugin that takes all the memory it can get is stopped by its limit. That says nothing about the host,
 // whatever the plugin writes.
 func TestMemoryEater(t *testing.T) {
+	testrun.Long(t, "fills the memory")
 	for name, portable := range map[string]bool{"fast": false, "portable": true} {
 		t.Run(name, func(t *testing.T) {
 			// A plugin's memory counts only if it is more than this process ever had, which depends on the tests before; see setEnd.

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -62,6 +63,7 @@ func newResident(t *testing.T) (r *Runner, dir, port string) {
 // install replaces the program by a new file, as a package manager does.
 func install(t *testing.T, dir string) {
 	t.Helper()
+	testrun.Long(t, "builds a program")
 	program, err := included()
 	if err != nil {
 		t.Fatal(err)
@@ -156,7 +158,7 @@ func TestKilledWorkerCostsNoResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer host.Close()
-	host.SetDeadline(time.Now().Add(testkit.Patience))
+	host.SetDeadline(time.Now().Add(testrun.Patience()))
 	_, hostPort, _ := net.SplitHostPort(host.Addr().String())
 	done := make(chan Answer, 1)
 	go func() { done <- r.Run(t.Context(), order("ssh", time.Minute, "127.0.0.1", "-p", hostPort)) }()
@@ -376,6 +378,7 @@ func TestWorkerStartsFromABusyFile(t *testing.T) {
 }
 
 func TestOwnCopyIsAProgram(t *testing.T) {
+	testrun.Long(t, "builds a program")
 	t.Parallel()
 	dir := t.TempDir()
 	program, err := included()

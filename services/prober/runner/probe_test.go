@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -14,6 +15,7 @@ import (
 
 // A prober that doesn't ask for probes would take an answer with one for invalid.
 func TestProbesOnlyOnRequest(t *testing.T) {
+	testrun.Long(t, "builds a program")
 	s := newStage(t)
 	if err := testkit.Build(filepath.Join(s.dir, "dmonitor-plugins"), "../../../plugins", "./cmd/dmonitor-plugins"); err != nil {
 		t.Fatal(err)

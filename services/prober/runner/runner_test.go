@@ -8,15 +8,18 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/rs/zerolog"
 	"go.uber.org/goleak"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
@@ -24,8 +27,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patient is how long a test waits for something that must happen.
-const patient = time.Minute
+var patient = testrun.Patience()
 
 // stage is a folder with plugins, and a socket whose other end runs them.
 type stage struct {
@@ -42,7 +44,7 @@ type stage struct {
 func newStage(t *testing.T) *stage {
 	t.Helper()
 	t.Parallel()
-	s := &stage{t: t, dir: t.TempDir(), socket: filepath.Join(t.TempDir(), "s")}
+	s := &stage{t: t, dir: t.TempDir(), socket: testrun.SocketPath(t)}
 	s.serve()
 	t.Cleanup(func() { s.end() })
 	return s
@@ -147,7 +149,7 @@ func TestSameAsInThisProcess(t *testing.T) {
 	s := newStage(t)
 	s.plugin("good", `echo "fine here | time=0.5s;1;2;0;10"; echo more; echo err >&2`)
 	s.plugin("bad", "echo FAIL no route; exit 2")
-	s.plugin("env", `echo "$# $1 $2 $DMONITOR_HOST $DMONITOR_TEST $DMONITOR_NODE $DMONITOR_TIMEOUT $PATH $(pwd) $(env | wc -l)"`)
+	s.plugin("env", `echo "$# $1 $2 $DMONITOR_HOST $DMONITOR_TEST $DMONITOR_NODE $DMONITOR_TIMEOUT $PATH $(pwd) $(env | grep -c .)"`)
 	s.plugin("slow", "sleep 60")
 	s.plugin("mute", "exit 0")
 	s.plugin("broken", "echo OK")
@@ -217,8 +219,8 @@ func (s *stage) hanging(t *testing.T) (begun func() bool, alive func() bool) {
 		return strings.TrimSpace(string(text))
 	}
 	return func() bool { return read() != "" }, func() bool {
-		_, err := os.Stat("/proc/" + read() + "/fd")
-		return err == nil
+		id, err := strconv.Atoi(read())
+		return err == nil && syscall.Kill(id, 0) == nil
 	}
 }
 
@@ -398,7 +400,7 @@ func TestBadProber(t *testing.T) {
 // The other process has no environment of its own, so it gets the certificate authorities from the prober.
 func TestAuthoritiesAreSent(t *testing.T) {
 	t.Setenv("SSL_CERT_FILE", "/etc/own-ca.pem")
-	s := &stage{t: t, dir: t.TempDir(), socket: filepath.Join(t.TempDir(), "s")}
+	s := &stage{t: t, dir: t.TempDir(), socket: testrun.SocketPath(t)}
 	s.prepare = func(*plugin.Options) error { return os.Unsetenv("SSL_CERT_FILE") }
 	s.plugin("x", `echo "$SSL_CERT_FILE"`)
 	s.serve()

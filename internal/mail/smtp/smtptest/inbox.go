@@ -26,10 +26,9 @@ import (
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
-)
 
-// Patience is how long tests wait for something that should come at once; the machine may be busy.
-const Patience = 4 * time.Minute
+	"github.com/dmonitor/dmonitor/internal/testrun"
+)
 
 // Received is one mail that an Inbox has accepted.
 type Received struct {
@@ -105,7 +104,7 @@ func (in *Inbox) Serve(t testing.TB) *Inbox {
 // Wait waits until n mails have arrived, and returns them.
 func (in *Inbox) Wait(t testing.TB, n int) []Received {
 	t.Helper()
-	deadline := time.After(Patience)
+	deadline := time.After(testrun.Patience())
 	for {
 		if got := in.All(); len(got) >= n {
 			return got

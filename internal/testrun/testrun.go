@@ -1,0 +1,52 @@
+// Package testrun has what differs between the runs of the tests: how long they wait, which ones "go test -short" leaves out, and
+// where a socket fits. It imports nothing of this project, so the tests of every package can use it.
+package testrun
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+const (
+	envPatience     = "TEST_PATIENCE" // Programs inherit it, and dmonitor refuses unknown variables with its own prefix.
+	defaultPatience = 20 * time.Second
+)
+
+// Patience returns how long a test waits for what must come. Only a test that fails takes longer because of it. A busy machine
+// needs more than the default, so the gate and the heavy targets set TEST_PATIENCE.
+func Patience() time.Duration {
+	text := os.Getenv(envPatience)
+	if text == "" {
+		return defaultPatience
+	}
+	patience, err := time.ParseDuration(text)
+	if err != nil || patience <= 0 {
+		panic(fmt.Sprintf("%s is %q, want a duration such as 4m", envPatience, text))
+	}
+	return patience
+}
+
+// Long leaves a test out of "go test -short", because it takes seconds or needs something of Linux.
+func Long(t testing.TB, why string) {
+	t.Helper()
+	if _, benchmark := t.(*testing.B); benchmark { // For those, -short means fewer rounds.
+		return
+	}
+	if testing.Short() {
+		t.Skip("not in the short run: " + why)
+	}
+}
+
+// SocketPath returns a path for a Unix socket, which may have only 103 bytes. On a Mac, t.TempDir is often longer.
+func SocketPath(t testing.TB) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return filepath.Join(dir, "s")
+}
