@@ -11,10 +11,13 @@ import (
 	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // The checks of a worker share their control questions. Each is still down if its domain is broken, and unknown if the resolver is.
 func TestChecksShareControlQuestions(t *testing.T) {
+	testrun.Long(t, "waits for seconds")
 	t.Parallel()
 	const checks = 40
 	var all sync.WaitGroup

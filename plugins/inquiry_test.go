@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // conduct is how a resolver treats a query. It turns the message into the reply, and reports whether that is sent.
@@ -270,6 +272,7 @@ func TestBrokenDNSEverywhere(t *testing.T) {
 
 // A lookup that begins in the second half of a run still has its inquiry.
 func TestBrokenDNSAfterASlowRedirect(t *testing.T) {
+	testrun.Long(t, "waits for seconds")
 	t.Parallel()
 	slowly := newCounted(t, "127.0.0.1", func(w http.ResponseWriter, r *http.Request) {
 		<-time.After(5 * time.Second)

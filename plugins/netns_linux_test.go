@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"runtime"
@@ -35,6 +36,10 @@ func TestMain(m *testing.M) {
 	}
 	// On a machine without any certificate authority, the plugins judge no certificate.
 	if err := os.Setenv("SSL_CERT_DIR", "testdata/authorities"); err != nil {
+		panic(err)
+	}
+	// Most of these tests wait for a time-out, so one for each processor is too few. The command line still wins.
+	if err := flag.Set("test.parallel", "16"); err != nil {
 		panic(err)
 	}
 	if os.Getenv(workerEnv) != "" {

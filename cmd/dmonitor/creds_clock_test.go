@@ -15,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -107,6 +108,7 @@ func (h *keyHost) issued(token string) time.Time {
 }
 
 func TestAccessIsDatedByTheCluster(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	for warning, ahead := range map[string]time.Duration{"365 d behind the cluster's time": aYear, "365 d ahead of the cluster's time": -aYear, "": 50 * time.Second} {
 		t.Run(ahead.String(), func(t *testing.T) {
@@ -158,6 +160,7 @@ func TestClockBeforeTheLastRun(t *testing.T) {
 
 // A node may be sure of nonsense only in this test. It stands for a machine in 1970.
 func TestUnsetClockDatesNothing(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	h := newKeyHost(t)
 	h.nodeAhead(-time.Since(time.Unix(100, 0)))
 	for _, command := range []string{"creds token ann", "creds reader grafana", "login ann --url http://localhost", "creds revoke operator ann"} {

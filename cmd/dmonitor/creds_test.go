@@ -30,6 +30,7 @@ func keyedBus(t *testing.T) (*bus.Bus, *key.Ring) {
 
 func busWithKey(t *testing.T, ring *key.Ring) *bus.Bus {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	ctx, cancel := context.WithTimeout(t.Context(), testrun.Patience())
 	defer cancel()
 	b, err := bus.Open(ctx, bus.Options{

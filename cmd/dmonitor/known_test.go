@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -27,6 +28,7 @@ import (
 // A node answers an operator with the same status as the logs have: what is DOWN and behind which host, suspected, blind, pending, overloaded,
 // or has a warning.
 func TestNodeKnowsWhatTheLogsSay(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	ring, now := bustest.NewRing(t), time.Now()
 	source := func() *key.Ring { return ring }

@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -32,6 +33,7 @@ func folderWith(t *testing.T, age time.Duration, files map[string]string) string
 
 // The folder of fra is judged together with that of nyc.
 func TestValidateAmongOtherSources(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	b, err := bus.Open(t.Context(), bus.Options{Node: "fra", Data: t.TempDir(), ClientListen: "127.0.0.1:0", Log: zerolog.Nop()})
 	noError(t, err)

@@ -61,6 +61,7 @@ func TestAnswersAreNotDirectedElsewhere(t *testing.T) {
 
 func aloneWithKey(t *testing.T, ring *key.Ring) *bus.Bus {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	b, err := bus.Open(within(t), bus.Options{Node: "n0", Data: t.TempDir(), ClientListen: "127.0.0.1:0", Key: fixed(ring)})
 	must(t, err)
 	t.Cleanup(func() {

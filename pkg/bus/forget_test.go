@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -18,6 +19,7 @@ import (
 // A forgotten node is no longer missing: its trouble ends, once, and nobody is notified that the node is back. Its
 // configuration is deleted. An operator may write nothing, so a member does the same for them.
 func TestForget(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	ring, err := key.Parse("cluster.key", []byte(key.New()))
 	if err != nil {
@@ -84,6 +86,7 @@ func TestForget(t *testing.T) {
 // An operator can't have a node forgotten while it is up, whatever program sends the request. That holds for a member, and for
 // a node that only announces itself. Their configurations stay. A node that has announced its end counts as gone.
 func TestWhoIsThereIsNotForgotten(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	ring := bustest.NewRing(t)
 	member := aloneWithKey(t, ring) // n0

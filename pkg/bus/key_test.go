@@ -29,6 +29,7 @@ func fixed(r *key.Ring) key.Source { return func() *key.Ring { return r } }
 // lone opens a member of a cluster. The other member is at the given address, if there is one at all.
 func lone(t *testing.T, name, other string, source key.Source, log io.Writer) *bus.Bus {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	b, err := bus.Open(within(t), bus.Options{
 		Node: name, Nodes: []string{"127.0.0.1:1", other}, Listen: "127.0.0.1:0", ClientListen: "127.0.0.1:0",
 		Data: t.TempDir(), Key: source, Log: zerolog.New(log).Level(zerolog.InfoLevel),

@@ -96,6 +96,7 @@ func TestLoneMemberFreesQuietLeaseOfFormerProcess(t *testing.T) {
 // openReady returns a lone member that is ready.
 func openReady(t *testing.T, data string) *Bus {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	ctx, cancel := context.WithTimeout(context.Background(), testrun.Patience())
 	t.Cleanup(cancel)
 	b, err := Open(ctx, Options{Node: "n0", Data: data, ClientListen: "127.0.0.1:0", Log: zerolog.Nop()})

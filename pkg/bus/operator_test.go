@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -72,6 +73,7 @@ func TestOperatorReadsLastResults(t *testing.T) {
 // memberAndOperator opens a standalone member with a key, and connects an operator to it.
 func memberAndOperator(t *testing.T) (member, operator *bus.Bus) {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	ring := bustest.NewRing(t)
 	member = aloneWithKey(t, ring)
 	operator, err := bus.Open(within(t), bus.Options{URL: member.ClientURL(), Node: "ann", Key: fixed(ring), Kind: events.CredentialOperator})

@@ -9,10 +9,13 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // Whatever changes in the folder, the cache returns what a complete reading does. Without a change it reads nothing.
 func TestCacheIsLikeRead(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 1))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -259,6 +260,7 @@ func randomTeam(r *rand.Rand, start time.Time) events.Catalog {
 // Every call and SMS fails a minute after it was sent, and everything else arrives. In the end somebody's last word is no missed call, or
 // the whole rota has been tried.
 func TestMissedCallsNeverEndEarly(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	start := at(t, "2026-11-10 03:00")
 	for seed := range uint64(300) {

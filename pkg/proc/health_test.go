@@ -12,6 +12,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
@@ -29,6 +30,7 @@ func page(url string) (int, string) {
 // answering runs a process until the test ends or stop is called, and returns where its pages are.
 func answering(t *testing.T, part Part, settings ...string) (at string, stop func(), log *lines) {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	log = &lines{}
 	addr := testkit.FreeAddr(t)
 	e, err := Load(append([]string{

@@ -43,6 +43,7 @@ func manager(t *testing.T, watchdog time.Duration) *lines {
 // supervised runs a node with one part until the test ends or stop is called.
 func supervised(t *testing.T, nodes []string, part Part) (stop func(), log *lines) {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	log = &lines{}
 	listen := testkit.FreeAddr(t)
 	if nodes != nil {

@@ -9,12 +9,14 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // TestProblems: what a part reports appears on the bus, in the metrics and, if it is urgent, in /readyz, until it is resolved.
 func TestProblems(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	addr := testkit.FreeAddr(t)
 	e, err := Load([]string{

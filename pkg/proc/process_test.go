@@ -30,6 +30,7 @@ func (l *lines) with(text string) (out []string) {
 // runNode runs a process with one part that awaits the log. Started is closed when the part begins.
 func runNode(t *testing.T, name, listen string, nodes []string) (started chan struct{}, log *lines) {
 	t.Helper()
+	testrun.Long(t, "starts a bus")
 	log = &lines{}
 	e, err := Load([]string{
 		"DMONITOR_NODE=" + name, "DMONITOR_LISTEN=" + listen, "DMONITOR_NODES=" + strings.Join(nodes, ","),

@@ -7,12 +7,14 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // An unheard outage leaves a process ready, and /readyz lists it. It stops the heartbeat, also that of a process that only hears of it.
 func TestUnheardStopsTheHeartbeat(t *testing.T) {
+	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	pages, clients := testkit.FreeAddr(t), testkit.FreeAddr(t)
 	start := func(settings ...string) *Process {

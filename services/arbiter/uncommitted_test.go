@@ -11,6 +11,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -82,6 +83,7 @@ func TestUncommittedFile(t *testing.T) {
 
 // A broken file causes a warning, and nothing in it is used.
 func TestUncommittedFileBroken(t *testing.T) {
+	testrun.Long(t, "waits for seconds")
 	now := time.Now()
 	record, err := events.Encode(new(uncommittedOutage(events.Check{Host: "www.example.com", Test: "ssh"}, now)))
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -26,7 +27,7 @@ func storeResult(t *testing.T, b *bus.Bus, status events.Status, output string) 
 func warnedOfDisk(t *testing.T) (*Mailer, events.Finding) {
 	t.Helper()
 	m, _ := idle(t, bustest.New(t, 1).Bus(0), "")
-	m.timing.mention = bustest.Patience
+	m.timing.mention = testrun.Patience()
 	f := warnFinding(ssh.Host, time.Now().Add(-time.Hour))
 	f.Check = ssh
 	m.warned.put(f)

@@ -14,6 +14,7 @@ import (
 
 // A group's list may come from a program. Each way to fail has a reason of its own.
 func TestHostPrograms(t *testing.T) {
+	testrun.Long(t, "waits for seconds")
 	t.Parallel()
 	dir := t.TempDir()
 	for name, script := range map[string]string{

@@ -8,6 +8,8 @@ import (
 	"testing/fstest"
 
 	"pgregory.net/rapid"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // A sample is an input of which everything is converted. Each § is a place where the tool might have another key; unknown writes one there.
@@ -226,6 +228,7 @@ func TestUnknownKeysAreInTheNotes(t *testing.T) {
 
 // Input that is too deep or too large is refused in words, before a parser spends memory or time on it.
 func TestHugeInputIsRefused(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	var indented, keys, icinga strings.Builder
 	for i := range maxKeys + 1 {

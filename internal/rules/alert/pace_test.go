@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -29,6 +30,7 @@ func (w *world) drain(total int) {
 }
 
 func TestAFloodAndItsEndArePaced(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	const many = 900
 	for name, send := range map[string]func(*world, []alert.Report){
@@ -188,6 +190,7 @@ func TestATeamWaitsForNoFloodOfAnotherTeam(t *testing.T) {
 }
 
 func TestQuietTeamsKeepNoShare(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	quiet := strings.Split("a b c d e f g h i j k l m", " ")
 	w := newWorldOfTeams(t, quiet...)
@@ -204,6 +207,7 @@ func TestQuietTeamsKeepNoShare(t *testing.T) {
 }
 
 func TestTheFloodsOfTwoTeamsShareOnePace(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	w := newWorldOfTeams(t)
 	w.offer(ofTeam("web", flood("prom", 0, 600, fire))...)
@@ -216,6 +220,7 @@ func TestTheFloodsOfTwoTeamsShareOnePace(t *testing.T) {
 
 // People would get DOWN for what is over: the mailers learn of an end only from the log.
 func TestEndsWaitForNoFloodOfBeginnings(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	w := newWorldOfTeams(t)
 	w.offer(ofTeam("web", flood("prom", 0, 900, fire))...)
@@ -235,6 +240,7 @@ func TestEndsWaitForNoFloodOfBeginnings(t *testing.T) {
 }
 
 func TestWhatIsOverBeforeItsTurnEndsAsItBegins(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	w := newWorldOfTeams(t)
 	w.offer(ofTeam("web", flood("prom", 0, 400, fire))...)

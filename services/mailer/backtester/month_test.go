@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -64,6 +65,7 @@ func month(outages int) *past {
 
 // Nothing depends on the order of a map.
 func TestTheSameFilesGiveTheSameRun(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	p := month(500)
 	if first := p.run(t); !reflect.DeepEqual(first, p.run(t)) {
 		t.Error("two runs differ")

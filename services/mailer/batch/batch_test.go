@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -208,6 +210,7 @@ func TestSlowServer(t *testing.T) {
 // TestEachOnce: whatever arrives when, each notice for which there is room is returned once, in order, and no recipient stays
 // in the state for ever.
 func TestEachOnce(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	t.Parallel()
 	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 1))

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -100,6 +101,7 @@ func TestOneMessageForWhatIsOver(t *testing.T) {
 
 // 1,010 notices that wait for a refused address delay nobody else, and are all sent soon after it works again.
 func TestDeadAddress(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	w := newWorld(t, 1, to(ann), events.Recipient{Address: bob, Hosts: []string{"www"}})
 	names := w.many(1010, "h%d/ssh")
 	later := w.putOff(ann)
@@ -127,6 +129,7 @@ func TestChannelIsTriedEachMinute(t *testing.T) {
 
 // A service with a hundred recipients hangs, and mails and other channels go out all the same.
 func TestHangingServiceDelaysNobody(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	all := []events.Recipient{to(ann), to(pager)}
 	for i := range 100 {
 		all = append(all, to("webhook/"+string(rune('a'+i/26))+string(rune('a'+i%26))))

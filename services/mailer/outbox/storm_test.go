@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
@@ -38,6 +39,7 @@ func (w *world) arrivals(to string, from time.Time) string {
 }
 
 func TestPausesGrowWhileAStormLasts(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	for name, names := range map[string]func(*world) []string{
 		"alerts": func(w *world) []string { return w.rule("nodedown", 800) },
 		"checks": func(w *world) []string { return w.many(800, "h%d/ssh") },
@@ -180,6 +182,7 @@ func TestAStormOnOneHost(t *testing.T) {
 }
 
 func TestAPauseEndsWithoutAMajority(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	for name, lose := range map[string]func(*world){
 		"all mailers run":             func(*world) {},
 		"the first mailers have died": func(w *world) { w.a.kill(); w.b.kill() },

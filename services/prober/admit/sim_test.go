@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 const ms = time.Millisecond
@@ -29,6 +31,7 @@ func wantUnharmed(t *testing.T, kinds []*kind) {
 }
 
 func TestOverloadHarmsOnlyWhatCausesIt(t *testing.T) {
+	testrun.Long(t, "computes for long")
 	const ann = "editor:ann"
 	var editors, plugins []*kind
 	for i := range 12 {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -25,6 +26,7 @@ var leavers = map[string]string{
 }
 
 func TestProcessesInTheirOwnSessionEndWithTheRun(t *testing.T) {
+	testrun.Long(t, "waits for seconds")
 	for name, script := range leavers {
 		for end, want := range map[string]events.Status{"echo OK": events.OK, "sleep 3600": events.Timeout} {
 			t.Run(name+", "+end, func(t *testing.T) {
