@@ -61,7 +61,7 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 
 // mayBeLeftOut reports whether a message was due together with something that makes it needless.
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
-	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n)
+	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n)
 }
 
 // isMovedByTie reports whether two messages are the same one, which has waited on one side.
@@ -78,26 +78,6 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a)
 }
 
-// followsTie reports whether two messages are the same one, and as far apart as a tie has moved an earlier one. Escalations and answers
-// count from the first notification.
-func (c comparison) followsTie(said, arrived backtest.Notification) bool {
-	if !slices.Contains(c.said, said) {
-		said, arrived = arrived, said
-	}
-	if !isSame(said, arrived) || said.Kind == backtest.End {
-		return false
-	}
-	for _, first := range c.missing() {
-		explains := func(moved backtest.Notification) bool {
-			return c.isMovedByTie(first, moved) && isNear(said.Time.Add(moved.Time.Sub(first.Time)), arrived.Time)
-		}
-		if said.Time.Sub(first.Time) > leeway && slices.ContainsFunc(c.extra(), explains) {
-			return true
-		}
-	}
-	return false
-}
-
 func isSame(a, b backtest.Notification) bool {
 	return a.To == b.To && a.Person == b.Person && a.Kind == b.Kind
 }
@@ -105,7 +85,8 @@ func isSame(a, b backtest.Notification) bool {
 // endsTiedBeginning reports whether a tie has decided that the recipient of an end knows of the outage. Nobody else may lack an end.
 func (c comparison) endsTiedBeginning(end backtest.Notification) bool {
 	isBeginning := func(n backtest.Notification) bool { return n.To == end.To && n.Kind == backtest.Down }
-	own, other := c.said, c.arrived()
+	own := c.said
+	other := c.arrived()
 	if !slices.Contains(own, end) {
 		own, other = other, own
 	}
