@@ -238,19 +238,16 @@ func TestOperatorsChannelThatComesBackHearsOfTheOpenTrouble(t *testing.T) {
 	w.wantSettled()
 }
 
-func TestRecipientIsRemovedDuringARetry(t *testing.T) {
-	w := upgraded(t, to(ann), to(hook))
-	w.putOff(hook).once()
-	w.down(www)
-	retry := w.hold(checked, sendTo(hook))
-	for retry.hits == 0 && w.now.Before(noon.Add(hour)) {
-		w.wait(second)
+func TestRemovalPlansALastAttemptOnlyForARecordThatWaits(t *testing.T) {
+	o, x := oneOutage(t)
+	o.Traits = func(string) Traits { return Traits{NeedsFile: true} }
+	o.catalog = &events.Catalog{Recipients: []events.Recipient{to(bob)}}
+	for _, waitsIn := range []*group{nil, {}} {
+		r := &row{to: hook, story: x, step: 1, since: noon, tried: noon, group: waitsIn}
+		o.rows[r.id] = r
+		o.learnRemovals()
+		if planned := !r.expiry.when().IsZero(); planned != (waitsIn != nil) {
+			t.Errorf("it waits: %t, and its last attempt is planned: %t", waitsIn != nil, planned)
+		}
 	}
-	w.remove(hook)
-	w.wait(2 * minute)
-	retry.end()
-	w.wait(minute)
-	w.want(hook, "DOWN www/ssh")
-	w.wantGivenUp(0)
-	w.wantSettled()
 }
