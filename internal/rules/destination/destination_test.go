@@ -81,3 +81,14 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestFileHasAURLOnlyIfTheDestinationHasOne(t *testing.T) {
+	t.Parallel()
+	for url, want := range map[string]string{"": "", "https://example.com/hook": "url: \"https://example.com/hook\"\n"} {
+		var d Destination
+		d.Settings.URL = url
+		if got := string(d.File()); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -82,3 +82,13 @@ func TestQuotesByOldWordsAndNonsense(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANodesTroubleWithAnAuthorNamesWhoHasWaited(t *testing.T) {
+	t.Parallel()
+	for kind, by := range map[events.TroubleKind]string{events.TroubleDisk: "fra", events.TroubleNode: ""} {
+		trouble := events.Trouble{TroubleKey: events.TroubleKey{Kind: kind}, By: by, Reason: "nyc: this node has waited"}
+		if got := Reason(trouble); got != trouble.Reason {
+			t.Errorf("%s by %q: %s", kind, by, got)
+		}
+	}
+}
