@@ -294,8 +294,8 @@ sim-faults: ## puts old faults back into the mailer, one at a time; 300 simulate
 	$(GO) test -count=1 -timeout 30m -v ./tests/sim -run TestOldFaultsAreFound -faults
 
 .PHONY: mutants
-mutants: ## breaks the pure packages in 300 small ways, and lists what their tests miss; SAMPLE=2 takes others, ONLY="ID PATH" only those
-	$(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)"
+mutants: ## breaks the pure packages in 450 small ways, and lists what their tests miss; SAMPLE=2 takes others, ONLY="ID PATH" only those, SHELLS=1 takes 50 in the services
+	$(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)" $(if $(SHELLS),-shells)
 
 .PHONY: chaos
 chaos: ROUNDS = 30
