@@ -26,7 +26,7 @@ func TestBusyNodeIsNotTheHost(t *testing.T) {
 	k := course{last: &leg{ending: ending{phase: phaseAnswer}}, took: times{phaseConnect: time.Hour}}
 	conn, began := k.watch(plain, time.Hour), time.Now()
 	_, _ = io.WriteString(conn, "ping")
-	hosts := (<-answered).Sub(began)
+	hosts := receive(t, answered).Sub(began)
 	<-time.After(busy)
 	late := time.Now()
 	readOnce(conn)

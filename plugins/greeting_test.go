@@ -7,9 +7,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"errors"
 	"io"
 	"net"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -257,7 +259,11 @@ func (timeoutError) Is(err error) bool { return err.Error() == "i/o timeout" }
 // Addresses of both families, and one that nobody is at.
 func TestGreetingsOverBothFamilies(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "[::1]:0")
+	// On a busy machine the plugin may try 127.0.0.1 first, so no other test's server may have the port there.
+	l, err := net.Listen("tcp", "[::1]:"+closedPort(t))
+	for errors.Is(err, syscall.EADDRINUSE) {
+		l, err = net.Listen("tcp", "[::1]:"+closedPort(t))
+	}
 	if err != nil {
 		t.Fatalf("no IPv6 on loopback: %v", err)
 	}
@@ -278,7 +284,7 @@ func TestGreetingsOverBothFamilies(t *testing.T) {
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	o := run(t.Context(), "check_smtp", []string{"both.test", "-p", port}, func(string) string { return "" }, nameServer(t))
 	expect(t, o.exit, o.String(), exitOK, `smtp answered "220 six"`)
-	if got := <-received; got != "EHLO [IPv6:::1]" {
+	if got := receive(t, received); got != "EHLO [IPv6:::1]" {
 		t.Errorf("it said %q", got)
 	}
 }

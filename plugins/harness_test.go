@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
 // try runs a plugin as the world does and returns its exit code and its whole output, whose form it checks.
@@ -129,6 +131,17 @@ func serve(t *testing.T, talk func(net.Conn)) string {
 		all.Wait()
 	})
 	return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
+}
+
+// receive returns what a server reports. If the plugin has never reached that server, the test fails instead of hanging.
+func receive[T any](t *testing.T, from <-chan T) (got T) {
+	t.Helper()
+	select {
+	case got = <-from:
+	case <-time.After(testrun.Patience()):
+		t.Fatal("nothing has arrived")
+	}
+	return got
 }
 
 // Ways to talk.

@@ -73,7 +73,7 @@ func TestSentQuestionIsNotShared(t *testing.T) {
 	var first sync.WaitGroup
 	defer first.Wait()
 	first.Go(func() { q.random.ask(t.Context(), q, about, maxControlWait) })
-	sent := <-arrived
+	sent := receive(t, arrived)
 	if later := q.random.ask(t.Context(), q, about, time.Second); later.name == sent {
 		t.Errorf("it took the reply about %s", sent)
 	}
@@ -96,7 +96,7 @@ func TestSharedQuestionOutlivesItsFirstAsker(t *testing.T) {
 	}
 	defer q.random.leave(other)
 	q.random.ask(ctx, q, about, maxControlWait)
-	<-other.ended
+	receive(t, other.ended)
 	if !other.response.answers() {
 		t.Errorf("%+v: want the denial", other.response)
 	}

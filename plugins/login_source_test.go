@@ -19,7 +19,7 @@ func TestLoginFromASecret(t *testing.T) {
 	args := []string{"127.0.0.1", "-p", port, "--login-secret", "db-1.main"}
 	expectRun(t, nil, "check_redis", args, exitUnknown, "DMONITOR_SECRET_DB_1_MAIN is not set")
 	try(t, map[string]string{"DMONITOR_SECRET_DB_1_MAIN": "watch:ge:heim"}, "check_redis", args...)
-	if received := <-got; received != want {
+	if received := receive(t, got); received != want {
 		t.Errorf("the server received %q, want %q", received, want)
 	}
 }

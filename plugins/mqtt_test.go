@@ -107,7 +107,7 @@ func TestWhatMQTTSends(t *testing.T) {
 	})
 	run := func(args ...string) string {
 		expectRun(t, map[string]string{"DMONITOR_NODE": "fra"}, "check_mqtt", append([]string{"127.0.0.1:" + port, "--topic", "a"}, args...), exitOK, "delivered")
-		return <-sent
+		return receive(t, sent)
 	}
 	want := "\x10\x00\x04MQTT\x04\xc2\x00\x3c\x00\x05a-fra\x00\x03ann\x00\x03p:w" + "\x82\x00\x01\x00\x01a\x00" + "\xe0"
 	if got := run("--client-id", "a-{node}", "--login-file", loginFile(t, "ann:p:w", 0o600)); got != want {

@@ -192,7 +192,7 @@ func TestMySQLSendsNoPasswordForAnyKey(t *testing.T) {
 			}
 			o := m.refused(t.Context(), "before it said whether it accepts clients", err)
 			ours.Close()
-			switch said := <-password; {
+			switch said := receive(t, password); {
 			case c.cleartext && said != "s3cret":
 				t.Errorf("the password isn't sent, although --cleartext permits it: %q, %v", said, err)
 			case !c.cleartext && said != "":
@@ -247,7 +247,7 @@ func fuzzServer(f *testing.F, name string, args ...string) {
 			conn.Close()
 		}()
 		_, out := try(t, nil, name, append([]string{"127.0.0.1", "-p", port, "-t", "20"}, args...)...)
-		<-done
+		receive(t, done)
 		if strings.Contains(out, "crashed") || strings.Contains(out, "no data") {
 			t.Errorf("%q: %s", said, out)
 		}

@@ -32,8 +32,8 @@ func TestAFailureHasAllAddressesOfTheName(t *testing.T) {
 		"both.example": "127.0.0.3 ::1", "half.example": "127.0.0.3 servfail",
 	}
 	for _, c := range []struct{ rule, line, want, named string }{
-		{"also those that weren't tried", "http two.example", "fail 127.0.0.3 answer wrong", "127.0.0.1 127.0.0.3"},
-		{"none if it works", "http good.example", "ok 127.0.0.1", ""},
+		{"also those that weren't tried", "http two.example -t 0.5", "fail 127.0.0.3 answer wrong", "127.0.0.1 127.0.0.3"},
+		{"none if it works", "http good.example -t 0.5", "ok 127.0.0.1", ""},
 		{"none for an address", "http 127.0.0.3", "fail 127.0.0.3 answer wrong", ""},
 		{"none if a query failed", "http half.example", "fail 127.0.0.3 answer wrong", ""},
 		{"those of one family", "http both.example -4", "fail 127.0.0.3 answer wrong", "127.0.0.3"},
@@ -62,7 +62,7 @@ func TestTheLookupOutlastsTheRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	close(names.now)
-	<-c.course.last.lookup.done
+	receive(t, c.course.last.lookup.done)
 	if got := addressList(c.course.evidence(outcome{exit: exitFail}).named); got != "127.0.0.1, ::1" {
 		t.Errorf("the name has %q", got)
 	}

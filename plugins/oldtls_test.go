@@ -126,7 +126,7 @@ func TestPostQuantumKeys(t *testing.T) {
 	})
 	exit, out := try(t, nil, "check_https", "127.0.0.1", "-p", port, "--insecure")
 	expect(t, exit, out, exitOK, "200 OK")
-	if first := <-lengths; first > 1200 {
+	if first := receive(t, lengths); first > 1200 {
 		t.Errorf("the first message has %d bytes", first)
 	}
 }

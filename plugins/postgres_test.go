@@ -256,7 +256,7 @@ func TestPostgresCleartext(t *testing.T) {
 	})
 	exit, out := try(t, nil, "check_postgres", "127.0.0.1", "-p", port, "--login-file", loginFile(t, "watch:sec:ret\n", 0o600))
 	expect(t, exit, out, exitFail, "it closed the connection")
-	if p := <-got; p != "sec:ret" {
+	if p := receive(t, got); p != "sec:ret" {
 		t.Errorf("the server got %q", p)
 	}
 }

@@ -101,7 +101,7 @@ func TestRedisLogin(t *testing.T) {
 			got <- string(buf)
 		})
 		try(t, nil, "check_redis", "127.0.0.1", "-p", port, "--login-file", loginFile(t, text, 0o600))
-		if received := <-got; received != want {
+		if received := receive(t, got); received != want {
 			t.Errorf("%s: the server received %q, want %q", text, received, want)
 		}
 	}

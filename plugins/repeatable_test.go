@@ -54,14 +54,15 @@ func TestWhatIsNewIsNotRepeated(t *testing.T) {
 func TestTheEvidenceSaysWhetherToRepeat(t *testing.T) {
 	t.Parallel()
 	port := farm(t)
-	names := addressBook{"two.example": "127.0.0.3 127.0.0.1", "one.example": "127.0.0.3", "good.example": "127.0.0.1 127.0.0.3"}
+	names := addressBook{"two.example": "127.0.0.3 127.0.0.1", "one.example": "127.0.0.3", "good.example": "127.0.0.1 127.0.0.2"}
 	const editor = "dmonitor-restricted --allow-network=127.0.0.0/8 "
 	env := func(name string) string {
 		return map[string]string{frames.EvidenceVariable: "1", "DMONITOR_TIMEOUT": "60"}[name]
 	}
+	// On a busy machine the second address may connect first. With -s absent, the check fails there, too.
 	for line, want := range map[string]bool{
-		"http two.example": true, editor + "http two.example": true,
-		"http two.example -P a=1": false, "http one.example": false, "http good.example": false, "http two.example --each-address": false,
+		"http two.example -s absent": true, editor + "http two.example -s absent": true,
+		"http two.example -s absent -P a=1": false, "http one.example": false, "http good.example": false, "http two.example --each-address": false,
 		editor + "--deny-network=127.0.0.1/32 http two.example": false,
 	} {
 		var out strings.Builder

@@ -24,9 +24,14 @@ func TestAllInWorker(t *testing.T) {
 	if os.Getenv(workerEnv) != "" {
 		return
 	}
+	var limit time.Duration
+	if deadline, ok := t.Deadline(); ok {
+		limit = time.Until(deadline) * 3 / 4 // It must end first, to name the test that hangs.
+	}
 	cmd := exec.CommandContext(t.Context(), "/proc/self/exe",
-		"-test.skip", "^(TestAllInWorker|TestPingForReal)$", "-test.timeout", "20m", "-test.parallel", flag.Lookup("test.parallel").Value.String())
+		"-test.skip", "^(TestAllInWorker|TestPingForReal)$", "-test.timeout", limit.String(), "-test.parallel", flag.Lookup("test.parallel").Value.String())
 	cmd.Env = append(os.Environ(), workerEnv+"=1")
+	cmd.WaitDelay = testrun.Patience() // Its worker has the same output.
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

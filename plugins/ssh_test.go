@@ -81,7 +81,7 @@ func TestSSHSaysWhoItIs(t *testing.T) {
 	})
 	exit, out := try(t, nil, "check_ssh", "127.0.0.1", "-p", port)
 	expect(t, exit, out, exitOK, "ssh answered")
-	if got := <-said; got != sshHello {
+	if got := receive(t, said); got != sshHello {
 		t.Errorf("the server received %q, want %q", got, sshHello)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 )
 
 // socketServer opens a WebSocket, with more headers, and hands the connection on.
@@ -66,6 +67,13 @@ func TestWebSocketNeedsASignOfLife(t *testing.T) {
 			then(c)
 		})
 	}
+	// After a message, the plugin waits for bad news only as long as the upgrade took, and 250 ms. A busy machine needs longer.
+	greetsLate := func(then func(net.Conn)) func(net.Conn) {
+		return func(c net.Conn) {
+			<-time.After(time.Second)
+			greets(then)(c)
+		}
+	}
 	const lifeless, ended = "before a pong or a message came", "ended it at once"
 	// The long timeout shows a run that waits for it.
 	send, brief, long := []string{"-s", "hello"}, []string{"-t", "0.3"}, []string{"-t", "10m"}
@@ -77,10 +85,10 @@ func TestWebSocketNeedsASignOfLife(t *testing.T) {
 		{"a message, a pong, and a drop", greets(func(c net.Conn) { clientFrame(c); quits(pong)(c) }), nil, exitOK, "is open"},
 		{"a message, its goodbye, and a drop", greets(quits(goodbye)), nil, exitOK, "is open"},
 		{"a feed that never reads", greets(endless("\x81\x7d" + strings.Repeat("x", 125))), long, exitOK, "is open"},
-		{"a message, and a drop", greets(closing), nil, exitFail, dropped},
-		{"two messages, and a drop", greets(quits(hi)), nil, exitFail, dropped},
-		{"a message, and a reset", greets(readReset), nil, exitFail, dropped},
-		{"a message, and an error for an answer", greets(socketAnswers("", "\x88\x02\x03\xf3")), nil, exitFail, ended + ": code 1011"},
+		{"a message, and a drop", greetsLate(closing), nil, exitFail, dropped},
+		{"two messages, and a drop", greetsLate(quits(hi)), nil, exitFail, dropped},
+		{"a message, and a reset", greetsLate(readReset), nil, exitFail, dropped},
+		{"a message, and an error for an answer", greetsLate(socketAnswers("", "\x88\x02\x03\xf3")), nil, exitFail, ended + ": code 1011"},
 		{"a message without an end", socketServer("", func(c net.Conn) {
 			quits("\x81\x7f\x00\x00\x01\x00\x00\x00\x00\x00")(c)
 			endless(strings.Repeat("x", 4096))(c)
@@ -165,7 +173,7 @@ func TestWhatAWebSocketSends(t *testing.T) {
 		sent <- got + clientFrame(c)
 	}))
 	expectRun(t, nil, "check_websocket", []string{"127.0.0.1:" + port, "-s", `"a\n"`, "-e", "ok"}, exitOK, "said")
-	if got, want := <-sent, "\x81"+`"a\n"`+"\x8a?\x88\x03\xe8"; got != want {
+	if got, want := receive(t, sent), "\x81"+`"a\n"`+"\x8a?\x88\x03\xe8"; got != want {
 		t.Errorf("the client sent %q, want %q", got, want)
 	}
 	for n, head := range map[int]string{125: "\x81\xfd", 126: "\x81\xfe\x00\x7e", 1 << 16: "\x81\xff\x00\x00\x00\x00\x00\x01\x00\x00"} {
