@@ -73,6 +73,7 @@ func (b *Bus) endMissing(ctx context.Context, node string, now time.Time) (bool,
 	t.Event, t.Step, t.Time, t.Retired, t.By = events.Ended, t.Step+1, now, true, b.o.Node
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	t.Reason = fmt.Sprintf("node %s was taken away: somebody had it forgotten", node)
+	t.Code = "plain"
 	if _, err := b.ProposeTrouble(ctx, t, last.Seq); err != nil {
 		return false, fmt.Errorf("write that node %s is not missed any more: %w", node, err)
 	}

@@ -63,7 +63,7 @@ func TestForget(t *testing.T) {
 			t.Errorf("%s: missed only: %+v, %v", name, got, err)
 		}
 		all, err = member.LastTroubles(within(t))
-		if last := all[k]; err != nil || last.Event != events.Ended || !last.Retired || last.Trouble.Trouble != id || last.By == "" {
+		if last := all[k]; err != nil || last.Event != events.Ended || !last.Retired || last.Trouble.Trouble != id || last.By == "" || last.Code != "plain" {
 			t.Errorf("%s: %+v, %v", name, last, err)
 		}
 		contribution := events.Contribution{Node: "b", Recipients: []events.Recipient{{Address: "ops@example.com"}}, Time: now}

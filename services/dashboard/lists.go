@@ -9,7 +9,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
@@ -99,7 +98,7 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 	all.read(r.Context(), "deliveries", func(ctx context.Context) error {
 		return d.bus.Deliveries(ctx, since, func(s events.Delivery) error {
 			if delivery.NoCall(&s) {
-				s.Answer = phone.NoCall
+				delivery.SetAnswer(&s, delivery.AnswerNoCall())
 			}
 			if s.Outcome == events.Failed {
 				n.Failed = append(n.Failed, s)

@@ -29,8 +29,7 @@ var mayRead = map[string][]string{
 	},
 	"the output of a plugin, which has no fields": {
 		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
-		"pkg/events/beats.go Undecided", "pkg/events/result_address.go Address", "internal/rules/troublecode/troublecode.go OfResult",
-		"services/mailer/digest/digest.go expiry", "services/prober/plugin/selftest.go",
+		"pkg/events/result_address.go Address", "services/mailer/digest/digest.go expiry", "services/prober/plugin/selftest.go",
 	},
 	"the fixed marks of a format or a protocol, which only look like English": {
 		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go",
@@ -39,6 +38,9 @@ var mayRead = map[string][]string{
 	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go"},
 
 	// The rest are our own words. Add nothing that decides who is notified, or how a command exits.
+	"a mark in a result that pkg/events exports: other releases and programs read it, so it never changes": {
+		"pkg/events/beats.go Undecided", "internal/rules/troublecode/troublecode.go OfResult",
+	},
 	"a constant that the same process has just written": {
 		"internal/mail/letter/lasted.go downFor", "internal/mail/letter/view.go describeRecovery",
 		"internal/rules/history/report/customers.go ForCustomers", "pkg/bus/embed/options.go guard", "pkg/confdir/problem.go Missing",

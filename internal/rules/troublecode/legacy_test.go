@@ -75,7 +75,7 @@ func TestQuotesByOldWordsAndNonsense(t *testing.T) {
 		"other words":         {"nonsense", today, today, true},
 		"another code":        {released, events.Problem{Code: "slow", Subject: "slack/ops", Cause: "404"}, today, false},
 		"another subject":     {released, events.Problem{Code: "refused", Subject: "slack/dev", Cause: "404"}, today, false},
-		"another cause":       {released, events.Problem{Code: "refused", Subject: "slack/ops", Cause: "500"}, today, false},
+		"a later reply":       {released, events.Problem{Code: "refused", Subject: "slack/ops", Cause: "500"}, today, true},
 	} {
 		if got := Quotes(events.Trouble{Reason: c.reason, Quotes: Fingerprint(c.quoted)}, c.reported); got != c.want {
 			t.Errorf("%s: got %v", name, got)

@@ -7,16 +7,17 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Fingerprint returns events.Trouble.Quotes for a problem; nothing if an older node reports it without a code.
+// Fingerprint returns events.Trouble.Quotes for a problem; nothing if an older node reports it without a code. It leaves out
+// the cause: a server may word each refusal differently, while the trouble keeps the first one.
 func Fingerprint(p events.Problem) string {
 	if p.Code == "" {
 		return ""
 	}
-	sum := sha256.Sum256([]byte(p.Code + "\n" + p.Subject + "\n" + p.Cause))
+	sum := sha256.Sum256([]byte(p.Code + "\n" + p.Subject))
 	return hex.EncodeToString(sum[:8])
 }
 
-// Quotes reports whether the reason of a trouble has the text of a problem.
+// Quotes reports whether the reason of a trouble is about a problem.
 func Quotes(t events.Trouble, p events.Problem) bool {
 	if t.Quotes == "" || p.Code == "" {
 		return wordsQuote(t, p)

@@ -181,7 +181,7 @@ type row struct {
 	began   time.Time // when its message began, if this mailer has sent it
 	after   time.Time // the date of the message just before, if its sender knew of that one when it began
 	by      string
-	answer  delivery.Answer // of its delivery: it is passed on, and decides nothing
+	answer  delivery.Answer // of its delivery: its text is passed on, and decides nothing
 	inVain  phone.InVain
 	roughly bool // at is the time of several recipients
 	logged  bool // the log has its delivery, or this mailer is storing it
