@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
 
@@ -20,5 +21,32 @@ func TestWorkerProblem(t *testing.T) {
 	}
 	if _, ok := workerProblem(s, now.Add(faultShown)); ok {
 		t.Error("a fault is a problem for ever")
+	}
+}
+
+// faultyWorker is a runner whose worker has had a fault.
+type faultyWorker struct {
+	Runner
+	at time.Time
+}
+
+func (f faultyWorker) WorkerState() worker.State { return worker.State{Faults: 1, At: f.at} }
+
+type reportedProblems map[string]events.Problem
+
+func (r reportedProblems) Report(key string, p events.Problem) { r[key] = p }
+func (r reportedProblems) Resolve(key string)                  { delete(r, key) }
+
+func TestFaultOfTheWorkerIsReportedForAWhile(t *testing.T) {
+	t.Parallel()
+	reported := reportedProblems{}
+	p := Prober{runner: faultyWorker{at: noon}, o: Options{Problems: reported}}
+	p.reportWorker(noon)
+	if len(reported) != 1 {
+		t.Errorf("at first, the problems are %v", reported)
+	}
+	p.reportWorker(noon.Add(2 * faultShown))
+	if len(reported) != 0 {
+		t.Errorf("later, the problems are %v", reported)
 	}
 }
