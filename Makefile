@@ -41,7 +41,7 @@ SEED ?= 0
 export RAPID_SEED := $(if $(filter 0,$(SEED)),1,$(SEED))
 TEST += $(if $(filter 0,$(SEED)),,-count=1)
 # A test waits 20 s for what must come (internal/testrun). That is too little for the heavy targets and the race detector.
-ifneq ($(RACE)$(filter-out test test-short,$(MAKECMDGOALS)),)
+ifneq ($(RACE)$(filter-out test,$(MAKECMDGOALS)),)
 export TEST_PATIENCE ?= 4m
 endif
 # How long each fuzz target runs: a time, or a number of inputs such as 20000x.
@@ -75,12 +75,8 @@ build: ## all programs into bin/, static
 # After this time, Go ends the tests of a package, and names those that hang. The gate waits twice as long, so that it gets these names.
 HANGS := 12m
 
-.PHONY: test-short
-test-short: ## the quick tests, as "go test -short ./..." runs them; also on a Mac
-	$(TEST) -short $(TESTFLAGS) ./...
-
 .PHONY: test
-test: ## all tests but those below; needs Linux, and only Go, make and git
+test: ## all tests but those below; needs Linux, Go, make and git. "go test -short ./..." runs the quick ones
 	$(TEST) -timeout $(HANGS) $(TESTFLAGS) $(patsubst ./tests/...,$(SIMULATORS),$(PACKAGES)); code=$$?; \
 	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE) &&) exit $$code
 

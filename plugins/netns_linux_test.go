@@ -28,15 +28,15 @@ type inside struct {
 }
 
 func TestMain(m *testing.M) {
+	// On a machine without any certificate authority, the plugins judge no certificate.
+	if err := os.Setenv("SSL_CERT_DIR", "testdata/authorities"); err != nil {
+		panic(err)
+	}
 	if os.Args[0] == frames.Program {
 		os.Exit(Worker())
 	}
 	if s := os.Getenv(insideEnv); s != "" {
 		os.Exit(runInside(s))
-	}
-	// On a machine without any certificate authority, the plugins judge no certificate.
-	if err := os.Setenv("SSL_CERT_DIR", "testdata/authorities"); err != nil {
-		panic(err)
 	}
 	// Most of these tests wait for a time-out, so one for each processor is too few. The command line still wins.
 	if err := flag.Set("test.parallel", "16"); err != nil {
