@@ -43,7 +43,7 @@ func Long(t testing.TB, why string) {
 // SocketPath returns a path for a Unix socket, which may have only 103 bytes. On a Mac, t.TempDir is often longer.
 func SocketPath(t testing.TB) string {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "")
+	dir, err := os.MkdirTemp("", "") //nolint:usetesting // its path is too long
 	if err != nil {
 		t.Fatal(err)
 	}
