@@ -41,7 +41,7 @@ SEED ?= 0
 export RAPID_SEED := $(if $(filter 0,$(SEED)),1,$(SEED))
 TEST += $(if $(filter 0,$(SEED)),,-count=1)
 # A test waits 20 s for what must come (internal/testrun). That is too little for the heavy targets and the race detector.
-ifneq ($(RACE)$(filter-out test,$(MAKECMDGOALS)),)
+ifneq ($(RACE)$(filter-out test build lint fmt,$(MAKECMDGOALS)),)
 export TEST_PATIENCE ?= 4m
 endif
 # How long each fuzz target runs: a time, or a number of inputs such as 20000x.
@@ -291,7 +291,7 @@ sim-faults: ## puts old faults back into the mailer, one at a time; 300 simulate
 
 .PHONY: mutants
 mutants: ## breaks the pure packages in 450 small ways, and lists what their tests miss; SAMPLE=2 takes others, ONLY="ID PATH" only those, SHELLS=1 takes 50 in the services
-	$(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)" $(if $(SHELLS),-shells)
+	TEST_PATIENCE=1m $(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)" $(if $(SHELLS),-shells)
 
 .PHONY: chaos
 chaos: ROUNDS = 30

@@ -66,7 +66,7 @@ func expectEvidence(t *testing.T, names resolver, line, want string) (p probe) {
 	withTime(t, args[1:], 0, "<"+want+">", func(rest []string) (int, string) {
 		var out strings.Builder
 		env := func(name string) string { return map[string]string{frames.EvidenceVariable: "1"}[name] }
-		exit := run(t.Context(), args[0], rest, env, names).print(&out)
+		exit := run(withPatience(t), args[0], rest, env, names).print(&out)
 		var short string
 		p, short = readEvidence(t, exit, out.String())
 		return 0, "<" + short + ">\n" + out.String()

@@ -5,6 +5,7 @@ import (
 	"io"
 	"log"
 	"net"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,8 +31,16 @@ var runPlugin = runHere
 func runHere(t *testing.T, env map[string]string, name string, args []string) (int, string) {
 	t.Helper()
 	var out strings.Builder
-	exit := Run(t.Context(), name, args, func(k string) string { return env[k] }, &out)
+	exit := Run(withPatience(t), name, args, func(k string) string { return env[k] }, &out)
 	return exit, out.String()
+}
+
+// withPatience returns a context that interrupts a plugin which waits for a long timeout. It has no deadline, which plugins would go by.
+func withPatience(t *testing.T) context.Context {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	time.AfterFunc(testrun.Patience(), cancel)
+	return ctx
 }
 
 // checkForm checks what every output must be: a first line that agrees with the exit code under the plugin contract, no
@@ -171,6 +180,14 @@ func endless(s string) func(c net.Conn) {
 // bound, but nobody listens.
 func closedPort(t *testing.T) string {
 	t.Helper()
+	if runtime.GOOS == "darwin" { // A Mac leaves connections to a bound port unanswered, so there the port is free.
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
+	}
 	_, sa := bindLoopback(t, syscall.SOCK_STREAM)
 	return strconv.Itoa(sa.Port)
 }

@@ -110,11 +110,6 @@ func (w *testWorker) run(t *testing.T, env map[string]string, name string, args 
 	if err != nil {
 		t.Fatal(err)
 	}
-	select {
-	case r := <-done:
-		return r.Exit, string(r.Output)
-	case <-t.Context().Done():
-		t.Fatal("the test has ended")
-		return 0, ""
-	}
+	r := receive(t, done)
+	return r.Exit, string(r.Output)
 }

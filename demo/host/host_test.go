@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -67,6 +68,13 @@ func hello(t *testing.T, addr string) (net.Conn, string, error) {
 
 func refused(t *testing.T, addr string) {
 	t.Helper()
+	if runtime.GOOS == "darwin" { // A Mac leaves connections to a bound port unanswered.
+		if conn, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
+			conn.Close()
+			t.Errorf("%s accepts connections", addr)
+		}
+		return
+	}
 	if _, err := dial(t, addr); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("connect to %s: %v, want connection refused", addr, err)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
@@ -47,7 +46,7 @@ func silentBus(t *testing.T) *bus.Bus {
 func TestNewsGiveUpAnUnansweredRequest(t *testing.T) {
 	t.Parallel()
 	b := silentBus(t)
-	ctx, stop := context.WithTimeout(t.Context(), testrun.Patience())
+	ctx, stop := context.WithTimeout(t.Context(), 30*time.Second)
 	defer stop()
 	err := HistoryNews(b).Read(ctx, time.Time{}, func(Stored[History]) {})
 	if !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {

@@ -316,9 +316,9 @@ func silentNode(t *testing.T, cl *bustest.Cluster) {
 			v := a.view(check)
 			return len(v.Able) == 0 && v.Blind
 		})
-		if !a.logged("is down: no message from it") || !a.logged("blind: no node can run this check") {
-			t.Error("the log doesn't name the nodes that are gone")
-		}
+		testkit.Eventually(t, "the log names the nodes that are gone", func() bool {
+			return a.logged("is down: no message from it") && a.logged("blind: no node can run this check")
+		})
 	}
 	wantEvents(t, cl.Bus(0), check, events.Opened)
 

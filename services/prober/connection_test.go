@@ -36,6 +36,7 @@ func TestLostConnectionMakesSilent(t *testing.T) {
 	testkit.Eventually(t, "both ends have given each other up", func() bool { return !client.Conn().IsConnected() && c.idle() })
 	endLate()
 	testkit.Eventually(t, "nothing runs", func() bool { return value(t, s.metrics, "dmonitor_plugins_running", "") == 0 })
+	testkit.Eventually(t, "it has tried to publish", func() bool { return s.log.Count("can't publish a result") > 0 })
 	c.mend()
 	testkit.Eventually(t, "it is connected again", client.Conn().IsConnected)
 	s.onlyFromNow()

@@ -38,6 +38,7 @@ type stage struct {
 	presence chan events.Presence
 	stop     context.CancelFunc
 	ended    chan error
+	log      testkit.Log
 }
 
 func setStage(t *testing.T, concurrency int) *stage {
@@ -69,7 +70,7 @@ func (s *stage) run(node string, concurrency int) (context.CancelFunc, chan erro
 	s.metrics = prometheus.NewRegistry()
 	p, err := New(Options{
 		Bus: s.bus, Node: node, Site: "japan", PluginDirs: []string{s.dir}, Concurrency: concurrency, Version: "v9", Socket: s.socket,
-		Log: zerolog.New(zerolog.NewTestWriter(s.t)), Metrics: s.metrics,
+		Log: zerolog.New(zerolog.MultiLevelWriter(zerolog.NewTestWriter(s.t), &s.log)), Metrics: s.metrics,
 	})
 	if err != nil {
 		s.t.Fatal(err)

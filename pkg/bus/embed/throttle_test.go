@@ -18,7 +18,7 @@ func TestKeepsRetrying(t *testing.T) {
 			got = a.keepsRetrying("10.0.0.1", t0.Add(time.Duration(i)*c.every)) || got
 		}
 		if got != c.want {
-			t.Errorf("%s: insists: %v, want %v", name, got, c.want)
+			t.Errorf("%s: keeps retrying: %v, want %v", name, got, c.want)
 		}
 	}
 }

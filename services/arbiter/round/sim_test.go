@@ -130,7 +130,7 @@ func (w *world) apply(a *simArbiter, in round.Input) {
 		}
 	}
 	if now := countUnusual(a.state); now > unusual && odd == round.UnusualChanges(a.state) {
-		w.t.Fatalf("%T: %d unusual checks, and Oddities is the same as with %d", in, now, unusual)
+		w.t.Fatalf("%T: %d unusual checks, and UnusualChanges is the same as with %d", in, now, unusual)
 	}
 	checkTally(w.t, a.state)
 	for _, d := range out {

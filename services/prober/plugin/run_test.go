@@ -12,13 +12,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // long is a timeout for which no test waits. patient is how long a test waits for something that must happen.
-const (
-	long    = 5 * time.Minute
+var (
+	long    = patient + testrun.Patience()
 	patient = 30 * time.Second
 )
 
