@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -8,38 +9,177 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// ssh is down until second 600. Ann is due together with another check of its host, and Cat just as it ends. Bob has no tie.
-func TestTieExcusesOnlyItsOwnMessage(t *testing.T) {
-	type messages = []backtest.Notification
-	at := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
-	message := func(kind backtest.Kind) func(string, int) backtest.Notification {
-		return func(to string, seconds int) backtest.Notification {
-			return backtest.Notification{Kind: kind, To: to, Time: at(seconds)}
-		}
-	}
-	down, reminder, end := message(backtest.Down), message(backtest.Reminder), message(backtest.End)
-	ssh := failure{span: span{start, at(600)}, check: events.Check{Host: "www", Test: "ssh"}}
-	http := failure{span: span{start, never}, check: events.Check{Host: "www", Test: "http"}}
-	world := &lived{World: &World{}, fate: fate{failures: []failure{ssh, http}}}
-	said := messages{down("ann", 60), down("bob", 60), down("cat", 599), end("ann", 600), end("bob", 600), end("cat", 600)}
+type notifications = []backtest.Notification
 
-	for name, c := range map[string]struct {
-		arrived messages
-		found   bool
-	}{
-		"only the ties":           {messages{down("bob", 60), down("ann", 75), end("ann", 600), end("bob", 600)}, false},
-		"Bob is late, too":        {messages{down("bob", 75), down("ann", 75), end("ann", 600), end("bob", 600)}, true},
-		"Bob gets nothing":        {messages{down("ann", 75), end("ann", 600)}, true},
-		"Ann gets nothing":        {messages{down("bob", 60), end("bob", 600)}, true},
-		"Ann is far too late":     {messages{down("bob", 60), down("ann", 200), end("ann", 600), end("bob", 600)}, true},
-		"Ann gets no end":         {messages{down("bob", 60), down("ann", 75), end("bob", 600)}, true},
-		"Ann also gets a message": {messages{down("bob", 60), down("ann", 75), reminder("ann", 300), end("ann", 600), end("bob", 600)}, true},
-	} {
-		e := examiner{stats: Stats{}}
-		both := comparison{world, &ssh, said, map[string]messages{ssh.name(): c.arrived, http.name(): {down("ann", 60)}}}
-		e.examineFailure(&backtest.Report{}, both, both)
-		if found := len(e.wrongs) > 0; found != c.found {
-			t.Errorf("%s: the examiner finds %q", name, e.wrongs)
+// tieCase is a failure of ssh on www until second 600. At second 60, Ann hears of another check of that host.
+type tieCase struct {
+	with          func(*lived) // what else the world has; may be nil
+	said, arrived notifications
+	excused       bool
+}
+
+var tiedFailure = failure{span: span{start, atSecond(600)}, check: events.Check{Host: "www", Test: "ssh"}}
+
+func TestTieExcusesOnlyItsOwnMessage(t *testing.T) {
+	for tie, cases := range map[string]map[string]tieCase{"rival": rivalCases(), "answer": answerCases(), "parent": parentCases(), "shift": shiftCases()} {
+		for name, c := range cases {
+			if wrongs := c.examine(); (len(wrongs) == 0) != c.excused {
+				t.Errorf("%s, %s: the examiner finds %q", tie, name, wrongs)
+			}
 		}
 	}
 }
+
+func (c tieCase) examine() []string {
+	http := failure{span: span{start, never}, check: events.Check{Host: "www", Test: "http"}}
+	world := &lived{World: &World{}, fate: fate{failures: []failure{tiedFailure, http}}}
+	if c.with != nil {
+		c.with(world)
+	}
+	e := examiner{stats: Stats{}}
+	both := comparison{world, &tiedFailure, c.said, map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}}
+	e.examineFailure(&backtest.Report{}, both, both)
+	return e.wrongs
+}
+
+// Ann is due together with the other check, and Cat just as the failure ends. Bob has no tie.
+func rivalCases() map[string]tieCase {
+	annEnd := notificationAt(backtest.End, "ann", 600)
+	bobEnd := notificationAt(backtest.End, "bob", 600)
+	reminder := notificationAt(backtest.Reminder, "ann", 300)
+	said := notifications{downAt("ann", 60), downAt("bob", 60), downAt("cat", 599), annEnd, bobEnd, notificationAt(backtest.End, "cat", 600)}
+	return map[string]tieCase{
+		"only the ties":           {nil, said, notifications{downAt("bob", 60), downAt("ann", 75), annEnd, bobEnd}, true},
+		"Bob is late, too":        {nil, said, notifications{downAt("bob", 75), downAt("ann", 75), annEnd, bobEnd}, false},
+		"Bob gets nothing":        {nil, said, notifications{downAt("ann", 75), annEnd}, false},
+		"Ann gets nothing":        {nil, said, notifications{downAt("bob", 60), bobEnd}, false},
+		"Ann is far too late":     {nil, said, notifications{downAt("bob", 60), downAt("ann", 200), annEnd, bobEnd}, false},
+		"Ann gets no end":         {nil, said, notifications{downAt("bob", 60), downAt("ann", 75), bobEnd}, false},
+		"Ann also gets a message": {nil, said, notifications{downAt("bob", 60), downAt("ann", 75), reminder, annEnd, bobEnd}, false},
+	}
+}
+
+// Somebody acknowledges the outage at second 100: for good, or until second 300.
+func answerCases() map[string]tieCase {
+	acknowledged := events.Remark{Outage: tiedFailure.id(), Kind: events.Acknowledged, Time: atSecond(100)}
+	forAWhile := acknowledged
+	forAWhile.Ends = atSecond(300)
+	undone := events.Remark{Outage: tiedFailure.id(), Kind: events.Unacknowledged, Time: atSecond(300)}
+	otherUndone := undone
+	otherUndone.Outage = "another"
+	return map[string]tieCase{
+		"Bob is spared":                {withRemarks(acknowledged), bobAt(100), nil, true},
+		"Bob waits for its end":        {withRemarks(forAWhile), bobAt(100), bobAt(300), true},
+		"Bob waits until it is undone": {withRemarks(acknowledged, undone), bobAt(100), bobAt(300), true},
+		"Bob waits in the backtest":    {withRemarks(forAWhile), bobAt(300), bobAt(100), true},
+		"Bob waits longer":             {withRemarks(forAWhile), bobAt(100), bobAt(310), false},
+		"Bob is woken before its end":  {withRemarks(forAWhile), bobAt(100), bobAt(200), false},
+		"Bob was due before it":        {withRemarks(forAWhile), bobAt(90), bobAt(300), false},
+		"it never ends":                {withRemarks(acknowledged), bobAt(100), bobAt(300), false},
+		"another outage's is undone":   {withRemarks(acknowledged, otherUndone), bobAt(100), bobAt(300), false},
+	}
+}
+
+// The gateway recovers at second 100, and again at second 400.
+func parentCases() map[string]tieCase {
+	parentOf := func(host string) func(*lived) {
+		return func(l *lived) {
+			l.files.Hosts = []events.HostFile{{Host: host, Parents: []string{gateway.Host}}}
+			for _, when := range []span{{start, atSecond(100)}, {atSecond(350), atSecond(400)}} {
+				l.fate.failures = append(l.fate.failures, failure{span: when, check: gateway})
+			}
+		}
+	}
+	return map[string]tieCase{
+		"Bob waits for one more run":     {parentOf("www"), bobAt(100), bobAt(112), true},
+		"Bob waits longer":               {parentOf("www"), bobAt(100), bobAt(130), false},
+		"Bob waits for its next failure": {parentOf("www"), bobAt(100), bobAt(412), false},
+		"it is another host's":           {parentOf("db"), bobAt(100), bobAt(112), false},
+	}
+}
+
+// A tie moves Ann's message by 15 s, so the next message is due at second 215 instead of 200. Kim is a person, and Bob only an address.
+func shiftCases() map[string]tieCase {
+	within := events.Window{From: atSecond(210), Until: atSecond(400)}
+	later := events.Window{From: atSecond(220), Until: atSecond(400)}
+	ending := events.Window{From: start, Until: atSecond(210)}
+	bob := notifications{downAt("ann", 60), downAt("bob", 200)}
+	kim := notifications{downAt("ann", 60), downAt("kim", 200)}
+	onlyAnn := notifications{downAt("ann", 75)}
+	return map[string]tieCase{
+		"Bob moves as far":                  {nil, bob, slices.Concat(onlyAnn, bobAt(215)), true},
+		"Bob moves further":                 {nil, bob, slices.Concat(onlyAnn, bobAt(230)), false},
+		"Bob gets nothing":                  {nil, bob, onlyAnn, false},
+		"maintenance begins":                {withMaintenance("www", within), bob, onlyAnn, true},
+		"Bob waits for its end":             {withMaintenance("www", within), bob, slices.Concat(onlyAnn, bobAt(400)), true},
+		"Bob waits longer":                  {withMaintenance("www", within), bob, slices.Concat(onlyAnn, bobAt(410)), false},
+		"maintenance begins later":          {withMaintenance("www", later), bob, onlyAnn, false},
+		"another host has maintenance":      {withMaintenance("db", within), bob, onlyAnn, false},
+		"a silence begins":                  {withSilence("www", within), bob, onlyAnn, true},
+		"another host is silenced":          {withSilence("db", within), bob, onlyAnn, false},
+		"Bob's hours end":                   {withHours("bob", ending), bob, onlyAnn, true},
+		"Cat's hours end":                   {withHours("cat", ending), bob, onlyAnn, false},
+		"the rota's hours end for Kim":      {withHours(rota, ending), kim, onlyAnn, true},
+		"the rota's hours aren't Bob's":     {withHours(rota, ending), bob, onlyAnn, false},
+		"Joe takes Kim's turn":              {withSwap(within), kim, onlyAnn, true},
+		"a swap doesn't concern Bob":        {withSwap(within), bob, onlyAnn, false},
+		"a swap, but the check names Kim":   {namingKim(withSwap(within)), kim, onlyAnn, false},
+		"Joe returns to the rota":           {withAbsence("joe", ending), kim, onlyAnn, true},
+		"an absence doesn't concern Bob":    {withAbsence("joe", within), bob, onlyAnn, false},
+		"the check names Kim, who leaves":   {namingKim(withAbsence("kim", within)), kim, onlyAnn, true},
+		"the check names Kim, and Joe goes": {namingKim(withAbsence("joe", within)), kim, onlyAnn, false},
+	}
+}
+
+func withRemarks(all ...events.Remark) func(*lived) {
+	return func(l *lived) {
+		for _, r := range all {
+			l.bus.remarks = append(l.bus.remarks, stored[events.Remark]{message: r})
+		}
+	}
+}
+
+func withMaintenance(host string, w events.Window) func(*lived) {
+	return func(l *lived) { l.files.Hosts = []events.HostFile{{Host: host, Windows: []events.Window{w}}} }
+}
+
+func withSilence(pattern string, w events.Window) func(*lived) {
+	return func(l *lived) { l.fate.silences = []events.Silence{{Pattern: pattern, From: w.From, Until: w.Until}} }
+}
+
+func withHours(address string, w events.Window) func(*lived) {
+	return func(l *lived) { l.files.Recipients = []events.Recipient{{Address: address, When: []events.Window{w}}} }
+}
+
+func withSwap(w events.Window) func(*lived) {
+	return func(l *lived) {
+		l.fate.swaps = []events.Swap{{Rota: "ops", Person: "joe", From: w.From, Until: w.Until}}
+	}
+}
+
+func withAbsence(person string, w events.Window) func(*lived) {
+	return func(l *lived) { l.fate.absences = []events.Absence{{Person: person, From: w.From, Until: w.Until}} }
+}
+
+func namingKim(with func(*lived)) func(*lived) {
+	return func(l *lived) {
+		l.files.Checks = []events.Definition{{Run: events.Run{Check: tiedFailure.check}, Recipients: []string{"person/kim"}}}
+		with(l)
+	}
+}
+
+func atSecond(n int) time.Time { return start.Add(time.Duration(n) * time.Second) }
+
+func notificationAt(kind backtest.Kind, to string, seconds int) backtest.Notification {
+	n := backtest.Notification{Kind: kind, To: to, Time: atSecond(seconds)}
+	if slices.Contains(pastPeople, to) {
+		n.Person = to
+	}
+	return n
+}
+
+func downAt(to string, seconds int) backtest.Notification {
+	return notificationAt(backtest.Down, to, seconds)
+}
+
+func bobAt(seconds int) notifications { return notifications{downAt("bob", seconds)} }

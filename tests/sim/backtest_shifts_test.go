@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Escalations and answers count from the first notification. So if a tie moves a message by 13 s, later ones may move by 13 s, too.
@@ -34,36 +35,73 @@ func (c comparison) followsTie(a, b backtest.Notification) bool {
 	if b.Time.Before(a.Time) {
 		a, b = b, a
 	}
-	return slices.ContainsFunc(c.shifted(a), func(at time.Time) bool { return isNear(at, b.Time) }) || c.isShiftedPastAChange(a)
+	hasMovedAsFar := slices.ContainsFunc(c.shifted(a), func(at time.Time) bool { return isNear(at, b.Time) })
+	waitsForChange := slices.ContainsFunc(c.changesPassed(a), func(change span) bool { return isNear(change.until, b.Time) })
+	return hasMovedAsFar || waitsForChange
 }
 
-// isShiftedPastAChange reports whether a message is due before one of the changes on one side, and after it on the other.
 func (c comparison) isShiftedPastAChange(n backtest.Notification) bool {
-	return slices.ContainsFunc(c.shifted(n), func(at time.Time) bool {
-		return slices.ContainsFunc(c.changes(), func(change time.Time) bool { return n.Time.Before(change) != at.Before(change) })
+	return len(c.changesPassed(n)) > 0
+}
+
+// changesPassed returns the changes that begin after a message is due on one side, and before it is due on the other.
+func (c comparison) changesPassed(n backtest.Notification) []span {
+	return slices.DeleteFunc(c.changes(n), func(change span) bool {
+		return !slices.ContainsFunc(c.shifted(n), func(at time.Time) bool { return n.Time.Before(change.from) != at.Before(change.from) })
 	})
 }
 
-// changes returns the moments from which other people may be due, or nobody.
-func (c comparison) changes() []time.Time {
-	all := []time.Time{c.failure.until}
+// changes returns the times in which a message about this failure may be due for somebody else, or for nobody.
+func (c comparison) changes(n backtest.Notification) []span {
+	all := []span{{c.failure.until, never}}
 	for _, s := range c.world.fate.silences {
-		all = append(all, s.From)
-	}
-	for _, s := range c.world.fate.swaps {
-		all = append(all, s.From, s.Until)
-	}
-	for _, a := range c.world.fate.absences {
-		all = append(all, a.From, a.Until)
-	}
-	for _, h := range c.world.files.Hosts {
-		for _, w := range h.Windows {
-			all = append(all, w.From)
+		if s.Covers(c.failure.check, s.From) {
+			all = append(all, span{s.From, s.Until})
 		}
 	}
+	for _, w := range c.hostFile().Windows {
+		all = append(all, span{w.From, w.Until})
+	}
+	for _, duty := range c.duties(n) {
+		all = append(all, duty, span{duty.until, never})
+	}
+	return all
+}
+
+// duties returns the hours, swaps and absences that decide whether the recipient of a message is on duty.
+func (c comparison) duties(n backtest.Notification) []span {
+	if n.Person == "" {
+		return c.hoursOf(n.To)
+	}
+	var all []span
+	for _, a := range c.world.fate.absences {
+		if a.Person == n.Person || !c.namesPerson(n.Person) {
+			all = append(all, span{a.From, a.Until})
+		}
+	}
+	if c.namesPerson(n.Person) {
+		return all
+	}
+	for _, s := range c.world.fate.swaps {
+		all = append(all, span{s.From, s.Until})
+	}
+	return append(all, c.hoursOf(rota)...)
+}
+
+// namesPerson reports whether the check's file names a person. Other people hear of its failure through the rota.
+func (c comparison) namesPerson(name string) bool {
+	return slices.ContainsFunc(c.world.files.Checks, func(def events.Definition) bool {
+		return def.Check == c.failure.check && slices.Contains(def.Recipients, events.PersonRecipient(name))
+	})
+}
+
+func (c comparison) hoursOf(address string) (all []span) {
 	for _, r := range c.world.files.Recipients {
+		if r.Address != address {
+			continue
+		}
 		for _, w := range r.When {
-			all = append(all, w.From, w.Until)
+			all = append(all, span{w.From, w.Until})
 		}
 	}
 	return all

@@ -72,7 +72,7 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	if b.Time.Before(a.Time) {
 		a, b = b, a
 	}
-	if a.Kind != backtest.End && (c.meetsAnswer(a) || c.meetsParent(a)) { // It waits until that cover ends.
+	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time)) {
 		return true
 	}
 	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a)
@@ -125,10 +125,41 @@ func (c comparison) meetsAnswer(n backtest.Notification) bool {
 	})
 }
 
-// meetsParent reports whether a message was due just as the parent of its host recovered, or as people heard of that parent.
-func (c comparison) meetsParent(n backtest.Notification) bool {
-	hasParent := slices.ContainsFunc(c.world.files.Hosts, func(h events.HostFile) bool { return h.Host == c.failure.check.Host && len(h.Parents) > 0 })
-	return hasParent && slices.ContainsFunc(c.world.fate.failures, func(f failure) bool { return f.check == gateway && c.hasNewsAt(&f, n.Time) })
+// waitsForAnswer reports whether a message has met an acknowledgement that ends at about some moment. A failure has at most one.
+func (c comparison) waitsForAnswer(n backtest.Notification, until time.Time) bool {
+	return c.meetsAnswer(n) && slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool {
+		r := &s.message
+		end := r.Ends
+		if r.Kind == events.Unacknowledged {
+			end = r.Time
+		}
+		return r.Outage == c.failure.id() && isNear(end, until)
+	})
+}
+
+func (c comparison) meetsParent(n backtest.Notification) bool { return len(c.parentsMet(n)) > 0 }
+
+// waitsForParent reports whether a message has met a parent whose cover may last until some moment: the child is checked once more first.
+func (c comparison) waitsForParent(n backtest.Notification, until time.Time) bool {
+	return slices.ContainsFunc(c.parentsMet(n), func(f failure) bool { return until.Sub(f.until) <= interval+timeout+leeway })
+}
+
+// parentsMet returns the failures of the host's parent that ended just as a message was due, or of which people heard just then.
+func (c comparison) parentsMet(n backtest.Notification) []failure {
+	if len(c.hostFile().Parents) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.world.fate.failures), func(f failure) bool { return f.check != gateway || !c.hasNewsAt(&f, n.Time) })
+}
+
+// hostFile returns the file of the host that has failed, or an empty one.
+func (c comparison) hostFile() events.HostFile {
+	for _, h := range c.world.files.Hosts {
+		if h.Host == c.failure.check.Host {
+			return h
+		}
+	}
+	return events.HostFile{}
 }
 
 // hasNewsAt reports whether a failure has ended at about some moment, or somebody has got a message about it.
