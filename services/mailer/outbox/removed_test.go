@@ -251,3 +251,20 @@ func TestRemovalPlansALastAttemptOnlyForARecordThatWaits(t *testing.T) {
 		}
 	}
 }
+
+func TestRecipientIsRemovedDuringARetry(t *testing.T) {
+	w := upgraded(t, to(ann), to(hook))
+	w.putOff(hook).once()
+	w.down(www)
+	retry := w.hold(checked, sendTo(hook))
+	for retry.hits == 0 && w.now.Before(noon.Add(hour)) {
+		w.wait(second)
+	}
+	w.remove(hook)
+	w.wait(2 * minute)
+	retry.end()
+	w.wait(minute)
+	w.want(hook, "DOWN www/ssh")
+	w.wantGivenUp(0)
+	w.wantSettled()
+}
