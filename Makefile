@@ -2,7 +2,8 @@
 
 GO      ?= go
 VERSION ?= $(shell packaging/version --program)
-TOOLS   := $(CURDIR)/.cache/bin
+# The names of targets can have no blanks, while the path of the clone may.
+TOOLS   := .cache/bin
 
 GOLANGCI_LINT := $(TOOLS)/golangci-lint-v2.15.0
 GOVULNCHECK   := $(TOOLS)/govulncheck-v1.9.0
@@ -203,27 +204,27 @@ ARCHS ?= amd64 arm64
 
 .PHONY: deb
 deb: $(NFPM) $(MD2MAN) ## dist/dmonitor_VERSION_ARCH.deb for each of ARCHS (amd64 arm64); the same commit gives the same bytes
-	@mkdir -p .cache && NFPM=$(NFPM) MD2MAN=$(MD2MAN) packaging/build deb $(ARCHS)
+	@mkdir -p .cache && NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/build deb $(ARCHS)
 
 .PHONY: tarball
 tarball: $(MD2MAN) ## the same as tarballs for any Linux
-	@mkdir -p .cache && MD2MAN=$(MD2MAN) packaging/build tarball $(ARCHS)
+	@mkdir -p .cache && MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/build tarball $(ARCHS)
 
 FOR_RELEASE := apt-ftparchive=apt-utils gpg=gnupg gpg-agent=gnupg gpgv=gpgv jq=jq skopeo=skopeo /usr/share/ca-certificates/mozilla=ca-certificates
 
 .PHONY: release
 release: $(NFPM) $(MD2MAN) ## dist/release, signed, for any web server; needs RELEASE_URL, IMAGE and SIGNING_KEY
 	@.ci/need $(FOR_RELEASE)
-	@NFPM=$(NFPM) MD2MAN=$(MD2MAN) packaging/release
+	@NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/release
 
 .PHONY: man
 man: $(MD2MAN) ## the manual pages, in dist/man
-	@MD2MAN=$(MD2MAN) packaging/build man
+	@MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/build man
 
 .PHONY: pictures
 pictures: ## the pictures in docs/pictures, taken anew by a real browser
 	@.ci/need chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
-	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'Pictures$$' ./tests/browser -pictures $(CURDIR)/docs/pictures
+	$(GO) test -tags browser -count=1 -v -timeout 14m -run 'Pictures$$' ./tests/browser -pictures "$(CURDIR)/docs/pictures"
 
 ### Tests of the installation
 
@@ -247,22 +248,22 @@ FOR_DEB := debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-contai
 .PHONY: test-deb
 test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its systemd; needs root (5 minutes)
 	@.ci/need $(FOR_DEB)
-	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags deb -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/deb
+	NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" $(GO) test -tags deb -count=1 -v -timeout 28m $(TESTFLAGS) ./tests/deb
 
 .PHONY: test-setup
 test-setup: $(NFPM) $(MD2MAN) ## "dmonitor setup" on containers with real systemd and sshd; needs Docker and "make images"
 	@.ci/need git=git ssh=openssh-client curl=curl unshare=util-linux
-	NFPM=$(NFPM) MD2MAN=$(MD2MAN) $(GO) test -tags setup -count=1 -v -parallel 3 -timeout 43m $(TESTFLAGS) ./tests/setup
+	NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" $(GO) test -tags setup -count=1 -v -parallel 3 -timeout 43m $(TESTFLAGS) ./tests/setup
 
 .PHONY: test-release
 test-release: $(NFPM) $(MD2MAN) $(HELM) ## a release on loopback, used by apt, Docker, qemu, Helm and setup; needs Docker and "make images"
 	@.ci/need $(FOR_RELEASE) git=git ssh=openssh-client
 	@.ci/unpack .cache/qemu qemu-user-static
-	HELM=$(HELM) $(GO) test -tags setup,release -count=1 -v -timeout 28m -run '^TestRelease$$' $(TESTFLAGS) ./tests/setup
+	HELM="$(CURDIR)/$(HELM)" $(GO) test -tags setup,release -count=1 -v -timeout 28m -run '^TestRelease$$' $(TESTFLAGS) ./tests/setup
 
 .PHONY: test-helm
 test-helm: $(HELM) ## the Helm chart: rendered by Helm, and its containers run in Docker; needs root and "make images"
-	HELM=$(HELM) $(GO) test -tags helm -count=1 -v -timeout 19m $(TESTFLAGS) ./tests/helm
+	HELM="$(CURDIR)/$(HELM)" $(GO) test -tags helm -count=1 -v -timeout 19m $(TESTFLAGS) ./tests/helm
 
 .PHONY: images
 images: ## the Debian and the Docker images that test-deb and test-compose keep on this machine; needs root
@@ -332,7 +333,7 @@ compare: ## measure dmonitor's column of docs/reference/compared.md; logs and ma
 
 .PHONY: vuln
 vuln: $(GOVULNCHECK) ## known vulnerabilities in what the programs really call
-	@.ci/vuln $(GOVULNCHECK) ./...
+	@.ci/vuln "$(CURDIR)/$(GOVULNCHECK)" ./...
 
 .PHONY: licences
 licences: ## whether we accept the licence of every part; the texts go to dist/THIRD-PARTY-LICENCES.txt
@@ -367,21 +368,21 @@ cross: ## compile everything, with the tests, for macOS and 32-bit ARM
 	GOOS=linux GOARCH=arm $(GO) build $(QUICK) -ldflags="-s -w" $(MAINS)
 
 $(GOLANGCI_LINT):
-	GOBIN=$(TOOLS) .ci/retry $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 	mv $(TOOLS)/golangci-lint $@
 
 $(NFPM):
-	GOBIN=$(TOOLS) .ci/retry $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 	mv $(TOOLS)/nfpm $@
 
 $(MD2MAN):
-	GOBIN=$(TOOLS) .ci/retry $(GO) install github.com/cpuguy83/go-md2man/v2@v2.0.7
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/cpuguy83/go-md2man/v2@v2.0.7
 	mv $(TOOLS)/go-md2man $@
 
 $(HELM):
-	GOBIN=$(TOOLS) .ci/retry $(GO) install helm.sh/helm/v4/cmd/helm@v4.3.2
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install helm.sh/helm/v4/cmd/helm@v4.3.2
 	mv $(TOOLS)/helm $@
 
 $(GOVULNCHECK):
-	GOBIN=$(TOOLS) .ci/retry $(GO) install golang.org/x/vuln/cmd/govulncheck@v1.9.0
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install golang.org/x/vuln/cmd/govulncheck@v1.9.0
 	mv $(TOOLS)/govulncheck $@

@@ -20,7 +20,7 @@ var Rules = []Rule{
 	{"paths", "every path that the pages for contributors name exists", namedPaths},
 	{"replace", "only pkg/bus/folder writes and replaces files, so that a power cut leaves the old one or the new one", replacesFiles},
 	{"once", "small helpers exist once: events.Span, Count, Cut and Excerpt; testkit.Eventually and Log", writtenOnce},
-	{"english", "facts travel in fields: only legacy.go reads sentences, and the places in tests/arch/english_allowed.go", readsEnglish},
+	{"english", "decide by a field such as Code: only legacy.go reads sentences, and the places in tests/arch/english_allowed.go", readsEnglish},
 	{"pinned", "legacy_test.go spells out the sentences that legacy.go reads", pinnedSentences},
 	{"modules", "the product is one module without replace lines; the tests are another", modules},
 	{"workspace", "go.work names both modules", workspace},

@@ -39,7 +39,7 @@ func TestWrongArguments(t *testing.T) {
 	t.Parallel()
 	c := newClone(t, "true")
 	for line, want := range map[string]string{
-		".ci/long sim smi":      `there is no stage "smi"; the stages are: race volume sim `,
+		".ci/long sim smi":      `there is no stage "smi"; the stages are: race system bare volume sim `,
 		".ci/long --failed sim": `there is no stage "--failed"`,
 		"SEED=x .ci/long sim":   "it must be a number",
 		".ci/run lint":          "without arguments",

@@ -19,7 +19,7 @@ func TestEveryCodeMakesAValidReport(t *testing.T) {
 	}
 	declared := regexp.MustCompile(`Code = "(.*)"`).FindAllStringSubmatch(string(source), -1)
 	if len(declared) != len(Codes()) {
-		t.Errorf("%d codes, but %d rows", len(declared), len(Codes()))
+		t.Errorf("%d codes, but %d rows: each code needs one in table.go", len(declared), len(Codes()))
 	}
 	odd := strings.Repeat("\x00\xffä", events.MaxReason)
 	for _, match := range declared {
