@@ -42,7 +42,11 @@ func TestTextIsRejected(t *testing.T) {
 				}}).Serve(t)
 				b := bustest.New(t, 1).Bus(0)
 				addRecipients(t, b, "ops@example.com")
-				start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+				times := quick()
+				if !majority {
+					times.Stuck = time.Second // A mailer that has just started waits so long before it takes a turn.
+				}
+				startIn(t, times, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 				if now := time.Now(); majority {
 					commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 				} else {
