@@ -110,6 +110,7 @@ func TestOthersFinishAChange(t *testing.T) {
 	testkit.Eventually(t, "bob is on call, and the audit says so", func() bool { return s.onCall() == "bob" && len(s.audit()) == 1 })
 
 	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now()}))
+	e.Again() // Otherwise a node that has heard of no change compares only after 30 s.
 	testkit.Eventually(t, "bob is on call again", func() bool { return s.onCall() == "bob" })
 
 	later.Store(int64(roster.KeepEnded + 2*time.Hour))
