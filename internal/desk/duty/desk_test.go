@@ -109,8 +109,9 @@ func TestOthersFinishAChange(t *testing.T) {
 	t.Cleanup(running.Wait)
 	testkit.Eventually(t, "bob is on call, and the audit says so", func() bool { return s.onCall() == "bob" && len(s.audit()) == 1 })
 
-	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now()}))
-	e.Again() // Otherwise a node that has heard of no change compares only after 30 s.
+	// Another node publishes an older state. If that were empty, as at the start, a slow follower would see no change.
+	older := events.Pause{Check: events.Check{Host: "web.test", Test: "ssh"}, By: "ann", Since: time.Now()}
+	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now(), Paused: []events.Pause{older}}))
 	testkit.Eventually(t, "bob is on call again", func() bool { return s.onCall() == "bob" })
 
 	later.Store(int64(roster.KeepEnded + 2*time.Hour))

@@ -56,6 +56,7 @@ type Publisher struct {
 	o      Options
 	checks *store.Checks
 	due    chan struct{} // the store may differ from what is published
+	period time.Duration // between comparisons that nobody has asked for
 	paused atomic.Pointer[[]events.Pause]
 
 	publishing sync.Mutex
@@ -63,7 +64,7 @@ type Publisher struct {
 
 // New returns a Publisher. It works without Run, but then nothing repairs a failed publication.
 func New(o Options) *Publisher {
-	p := &Publisher{o: o, checks: store.NewChecks(o.Bus), due: make(chan struct{}, 1)}
+	p := &Publisher{o: o, checks: store.NewChecks(o.Bus), due: make(chan struct{}, 1), period: compareEvery}
 	p.paused.Store(new([]events.Pause))
 	p.registerMetrics()
 	return p
@@ -79,7 +80,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 		return p.o.Bus.FollowCatalog(run, func(c events.Catalog) { p.paused.Store(new(c.Paused)); p.Again() })
 	})
 	group.Go(func() error {
-		for wait, worked := compareEvery, time.Now(); ; {
+		for wait, worked := p.period, time.Now(); ; {
 			select {
 			case <-run.Done():
 				return nil
@@ -90,7 +91,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 			err := errors.Join(p.publish(attempt))
 			wait = retryAfter
 			if err == nil {
-				wait, worked = compareEvery, time.Now()
+				wait, worked = p.period, time.Now()
 			}
 			p.report(attempt, err, time.Since(worked))
 			stop()

@@ -49,7 +49,7 @@ func TestThreeNodes(t *testing.T) {
 		testkit.Eventually(t, "the burst is committed", func() bool { return count(t, c.Bus(0))[event] >= burst })
 	}
 	for _, n := range nodes {
-		n.awaitIdle()
+		n.awaitEvents()
 	}
 	if n := count(t, c.Bus(0)); n[events.Opened] != burst || n[events.Closed] != burst {
 		t.Errorf("a burst at all nodes: %v", n)

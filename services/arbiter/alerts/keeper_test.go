@@ -65,6 +65,17 @@ func (n *node) awaitIdle() {
 	testkit.Eventually(n.t, "all is written", func() bool { return n.summary().Waiting == 0 })
 }
 
+// awaitEvents waits until the node has no event left to commit. Unlike awaitIdle, it doesn't wait the minute for which a repeated report
+// may stay in the journal.
+func (n *node) awaitEvents() {
+	n.t.Helper()
+	testkit.Eventually(n.t, "all events are committed", func() bool {
+		var later alert.Summary // By then, each event that waits now is late.
+		n.locked(func(now time.Time) { later = n.book.Summary(now.Add(events.UncommittedAfter)) })
+		return later.Late == 0
+	})
+}
+
 func fire(key string) alert.Report {
 	return alert.Report{
 		Sender: "prom", Key: key, Action: alert.Fire, Host: "db1", Name: "DiskFull", Alert: events.Alert{Title: "The disk is full"},
