@@ -35,16 +35,24 @@ func TestMain(m *testing.M) {
 
 var patience = testrun.Patience()
 
-// until runs a command until its output matches a pattern: until 'PATTERN' COMMAND [ARG...]
+// until runs a command until its output matches a pattern: until [-takes DURATION] 'PATTERN' COMMAND [ARG...]
+// With -takes, the node needs that long by design, and the test's patience begins afterwards.
 // To start dmonitor takes processor time that the nodes need, so until waits longer than the command runs.
 func until(ts *testscript.TestScript, neg bool, args []string) {
+	limit := patience
+	if len(args) > 2 && args[0] == "-takes" {
+		takes, err := time.ParseDuration(args[1])
+		ts.Check(err)
+		limit += takes
+		args = args[2:]
+	}
 	if neg || len(args) < 2 {
-		ts.Fatalf("usage: until 'PATTERN' COMMAND [ARG...]")
+		ts.Fatalf("usage: until [-takes DURATION] 'PATTERN' COMMAND [ARG...]")
 	}
 	want, err := regexp.Compile("(?m)" + args[0])
 	ts.Check(err)
 	out := ""
-	for end := time.Now().Add(patience); time.Now().Before(end); {
+	for end := time.Now().Add(limit); time.Now().Before(end); {
 		start := time.Now()
 		_ = ts.Exec(args[1], args[2:]...) // only the output counts
 		if out = ts.ReadFile("stdout"); want.MatchString(out) {
@@ -52,7 +60,7 @@ func until(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		time.Sleep(min(max(100*time.Millisecond, 3*time.Since(start)), time.Second))
 	}
-	ts.Fatalf("not seen within %v: %s; last:\n%s%s", patience, args[0], out, ts.ReadFile("stderr"))
+	ts.Fatalf("not seen within %v: %s; last:\n%s%s", limit, args[0], out, ts.ReadFile("stderr"))
 }
 
 // TestScripts runs the sessions in testdata, which have commands and their expected output. $NET has the first three numbers of a

@@ -4,6 +4,7 @@ package testrun
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"testing"
@@ -27,6 +28,24 @@ func Patience() time.Duration {
 		panic(fmt.Sprintf("%s is %q, want a duration such as 4m", envPatience, text))
 	}
 	return patience
+}
+
+// Await waits until a condition holds, or fails the test. The tested code takes some time by design, such as the pauses between its
+// retries. Patience begins only after that time.
+func Await(t testing.TB, takes time.Duration, what string, holds func() bool) {
+	t.Helper()
+	limit := takes + Patience()
+	for began := time.Now(); !holds(); pause(time.Since(began)) {
+		if time.Since(began) > limit {
+			t.Fatalf("waited %v in vain: %s", limit, what)
+		}
+	}
+}
+
+// pause returns after a while that is random, and longer for those who have waited for long.
+func pause(waited time.Duration) {
+	most := min(max(5*time.Millisecond, waited/20), time.Second)
+	<-time.After(most/2 + rand.N(most/2))
 }
 
 // Long leaves a test out of "go test -short", because it takes seconds or needs something of Linux.

@@ -2,6 +2,7 @@ package testrun
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -22,6 +23,26 @@ func TestWrongPatienceIsRefused(t *testing.T) {
 			t.Errorf("it passes for %v", Patience())
 		})
 	}
+}
+
+// failure notes that a test has failed, and lets it go on.
+type failure struct {
+	testing.TB
+	failed bool
+}
+
+func (f *failure) Fatalf(string, ...any) { f.failed = true }
+
+func TestPatienceBeginsAfterTheExpectedTime(t *testing.T) {
+	t.Setenv(envPatience, "20s")
+	synctest.Test(t, func(t *testing.T) {
+		f := &failure{TB: t}
+		began := time.Now()
+		Await(f, time.Minute, "it fails", func() bool { return f.failed })
+		if took := time.Since(began); took < 80*time.Second || took > 82*time.Second {
+			t.Errorf("it failed after %v", took)
+		}
+	})
 }
 
 func TestOnlyTheShortRunSkips(t *testing.T) {

@@ -85,7 +85,8 @@ func TestAToolLearnsThatItsNodeIsCutOff(t *testing.T) {
 	tool := clientOf(t, c.Bus(2)).Conn()
 	awaitStatus := func(seq int, want string) {
 		t.Helper()
-		eventually(t, fmt.Sprintf("status %q for event %d", want, seq), func() bool {
+		const notices = 15 * time.Second // that it is cut off
+		testrun.Await(t, notices, fmt.Sprintf("status %q for event %d", want, seq), func() bool {
 			msg, err := tool.Request(toolGet, fmt.Appendf(nil, `{"seq":%d}`, seq), 5*time.Second)
 			return err == nil && msg.Header.Get("Status") == want
 		})

@@ -3,7 +3,6 @@
 package testkit
 
 import (
-	"math/rand/v2"
 	"os"
 	"strings"
 	"sync"
@@ -23,17 +22,7 @@ const Patience = 4 * time.Minute
 // It waits for 20 s, or for the duration in TEST_PATIENCE.
 func Eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for began := time.Now(); !holds(); pause(time.Since(began)) {
-		if time.Since(began) > testrun.Patience() {
-			t.Fatalf("waited %v in vain: %s", testrun.Patience(), what)
-		}
-	}
-}
-
-// pause returns after a while that is random, and longer for those who have waited for long.
-func pause(waited time.Duration) {
-	most := min(max(5*time.Millisecond, waited/20), time.Second)
-	<-time.After(most/2 + rand.N(most/2))
+	testrun.Await(t, 0, what, holds)
 }
 
 // FreeAddr returns a loopback address on which nobody listens. No other test gets it until this one ends.

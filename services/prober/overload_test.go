@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -52,7 +53,7 @@ func TestOverload(t *testing.T) {
 			t.Errorf("a confirmation in an overload: %s %q after %v", r.Status, r.Output, time.Since(asked))
 		}
 	}
-	testkit.Eventually(t, "every job is answered", func() bool { return got.len() == flood+5 })
+	testrun.Await(t, interval, "every job is answered", func() bool { return got.len() == flood+5 })
 	ran, waited, noRoom := 0, 0, 0
 	for id, r := range got.all() {
 		switch {

@@ -260,6 +260,9 @@ func TestRecipientIsRemovedDuringARetry(t *testing.T) {
 	for retry.hits == 0 && w.now.Before(noon.Add(hour)) {
 		w.wait(second)
 	}
+	if retry.hits == 0 {
+		t.Fatal("there was no retry")
+	}
 	w.remove(hook)
 	w.wait(2 * minute)
 	retry.end()

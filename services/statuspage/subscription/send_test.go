@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -79,7 +80,7 @@ func TestARefusedAddressIsSetAside(t *testing.T) {
 	s.add(3)
 	s.run(s.Service)
 	s.Offer(s.incident())
-	testkit.Eventually(t, "the log says so", func() bool { return strings.Contains(s.log.String(), "aside") })
+	testrun.Await(t, 15*time.Second, "the log says so", func() bool { return strings.Contains(s.log.String(), "aside") })
 	if got := s.counts(); got != (subscriber.Counts{Subscribed: 2, Aside: 1}) || strings.Contains(s.log.String(), "customer") {
 		t.Errorf("%+v\n%s", got, s.log.String())
 	}
