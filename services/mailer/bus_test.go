@@ -184,7 +184,7 @@ func TestStoppedBeforeSending(t *testing.T) {
 		t.Fatalf("%d notices wait, want 1", n)
 	}
 	start(t, c.Bus(0), "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	in.Wait(t, 1)
+	in.Await(t, defaultTiming.Claim, 1)
 	testkit.Eventually(t, "the second mailer has recorded it", func() bool {
 		all := deliveries(t, c.Bus(0))
 		return len(all) == 1 && all[0].By == "mailer-2" && all[0].Attempts > 1 && pending(t, c.Bus(0)) == 0
@@ -209,7 +209,7 @@ func TestStoppedWhileGathering(t *testing.T) {
 	testkit.Eventually(t, "the second is in the queue", func() bool { return log.Count("notifications queued") == 2 })
 	stop()
 	start(t, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	in.Wait(t, 2)
+	in.Await(t, defaultTiming.Claim, 2)
 	testkit.Eventually(t, "both are on record", func() bool { return len(deliveries(t, b)) == 2 && pending(t, b) == 0 })
 	if n := len(in.All()); n != 2 {
 		t.Errorf("%d mails, want 2", n)
@@ -297,7 +297,7 @@ func TestPasswordStaysSecret(t *testing.T) {
 	testkit.Eventually(t, "the wrong password was refused", func() bool { return log.Count("AUTH: 535") > 0 })
 	stop()
 	start(t, b, "mailer-2", transportTo(t, "smtp://ops:s3cret@localhost", in.Addr), log)
-	in.Wait(t, 1)
+	in.Await(t, defaultTiming.Claim, 1) // The first mailer may have left a claim.
 	testkit.Eventually(t, "it is on record", func() bool { return len(deliveries(t, b)) == 1 })
 	told := log.String() + fmt.Sprint(deliveries(t, b)) + string(in.All()[0].Data)
 	for _, secret := range []string{"s3cret", "wr0ng"} {

@@ -77,7 +77,7 @@ func TestHostFails(t *testing.T) {
 	first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
 	recorded(1)
 	commitWeb(t, b, []string{"imap", "pop3", "smtp", "ssh"}, events.Opened, began.Add(time.Millisecond), last)
-	second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
+	second := smtptest.Parse(t, in.Await(t, times.Host.Follow, 2)[1].Data)
 	recorded(5)
 	_, token, _ := strings.Cut(second.Text, "/ack/")
 	token, _, _ = strings.Cut(token, "\n")
@@ -91,7 +91,7 @@ func TestHostFails(t *testing.T) {
 	commitWeb(t, b, []string{"imap", "pop3"}, events.Closed, began.Add(time.Millisecond), last)
 	commitWeb(t, b, web[1:2], events.Closed, began, last)
 	commitWeb(t, b, []string{"smtp", "ssh"}, events.Closed, began.Add(time.Millisecond), last)
-	third := smtptest.Parse(t, in.Wait(t, 3)[2].Data)
+	third := smtptest.Parse(t, in.Await(t, times.Host.Follow, 3)[2].Data)
 	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 && len(deliveries(t, b)) == 10 })
 	wantSubjects(t, in, "DOWN http on web1 (2 of 3 nodes)", "DOWN 5 of 7 checks on web1", "UP 5 checks on web1")
 
@@ -143,7 +143,7 @@ func TestHostRecoversInPart(t *testing.T) {
 	})
 	stop()
 	startIn(t, in1, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	got := smtptest.Parse(t, in.Wait(t, mails+1)[mails].Data)
+	got := smtptest.Parse(t, in.Await(t, defaultTiming.Claim, mails+1)[mails].Data)
 	if subject := got.Get(t, "Subject"); subject != "UP 2 checks on web1, 1 still DOWN" || !strings.Contains(got.Text, "web1: 1 of 7 checks is still DOWN (db).") {
 		t.Errorf("%s\n%s", subject, got.Text)
 	}

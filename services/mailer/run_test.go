@@ -84,5 +84,5 @@ func TestStoppingIsBounded(t *testing.T) {
 		t.Errorf("the log doesn't say why:\n%s", log)
 	}
 	start(t, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	in.Wait(t, 1)
+	in.Await(t, defaultTiming.Claim, 1)
 }

@@ -104,7 +104,13 @@ func (in *Inbox) Serve(t testing.TB) *Inbox {
 // Wait waits until n mails have arrived, and returns them.
 func (in *Inbox) Wait(t testing.TB, n int) []Received {
 	t.Helper()
-	deadline := time.After(testrun.Patience())
+	return in.Await(t, 0, n)
+}
+
+// Await is Wait for mails that the sender delays by design. The test's patience begins after that time.
+func (in *Inbox) Await(t testing.TB, takes time.Duration, n int) []Received {
+	t.Helper()
+	deadline := time.After(takes + testrun.Patience())
 	for {
 		if got := in.All(); len(got) >= n {
 			return got
