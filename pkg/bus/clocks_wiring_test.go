@@ -2,6 +2,7 @@ package bus_test
 
 import (
 	"encoding/json"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -21,5 +22,7 @@ func TestMemberComparesItsClock(t *testing.T) {
 		_ = msg.Respond(report)
 	})
 	must(t, err)
+	// A member waits only for the answers of those that it is connected to. So n1 has a server, but the test answers in its place.
+	lone(t, "n1", b.ClusterAddr(), nil, io.Discard).Conn().Close()
 	eventually(t, "the clock is named", func() bool { return strings.Contains(log.String(), "behind n1, so silences") })
 }
