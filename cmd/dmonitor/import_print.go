@@ -13,6 +13,7 @@ func printImport(w io.Writer, r imports.Result, dir string) {
 	printNotes(w, "Not converted", r.Todo)
 	printNotes(w, "Switched off there, so not converted", r.Off)
 	printNotes(w, "Converted, but different", r.Look)
+	printImportLines(w, "May notify more than before", r.Louder)
 	if len(r.Programs) > 0 {
 		fmt.Fprintln(w, "Plugins that every node needs:")
 		var rows [][]string
@@ -22,13 +23,7 @@ func printImport(w io.Writer, r imports.Result, dir string) {
 		columns(w, rows)
 		fmt.Fprintln(w)
 	}
-	if len(r.Rest) > 0 {
-		fmt.Fprintln(w, "Also in the file:")
-		for _, text := range r.Rest {
-			fmt.Fprintln(w, "  "+text)
-		}
-		fmt.Fprintln(w)
-	}
+	printImportLines(w, "Also in the file", r.Rest)
 	fmt.Fprintf(w, "%d of %s converted", r.Converted, events.Count(r.Total, "check"))
 	switch n := len(r.Todo); {
 	case n == 1:
@@ -41,6 +36,18 @@ func printImport(w io.Writer, r imports.Result, dir string) {
 		fmt.Fprintf(w, "%s: %s on %s, %s\nNext: dmonitor validate %s\n", dir, events.Count(r.Checks, "check"), events.Count(r.Hosts, "host"),
 			events.Count(r.Recipients, "recipient"), dir)
 	}
+}
+
+// printImportLines prints lines under a title, if there are any.
+func printImportLines(w io.Writer, title string, lines []string) {
+	if len(lines) == 0 {
+		return
+	}
+	fmt.Fprintln(w, title+":")
+	for _, text := range lines {
+		fmt.Fprintln(w, "  "+text)
+	}
+	fmt.Fprintln(w)
 }
 
 // printNotes prints notes under a title. Those with the same text are together.

@@ -12,6 +12,7 @@
 //   - Every check of the input is converted, or it is in Result.Todo or Result.Off with the reason. Everything else of the input is counted
 //     in Result.Rest.
 //   - Every key of a converted check or recipient is used, or known to mean nothing, or named in Result.Look (unused.go).
+//   - Where the other tool waited or stayed quiet, the files say the same, or a note names the remedy (retries.go, louder.go).
 //   - An included plugin only takes the place of another one if all options of the command are known to mean the same.
 //   - The files are valid together. A check that dmonitor would refuse is in Result.Todo (valid.go).
 //   - Input beyond the limits of its parser is an error.

@@ -34,6 +34,7 @@ type draft struct {
 	periods    map[string]*period // by name
 	used       map[string]bool    // what the files of recipients say about hours
 	beats      map[string]bool    // hashes of the ids of heartbeat checks
+	noises     []noise            // that all checks have
 	secrets    secrets
 	result     Result
 }
@@ -77,6 +78,7 @@ type check struct {
 	address     bool     // the plugin gets the host's address besides its arguments
 	differences []string // notes, in case that it is converted
 	caveats     []string // what differs only for some answers; one line of the notes lists all checks with each
+	noises      []noise  // how it may notify more than before
 	stored      []string // the placeholders for what the steps of a suite have stored so far
 	beside      []*check // what the other tool does in the same check, and dmonitor in one of its own
 	extra       bool     // it is one of those
@@ -230,6 +232,7 @@ func (d *draft) finish() Result {
 	d.write()
 	d.leftPeriods()
 	r := &d.result
+	r.Louder = d.louderNotes()
 	kinds := slices.SortedFunc(maps.Keys(d.rest), func(a, b leftover) int {
 		return cmp.Or(strings.Compare(a.kind, b.kind), strings.Compare(a.why, b.why))
 	})

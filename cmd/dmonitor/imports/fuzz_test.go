@@ -41,6 +41,9 @@ func FuzzImport(f *testing.F) {
 	for _, c := range keeps {
 		f.Add(c.tool, []byte(c.text))
 	}
+	for _, c := range retries {
+		f.Add(c.tool, []byte(c.text))
+	}
 	for tool, s := range samples {
 		f.Add(tool, []byte(strings.NewReplacer("§", "", "¶", "").Replace(s.text)))
 	}

@@ -190,8 +190,15 @@ func (g *gatus) provider(kind, name string, settings ...*tree) []string {
 	return g.channel(gatusChannels(), kind, name, where, title, settings...)
 }
 
-// alertKeys need no note. The first becomes the key for, and dmonitor always says at once when an outage has ended.
+// alertKeys are read of each default-alert that an endpoint uses. Of the others they mean nothing.
 var alertKeys = []string{"failure-threshold", "success-threshold", "send-on-resolved"}
+
+func alertIsOff(alert, defaults *tree) bool {
+	if alert.str("enabled") == "" {
+		return defaults.get("enabled").isFalse()
+	}
+	return alert.get("enabled").isFalse()
+}
 
 // alerts adds the recipients of an endpoint.
 func (g *gatus) alerts(c *check, e *tree, group string) {
@@ -199,12 +206,11 @@ func (g *gatus) alerts(c *check, e *tree, group string) {
 		kind := a.str("type")
 		settings := []*tree{g.alerting.peek(kind)}
 		defaults := settings[0].peek("default-alert")
-		if a.get("enabled").isFalse() || a.str("enabled") == "" && defaults.get("enabled").isFalse() {
+		if alertIsOff(a, defaults) {
 			a.skip()
 			continue
 		}
 		c.muted = false
-		a.ignore(alertKeys...)
 		overrides := settings[0].peek("overrides").kids
 		if i := slices.IndexFunc(overrides, func(t *tree) bool { return t.str("group") == group }); i >= 0 {
 			settings = slices.Insert(settings, 0, overrides[i])
@@ -217,7 +223,12 @@ func (g *gatus) alerts(c *check, e *tree, group string) {
 		if !known {
 			g.todo(g.file, "alerting."+kind, "endpoints have alerts of this type, but it has no settings, so nobody gets them")
 		}
-		triggered := g.untilTriggered(c, e, a, defaults)
+		inherited := defaults
+		if isStep := e != c.source; isStep { // Gatus gives the steps of a suite no default-alert.
+			inherited = &tree{}
+		}
+		g.noteResolving(c, a, inherited)
+		triggered := g.untilTriggered(c, a, inherited)
 		c.triggered = append(c.triggered, triggered)
 		for _, address := range to {
 			c.notify(address, notified{after: triggered})
@@ -225,6 +236,6 @@ func (g *gatus) alerts(c *check, e *tree, group string) {
 		if text := firstOf([]*tree{a, defaults}, "description"); !strings.Contains(c.note, text) {
 			c.note = strings.TrimSpace(c.note + "\n" + text)
 		}
-		c.remindEvery(cmp.Or(c.duration(a.get("minimum-reminder-interval")), c.duration(defaults.get("minimum-reminder-interval"))))
+		c.remindEvery(cmp.Or(c.duration(a.get("minimum-reminder-interval")), c.duration(inherited.get("minimum-reminder-interval")), never))
 	}
 }

@@ -303,6 +303,10 @@ func (g *gatus) wants(c *check, r *request, conditions []condition) (problem str
 		}
 	}
 	r.statuses = bad.String()
+	readsBody := slices.ContainsFunc(conditions, func(k condition) bool { return k.subject == "BODY" })
+	if !readsBody && !strings.EqualFold(r.method, "HEAD") {
+		c.louder(noiseBody)
+	}
 	return ""
 }
 

@@ -130,6 +130,9 @@ func notes(r Result, err error) []byte {
 	for _, p := range r.Programs {
 		fmt.Fprintf(&b, "program %s %d %s\n", p.Name, p.Checks, p.Path)
 	}
+	for _, s := range r.Louder {
+		fmt.Fprintf(&b, "louder %s\n", s)
+	}
 	for _, s := range r.Rest {
 		fmt.Fprintf(&b, "rest %s\n", s)
 	}

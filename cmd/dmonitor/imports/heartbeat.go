@@ -90,21 +90,35 @@ func (g *gatus) external(e *tree) {
 		g.off(c, "switched off in Gatus")
 		return
 	}
-	period, failures := c.duration(e.get("heartbeat", "interval")), 0
+	period := c.duration(e.get("heartbeat", "interval"))
+	failures := g.fewestFailures(c, e)
+	missed := retrying(failures-1, period) // Each interval without a result is one failure.
 	if period == 0 {
 		period = beat.MaxPeriod
 		c.differs("Gatus didn't expect it at any time, so only failures count; write in expect how often its job runs")
 	}
-	for _, a := range e.get("alerts").items() {
-		n, _ := strconv.Atoi(cmp.Or(a.str("failure-threshold"), g.alerting.peek(a.str("type")).peek("default-alert").str("failure-threshold")))
-		failures = min(cmp.Or(failures, n), max(n, 1))
-	}
-	expected := expectation{expect: every(period), grace: min(period, time.Minute), failures: failures, id: e.str("token"), moves: true}
+	expected := expectation{expect: every(period), grace: max(missed, min(period, time.Minute)), failures: failures, id: e.str("token"), moves: true}
 	if problem := g.heartbeat(c, e.str("name"), expected); problem != "" {
 		g.fail(c, "%s", problem)
 		return
 	}
 	g.finishEndpoint(c, e)
+}
+
+// fewestFailures returns the threshold of an external endpoint's earliest alert; 0 if it has none.
+func (g *gatus) fewestFailures(c *check, e *tree) (fewest int) {
+	for _, a := range e.get("alerts").items() {
+		defaults := g.alerting.peek(a.str("type")).peek("default-alert")
+		if alertIsOff(a, defaults) {
+			continue
+		}
+		threshold := failureThreshold(a, defaults)
+		if fewest != 0 && fewest != threshold {
+			c.differs(`its alerts had different thresholds; the lowest counts, so give the later recipients "after" in alert.d`)
+		}
+		fewest = min(cmp.Or(fewest, threshold), threshold)
+	}
+	return fewest
 }
 
 // Healthchecks converts the list of checks that its API returns for /api/v3/checks/.
@@ -117,6 +131,7 @@ func Healthchecks(o Options, file string, data []byte) (Result, error) {
 		return Result{}, inputError(file, 0, "no \"checks\"; want the answer of Healthchecks to /api/v3/checks/")
 	}
 	d := newDraft(o, "Healthchecks", file)
+	d.noises = []noise{noiseReminders}
 	for _, t := range all.get("checks").items() {
 		d.healthcheck(t)
 	}
@@ -165,7 +180,8 @@ func (d *draft) healthcheck(t *tree) {
 	for tag := range strings.FieldsSeq(t.str("tags")) {
 		d.list("tags, which are not converted", tag)
 	}
-	if t.str("channels") != "" {
+	c.muted = t.str("channels") == ""
+	if !c.muted {
 		d.todo(d.file, "integrations", "the file has only their ids; create a file in alert.d for each person and channel")
 	}
 	t.ignore(strings.Fields(`n_pings started last_ping next_ping last_duration manual_resume badge_url update_url pause_url resume_url unique_key`)...)

@@ -27,6 +27,7 @@ func Icinga(o Options, file string, data []byte) (Result, error) {
 		about: map[string][]*item{}, commands: map[*item]bool{},
 	}
 	n.people = true
+	n.noises = []noise{noiseRuntime}
 	for _, x := range all {
 		if n.items[x.kind] == nil {
 			n.items[x.kind] = map[string]*item{}
@@ -224,6 +225,11 @@ func (n *icinga) convert(c *check, m *macros) {
 	n.commands[m.command], c.source = true, nil
 	if x.kind == "Host" {
 		c.beAlive()
+	} else if m.host.str("check_command") != "dummy" {
+		c.louder(noiseHostDown)
+	}
+	if x.str("enable_flapping") == "true" {
+		c.louder(noiseFlapping)
 	}
 	if options := m.undecidedOptions(); len(options) > 0 {
 		c.differs("a function decides whether its command has %s; compare args with what Icinga runs", strings.Join(options, ", "))
@@ -279,14 +285,14 @@ func icingaStates(x *item) states {
 	if !has("types", "Problem", "32") { // Older versions write numbers.
 		return states{}
 	}
-	return states{outages: has("states", "Critical", "Down", "4", "32"), warnings: has("states", "Warning", "2")}
+	return states{outages: has("states", "Critical", "Down", "4", "32"), warnings: has("states", "Warning", "2"), recoveries: has("types", "Recovery", "64")}
 }
 
 // isNeverSent reports whether the period or the filters of a notification leave no problem to notify of.
 func (n *icinga) isNeverSent(x *item) bool {
 	hours := n.hoursIn(x.str("period"))
 	atNoTime := hours != nil && hours.never
-	return atNoTime || icingaStates(x) == states{}
+	return atNoTime || icingaStates(x).silent()
 }
 
 // notification adds the users of a notification by mail.
@@ -297,6 +303,9 @@ func (n *icinga) notification(c *check, x *item, isHost bool) {
 		if len(n.groups[g]) == 0 {
 			n.todo(n.file, "UserGroup "+g, "notifications name it, but the file lists no users in it; if a rule assigns them, create alert.d/ADDRESS for each")
 		}
+	}
+	if x.str("times", "end") != "" {
+		c.louder(noiseEscalation)
 	}
 	m := n.mailing(x)
 	for _, name := range users {

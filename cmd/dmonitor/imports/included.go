@@ -129,6 +129,10 @@ func (d *draft) useIncluded(c *check, s standard, args []string) bool {
 	if m.unverified {
 		d.left("check", "with --insecure, since "+d.tool+" didn't verify the certificate; remove that from args if you can")
 	}
+	verifiesPage := m.plugin == "https" && !m.unverified
+	if verifiesPage && !m.has("C") {
+		c.louder(noiseCertificate)
+	}
 	m.moveLogin()
 	if d.useWebCheck(c, m) {
 		return true
@@ -162,6 +166,10 @@ var statusLine = pattern.Lazy(`^\s*(?:HTTP/1\.[01] )?([1-5][0-9][0-9])(?: [A-Za-
 
 func (c *command) web() bool {
 	c.ignore("sni", "N", "E", "L")
+	needsPage := slices.ContainsFunc([]string{"s", "r", "R", "m"}, c.has)
+	if c.has("N") && !needsPage {
+		c.args = append(c.args, "-N")
+	}
 	for i := 1; i < len(c.args); i++ {
 		if c.args[i-1] == "-r" || c.args[i-1] == "-R" { // In Go, the ends of a word are \b.
 			c.args[i] = strings.NewReplacer(`\\`, `\\`, `\<`, `\b`, `\>`, `\b`).Replace(c.args[i])

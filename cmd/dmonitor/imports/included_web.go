@@ -31,6 +31,9 @@ func (d *draft) useWebCheck(c *check, m *command) bool {
 		return false
 	}
 	c.plugin = m.plugin
+	if m.has("N") {
+		c.louder(noiseBody)
+	}
 	return d.webCheck(c, u, []request{r}) == nil
 }
 
@@ -42,7 +45,7 @@ func (c *command) request() (r request, ok bool) {
 		switch name := c.args[i]; {
 		case name == "-4" || name == "-6":
 			r.family = name[1:]
-		case name == "-l" || name == "--invert-regex" || name == "--insecure":
+		case slices.Contains([]string{"-l", "-N", "--invert-regex", "--insecure"}, name):
 		case i+1 == len(c.args):
 			return r, false
 		case name == "-p":

@@ -121,6 +121,7 @@ func KumaBackup(o Options, file string, data []byte) (Result, error) {
 		return Result{}, inputError(file, 0, "no \"monitorList\"; is it a backup of Uptime Kuma?")
 	}
 	k := newKuma(o, file)
+	k.noises = []noise{noiseMaintenance}
 	monitors, notifications, proxies := backup.get("monitorList").items(), backup.get("notificationList").items(), backup.get("proxyList").items()
 	backup.ignore("version")
 	for _, t := range backup.kids {
@@ -221,7 +222,7 @@ func (k *kuma) monitor(m *tree) {
 	if c.timeout == 0 && isKumaWeb(m) {
 		c.timeout = c.interval * 8 / 10 // as Kuma does
 	}
-	c.remind = c.seconds(m.get("resend_interval"), cmp.Or(c.interval, defaultInterval))
+	m.ignore("resend_interval") // It is read if the monitor has notifications.
 	switch {
 	case m.str("type") == "group":
 		k.left("group", "its monitors are converted, and notify its recipients")
@@ -244,6 +245,10 @@ func (k *kuma) monitor(m *tree) {
 	for _, t := range chain {
 		for _, id := range k.notified[t.str("id")] {
 			c.muted = false
+			c.remindEvery(k.resending(c, t))
+			if isGroup := t != m; isGroup && t.get("maxretries").number() > 0 {
+				c.louder(noiseGroupRetries)
+			}
 			to, known := k.people[id]
 			if !known {
 				c.differs("its notification with the number %s is not in the file", id)
@@ -258,6 +263,12 @@ func (k *kuma) monitor(m *tree) {
 	}
 	m.ignore("expiry_notification")
 	k.add(c)
+}
+
+// resending returns the time between the reminders of a monitor or a group.
+func (*kuma) resending(c *check, m *tree) time.Duration {
+	interval := cmp.Or(c.seconds(m.get("interval"), time.Second), defaultInterval)
+	return cmp.Or(c.seconds(m.get("resend_interval"), interval), never)
 }
 
 // seconds returns a number of seconds, or of another unit; 0 if there is none. One that can't be read becomes a note.

@@ -56,6 +56,9 @@ func (c *check) absorb(o *check) {
 		c.remindEvery(o.remind)
 	}
 	c.waitWith(o)
+	if !o.muted {
+		c.louder(o.noises...)
+	}
 	c.muted = c.muted && o.muted
 	for address, n := range o.to {
 		c.notify(address, n)
@@ -67,6 +70,10 @@ func (c *check) absorb(o *check) {
 
 // remindEvery sets the time between reminders, unless somebody else wants them more often.
 func (c *check) remindEvery(d time.Duration) {
+	bothSet := c.remind != 0 && d != 0
+	if bothSet && c.remind != d {
+		c.louder(noiseShortest)
+	}
 	if c.remind == 0 || d > 0 && (c.remind == never || d < c.remind) {
 		c.remind = d
 	}

@@ -33,6 +33,7 @@ func Nagios(o Options, file string, data []byte) (Result, error) {
 		groups: map[string][]string{}, nested: map[string][]string{}, mail: map[string][]string{}, escalations: map[string][]*tree{},
 	}
 	n.people = true
+	n.noises = []noise{noiseRuntime}
 	for _, x := range all {
 		n.learn(x)
 	}
@@ -230,6 +231,11 @@ func (n *nagios) convert(c *check, host, x *tree) {
 	}
 	if x == host {
 		c.beAlive()
+	} else if host.str("check_command") != "" {
+		c.louder(noiseHostDown)
+	}
+	if x.str("flap_detection_enabled") == "1" {
+		c.louder(noiseFlapping)
 	}
 	n.notify(c, x)
 	n.add(c)

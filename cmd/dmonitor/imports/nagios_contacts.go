@@ -20,24 +20,38 @@ var (
 )
 
 // states are those of which somebody is notified.
-type states struct{ outages, warnings bool }
+type states struct{ outages, warnings, recoveries bool }
 
-func (s states) and(o states) states { return states{s.outages && o.outages, s.warnings && o.warnings} }
+func (s states) and(o states) states {
+	return states{outages: s.outages && o.outages, warnings: s.warnings && o.warnings, recoveries: s.recoveries && o.recoveries}
+}
+
+// silent reports whether no problem is among the states.
+func (s states) silent() bool { return !s.outages && !s.warnings }
 
 // nagiosStates reads options such as w,c,r. Without any, people are notified of everything.
 func nagiosStates(options string) states {
 	has := func(letter string) bool {
 		return options == "" || slices.Contains(list(options), letter) || slices.Contains(list(options), "a")
 	}
-	return states{outages: has("c") || has("d"), warnings: has("w")}
+	return states{outages: has("c") || has("d"), warnings: has("w"), recoveries: has("r")}
 }
 
 // notifyOf adds a recipient if it is notified of any state. Hosts have no warnings.
 func (c *check) notifyOf(address string, s states, isHost bool, n notified) {
 	s.warnings = s.warnings && !isHost
-	if s.outages || s.warnings {
-		n.warnings, n.noWarnings, n.onlyWarnings = s.warnings, !s.warnings && !isHost, !s.outages
-		c.notify(address, n)
+	if s.silent() {
+		return
+	}
+	n.warnings = s.warnings
+	n.noWarnings = !s.warnings && !isHost
+	n.onlyWarnings = !s.outages
+	c.notify(address, n)
+	if !s.recoveries {
+		c.louder(noiseRecovery)
+	}
+	if s.warnings && c.wait+n.after > 0 {
+		c.louder(noiseWarnsAtOnce)
 	}
 }
 
@@ -49,7 +63,7 @@ func (n *nagios) notify(c *check, x *tree) {
 	}
 	wanted, hours := nagiosStates(x.str("notification_options")), n.hoursIn(x.str("notification_period"))
 	atNoTime := hours != nil && hours.never
-	c.muted = atNoTime || wanted == states{}
+	c.muted = atNoTime || wanted.silent()
 	delay, again := c.seconds(x.get("first_notification_delay"), n.unit()), c.seconds(x.get("notification_interval"), n.unit())
 	// Some versions count the delay from the first failure, others from the last attempt. The earlier time is the safe one.
 	delay = max(delay-c.wait, 0)
@@ -62,6 +76,7 @@ func (n *nagios) notify(c *check, x *tree) {
 		if first > 1 && again == 0 { // There never is a second notification.
 			continue
 		}
+		c.louder(noiseEscalation) // It takes the place of the check's own contacts and interval.
 		after := delay + time.Duration(max(first, 1)-1)*min(again, 24*time.Hour)
 		n.notifyContacts(c, x.key, e, wanted.and(nagiosStates(e.str("escalation_options"))),
 			notified{hours: both(hours, n.hoursIn(e.str("escalation_period"))), after: after})
@@ -87,7 +102,7 @@ func (n *nagios) notifyContacts(c *check, kind string, x *tree, wanted states, h
 			continue
 		}
 		s := wanted.and(nagiosStates(contact.str(kind + "_notification_options")))
-		if contact.str(kind+"_notifications_enabled") == "0" || s == (states{}) {
+		if contact.str(kind+"_notifications_enabled") == "0" || s.silent() {
 			continue
 		}
 		to := how

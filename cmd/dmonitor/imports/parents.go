@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -35,8 +36,29 @@ func (d *draft) connect() (children map[*host][]*host) {
 			h.parents = append(h.parents, p.id)
 			children[p] = append(children[p], h)
 		}
+		h.noteUncovered(parents[h])
 	}
 	return children
+}
+
+// noteUncovered finds the checks of a host that its parents can't suppress, because a recipient isn't notified of any parent.
+func (h *host) noteUncovered(parents []*host) {
+	if len(parents) == 0 {
+		return
+	}
+	ofParents := map[string]notified{}
+	for _, p := range parents {
+		for _, c := range p.standIns() {
+			maps.Copy(ofParents, c.to)
+		}
+	}
+	for _, c := range h.checks {
+		for address := range c.to {
+			if _, hears := ofParents[address]; !hears {
+				c.louder(noiseUnreachable)
+			}
+		}
+	}
 }
 
 // hurryParents lets no parent wait longer than a check behind it. Otherwise it would suppress nothing: when a router dies, each service

@@ -17,6 +17,7 @@ type prometheus struct {
 	beside  fs.FS
 	modules map[string]*tree // of blackbox_exporter; nil if there is no file with them
 	global  *tree
+	alerts  []probeAlert
 }
 
 // job is one of scrape_configs.
@@ -30,7 +31,7 @@ type job struct {
 }
 
 // Prometheus converts the targets of blackbox_exporter in prometheus.yml. Beside is the folder in which that file is: it may have the
-// lists of targets. The modules are in one of Options.More.
+// lists of targets, and the rules. The modules are in one of Options.More.
 func Prometheus(o Options, file string, data []byte, beside fs.FS) (Result, error) {
 	docs, err := parseYAML(file, readText(data))
 	if err != nil {
@@ -48,15 +49,14 @@ func Prometheus(o Options, file string, data []byte, beside fs.FS) (Result, erro
 	if err := p.readModules(); err != nil {
 		return Result{}, err
 	}
+	p.noises = []noise{noiseAlertmanager}
+	p.readAlerts(all.get("rule_files"))
 	p.jobs(all.get("scrape_configs"))
 	for _, pattern := range all.get("scrape_config_files").texts() {
 		for _, more := range p.read(pattern, p.at(all.get("scrape_config_files")), "scrape_config_files") {
 			p.jobs(more.get("scrape_configs"))
 			p.reportUnused(more, p.at(more), "scrape_config_files")
 		}
-	}
-	for _, name := range all.get("rule_files").texts() {
-		p.list("rules, which are not converted (a check is down if its probe fails; add limits for times and certificates)", name)
 	}
 	p.global.ignore("scrape_interval", "scrape_timeout")
 	p.listUnused(p.global, "settings about Prometheus itself")
@@ -249,6 +249,8 @@ func (p *prometheus) target(j *job, t *tree, labels map[string]string) {
 		return
 	}
 	c.name = shownURL(target)
+	labels["instance"] = cmp.Or(labels["instance"], labels["__address__"])
+	c.wait = p.untilFiring(c, labels)
 	c.interval = c.duration(&tree{key: "scrape_interval", text: labels["__scrape_interval__"]})
 	c.timeout = c.duration(&tree{key: "scrape_timeout", text: labels["__scrape_timeout__"]})
 	for _, name := range slices.Sorted(maps.Keys(labels)) {

@@ -102,7 +102,12 @@ func (d *draft) reportLacking(c *check) {
 // alert.d by hand, and expect them to count for every check.
 func (d *draft) muteChecks() {
 	anybody := slices.ContainsFunc(d.checks, func(c *check) bool { return len(c.to) > 0 })
+	someNotified := slices.ContainsFunc(d.checks, func(c *check) bool { return !c.muted })
+	peopleAreMissing := someNotified && !anybody
 	for _, c := range d.checks {
+		if c.muted && peopleAreMissing {
+			d.addDifference(c.where, c.name, `%s notified nobody of it; to keep that when you create files in alert.d, write "recipients: none"`, d.tool)
+		}
 		c.muted = c.muted && anybody && len(c.to) == 0
 	}
 }

@@ -36,6 +36,8 @@ type Result struct {
 	Off        []Note    `json:"off"`        // checks that were switched off
 	Programs   []Program `json:"programs"`   // plugins that are not included
 	Rest       []string  `json:"rest"`       // what else was in the input, and why it isn't needed
+
+	Louder []string `json:"louder,omitempty"` // how dmonitor may notify more than the other tool, and what helps
 }
 
 // File is one file of the configuration folder.

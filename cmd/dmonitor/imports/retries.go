@@ -15,9 +15,18 @@ import (
 
 // What the tools do if their files don't say.
 const (
-	gatusThreshold = 3
-	icingaAttempts = 3
-	icingaRetry    = time.Minute
+	gatusThreshold  = 3
+	gatusSuccesses  = 2
+	upptimeAttempts = 3
+	icingaAttempts  = 3
+	icingaRetry     = time.Minute
+)
+
+// How long the tools try again that have no setting for it.
+const (
+	robotRetrying   = 30 * time.Second
+	upptimeRetrying = 12 * time.Second // three tests, with pauses of 2 s and 10 s
+	upptimeTests    = 3
 )
 
 // longestRetrying is far above events.MaxFor, and keeps sums of such times from overflowing.
@@ -71,18 +80,48 @@ func (*kuma) untilDown(c *check, m *tree) time.Duration {
 }
 
 // untilTriggered returns how long Gatus sees failures before it sends an alert. A heartbeat check counts failures instead.
-func (*gatus) untilTriggered(c *check, endpoint, alert, defaults *tree) time.Duration {
+func (*gatus) untilTriggered(c *check, alert, defaults *tree) time.Duration {
 	if c.heartbeat {
 		return 0
 	}
-	if isStep := endpoint != c.source; isStep { // Gatus gives the steps of a suite no default-alert.
-		defaults = &tree{}
-	}
+	return retrying(failureThreshold(alert, defaults)-1, cmp.Or(c.interval, defaultInterval))
+}
+
+// failureThreshold returns after how many failures in a row Gatus sends an alert.
+func failureThreshold(alert, defaults *tree) int {
 	threshold := cmp.Or(alert.get("failure-threshold").number(), defaults.get("failure-threshold").number())
 	if threshold <= 0 {
-		threshold = gatusThreshold
+		return gatusThreshold
 	}
-	return retrying(threshold-1, cmp.Or(c.interval, defaultInterval))
+	return threshold
+}
+
+// noteResolving notes how the end of an alert was quieter in Gatus.
+func (*gatus) noteResolving(c *check, alert, defaults *tree) {
+	successes := cmp.Or(alert.get("success-threshold").number(), defaults.get("success-threshold").number(), gatusSuccesses)
+	if successes != 1 {
+		c.louder(noiseSuccesses)
+	}
+	resolved := &tree{text: firstOf([]*tree{alert, defaults}, "send-on-resolved")}
+	if !resolved.true() {
+		c.louder(noiseRecovery)
+	}
+}
+
+// untilDown returns how long Upptime pauses between its attempts. Within each test, it repeats a request or a connection that gets no
+// answer, after 1 s, 2 s, 4 s and so on. Only the default number of those counts, because a longer for would also delay a wrong status.
+func (*upptime) untilDown(c *check, s *tree) time.Duration {
+	attempts := upptimeAttempts
+	if s.has("maxRetries") {
+		attempts = min(max(s.get("maxRetries").number(), 1), upptimeAttempts)
+	}
+	triesOnce := s.str("type") == "globalping" || slices.Contains([]string{"ws", "ssl"}, s.str("check"))
+	if triesOnce {
+		return upptimeRetrying
+	}
+	c.louder(noiseNoAnswer)
+	pauses := time.Second<<(attempts-1) - time.Second
+	return upptimeRetrying + upptimeTests*pauses
 }
 
 // waitForFirst makes a check wait as long as its first alert took. The delays of its recipients, which counted from the first failure,
@@ -103,7 +142,8 @@ func (c *check) waitWith(o *check) {
 	switch {
 	case c.muted && !o.muted:
 		c.wait = o.wait
-	case c.muted == o.muted:
+	case c.muted == o.muted && c.wait != o.wait:
+		c.louder(noiseShortest)
 		c.wait = min(c.wait, o.wait)
 	}
 }

@@ -34,10 +34,10 @@ const hostRetries = "notification_interval 30\nmax_check_attempts 10\nretry_inte
 // retries are inputs with what their notes and files have to have. A text that begins with ! must not be there.
 var retries = map[string]kept{
 	"the first attempt takes no time": {"nagios", nagiosSSH("max_check_attempts 4", "retry_interval 2.000000"), []string{"for: 6m\n", "!look"}},
-	"one attempt":                     {"nagios", nagiosSSH("max_check_attempts 1", "retry_interval 2"), []string{"!for"}},
+	"one attempt":                     {"nagios", nagiosSSH("max_check_attempts 1", "retry_interval 2"), []string{"!for:"}},
 	"the old name":                    {"nagios", nagiosSSH("max_check_attempts 2", "retry_check_interval 0.5"), []string{"for: 30s\n", "!look"}},
 	"no retry_interval":               {"nagios", nagiosSSH("max_check_attempts 3"), []string{"for: 2m\n"}},
-	"retries at once":                 {"nagios", nagiosSSH("max_check_attempts 3", "retry_interval 0"), []string{"!for"}},
+	"retries at once":                 {"nagios", nagiosSSH("max_check_attempts 3", "retry_interval 0"), []string{"!for:"}},
 	"an hour is kept":                 {"nagios", nagiosSSH("max_check_attempts 5", "retry_interval 15"), []string{"for: 1h\n", "!look"}},
 	"more is cut":                     {"nagios", nagiosSSH("max_check_attempts 6", "retry_interval 15"), []string{"for: 1h\n", "cam/SSH: Nagios tried again for 1h15m"}},
 	"huge numbers":                    {"nagios", nagiosSSH("max_check_attempts 2000000000", "retry_interval 9999999"), []string{"for: 1h\n"}},
@@ -45,7 +45,7 @@ var retries = map[string]kept{
 	"a delay counts from the first attempt": {
 		"nagios", nagiosSSH("max_check_attempts 3", "contacts bob", "first_notification_delay 5"), []string{"for: 2m\n", "bob@example.com\n", "after: 3m\n"},
 	},
-	"a delay that is over by the last attempt": {"nagios", nagiosSSH("max_check_attempts 3", "contacts bob", "first_notification_delay 1"), []string{"for: 2m\n", "!after"}},
+	"a delay that is over by the last attempt": {"nagios", nagiosSSH("max_check_attempts 3", "contacts bob", "first_notification_delay 1"), []string{"for: 2m\n", "!after:"}},
 	"nobody was notified":                      {"nagios", nagiosSSH("max_check_attempts 3", "notifications_enabled 0"), []string{"recipients: none", "!for:"}},
 	"merged checks have the shorter time": {
 		"nagios", strings.Replace(nagiosPing("contacts ann", "max_check_attempts 3"), "notification_interval 30", hostRetries, 1), []string{"1 checks on", "for: 2m\n"},
@@ -59,12 +59,12 @@ var retries = map[string]kept{
 
 	"Icinga counts seconds": {"icinga", icingaHost("  * max_check_attempts = 5", "  * retry_interval = 30"), []string{"for: 2m\n"}},
 	"Icinga's defaults":     {"icinga", icingaHost(), []string{"for: 2m\n"}},
-	"Icinga at once":        {"icinga", icingaHost("  * max_check_attempts = 1"), []string{"!for"}},
+	"Icinga at once":        {"icinga", icingaHost("  * max_check_attempts = 1"), []string{"!for:"}},
 
-	"Gatus' defaults":   {"gatus", gatusAlerts("", "alerts: [{type: email}]"), []string{"for: 2m\n", "!after"}},
+	"Gatus' defaults":   {"gatus", gatusAlerts("", "alerts: [{type: email}]"), []string{"for: 2m\n", "!after:"}},
 	"its interval":      {"gatus", gatusAlerts("", "interval: 5m, alerts: [{type: email}]"), []string{"for: 10m\n"}},
 	"the default-alert": {"gatus", gatusAlerts("failure-threshold: 5", "alerts: [{type: email}]"), []string{"for: 4m\n"}},
-	"its own threshold": {"gatus", gatusAlerts("failure-threshold: 5", "alerts: [{type: email, failure-threshold: 1}]"), []string{"!for"}},
+	"its own threshold": {"gatus", gatusAlerts("failure-threshold: 5", "alerts: [{type: email, failure-threshold: 1}]"), []string{"!for:"}},
 	"no alerts":         {"gatus", gatusAlerts("failure-threshold: 5", "interval: 1m"), []string{"!for:"}},
 	"a later alert": {
 		"gatus", gatusAlerts("", "alerts: [{type: email, failure-threshold: 10}, {type: slack, failure-threshold: 2}]"),
@@ -73,12 +73,12 @@ var retries = map[string]kept{
 	"an alert that is off": {"gatus", gatusAlerts("", "alerts: [{type: email}, {type: slack, enabled: false, failure-threshold: 1}]"), []string{"for: 2m\n"}},
 	"a suite has its own interval, and no default-alert": {
 		"gatus", gatusAlerts("failure-threshold: 5", "enabled: false") + "suites: [{name: s, endpoints: [{name: a, url: 'https://a.test', alerts: [{type: email}]}]}]",
-		[]string{"for: 20m\n", "!after"},
+		[]string{"for: 20m\n", "!after:"},
 	},
 	"an external endpoint": {
 		"gatus", gatusAlerts("failure-threshold: 5", "enabled: false") +
 			"external-endpoints: [{name: e, token: 0123456789abcdef0123, heartbeat: {interval: 1h}, alerts: [{type: email}]}]",
-		[]string{"failures: 5", "!for:", "!after"},
+		[]string{"failures: 5", "!for:", "!after:"},
 	},
 
 	"Kuma's retries":       {"kuma", kumaPing(`"maxretries": 2, "retryInterval": 20`), []string{"for: 40s\n"}},
@@ -91,6 +91,32 @@ var retries = map[string]kept{
 		"kuma", strings.Replace(kumaAsks("ok", "==", "1"), `"type"`, `"maxretries": 2, "retryOnlyOnStatusCodeFailure": true, "type"`, 1),
 		[]string{"!for:", "only after a wrong status"},
 	},
+
+	"a job may miss intervals":  {"gatus", gatusJob("{type: email}"), []string{"grace: 2h\nfailures: 3\n"}},
+	"a job's alert that is off": {"gatus", gatusJob("{type: email}, {type: slack, enabled: false, failure-threshold: 1}"), []string{"failures: 3\n"}},
+	"a job's earliest alert":    {"gatus", gatusJob("{type: slack, failure-threshold: 1}, {type: email}"), []string{"grace: 1m\n", "different thresholds"}},
+	"Gatus sent no reminders":   {"gatus", gatusAlerts("", "alerts: [{type: email}]"), []string{"remind: off\n"}},
+	"Kuma sent no reminders":    {"kuma", kumaGroup(`"resendInterval": 0`), []string{"remind: off\n"}},
+	"a group's reminders":       {"kuma", kumaGroup(`"resendInterval": 5`), []string{"remind: 10m\n"}},
+	"Nagios read no page":       {"nagios", nagiosRuns("check_http -H a.test --no-body"), []string{"-N]"}},
+	"a job without integrations": {
+		"healthchecks", healthcheck(`"timeout": 60, "channels": "1"}, {"name": "b", "uuid": "b", "timeout": 60, "channels": ""`),
+		[]string{" b: Healthchecks notified nobody", "!backup: Healthchecks notified nobody"},
+	},
+
+	"UptimeRobot confirms":      {"uptimerobot", "Type,URL\nPing,a.test\n", []string{"for: 30s\n"}},
+	"Upptime's defaults":        {"upptime", upptimeWith(""), []string{"for: 21s\n"}},
+	"one attempt in each test":  {"upptime", upptimeWith("maxRetries: 1"), []string{"for: 12s\n"}},
+	"many attempts hide no 503": {"upptime", upptimeWith("maxRetries: 99"), []string{"for: 21s\n"}},
+
+	"a rule's for":             {"prometheus", alerted(downFor(`{env="prod",instance="a.test"}`, "5m")), []string{"for: 5m\n", "!look", "!todo"}},
+	"the earliest rule":        {"prometheus", alerted(downFor("", "9m"), downFor("", "3m"), downFor(`{job="a"}`, "1m")), []string{"for: 3m\n"}},
+	"a rule for a day":         {"prometheus", alerted(downFor("", "1d")), []string{"for: 1h\n", "is at most 1h"}},
+	"a target without a rule":  {"prometheus", alerted(downFor(`{job="a"}`, "1m")), []string{"!for:", "a.test: no converted rule"}},
+	"a rule that computes":     {"prometheus", alerted("{alert: A, expr: 'sum(probe_success) < 2', for: 5m}"), []string{"!for:", "alert A: this rule is not"}},
+	"a rule that keeps firing": {"prometheus", alerted(downFor("", "1m, keep_firing_for: 5m")), []string{"its keep_firing_for"}},
+	"a rule that only warns":   {"prometheus", alerted(downFor("", "1m, labels: {severity: warning}")), []string{"its severity was warning"}},
+	"rules that are missing":   {"prometheus", strings.Replace(alerted(), "*.yml", "a.yml", 1), []string{"a.yml is not beside"}},
 }
 
 func TestRetriesBecomeFor(t *testing.T) {

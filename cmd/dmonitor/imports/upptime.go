@@ -28,6 +28,7 @@ func Upptime(o Options, file string, data []byte) (Result, error) {
 		return Result{}, inputError(file, 0, "no sites; is it the .upptimerc.yml of Upptime?")
 	}
 	u, all := &upptime{draft: newDraft(o, "Upptime", file)}, docs[0]
+	u.noises = []noise{noiseReminders, noiseMaintenance}
 	u.schedule(all.get("workflowSchedule"))
 	for _, s := range all.get("sites").items() {
 		u.site(s)
@@ -71,10 +72,17 @@ func (u *upptime) assignees(t *tree) {
 	}
 }
 
+// degradingKeys are those by which a site can become a warning.
+var degradingKeys = []string{"maxResponseTime", "__dangerous__body_degraded", "__dangerous__body_degraded_if_text_missing"}
+
 func (u *upptime) site(s *tree) {
 	c := &check{where: u.at(s), name: cmp.Or(s.str("name"), s.str("slug"), shownURL(s.str("url"))), source: s, interval: u.interval}
 	c.titles = []string{s.str("name")}
-	s.ignore("slug", "icon", "verbose", "maxRetries", "location")
+	s.ignore("slug", "icon", "verbose", "location")
+	c.wait = u.untilDown(c, s)
+	if slices.ContainsFunc(degradingKeys, s.has) {
+		c.louder(noiseWarnsAtOnce)
+	}
 	for _, tag := range s.get("tags").texts() {
 		u.list("tags, which are not converted", tag)
 	}

@@ -70,6 +70,7 @@ func UptimeRobot(o Options, file string, data []byte) (Result, error) {
 	if r.titles == nil {
 		return Result{}, inputError(file, 0, "no line with the titles of the columns, such as \"Friendly Name,URL/IP,Type\"; want the list of monitors, not that of events")
 	}
+	r.noises = []noise{noiseRobot, noiseReminders, noiseMaintenance}
 	r.people = slices.Contains(r.titles, "contacts")
 	var monitors []*tree
 	for i, row := range rows {
@@ -199,7 +200,7 @@ func robotDuration(c *check, t *tree, unit, shortest time.Duration) time.Duratio
 }
 
 func (r *robot) monitor(m *tree) {
-	c := &check{where: r.at(m), name: cmp.Or(m.str("name"), "monitor")}
+	c := &check{where: r.at(m), name: cmp.Or(m.str("name"), "monitor"), wait: robotRetrying}
 	c.titles = []string{m.str("name")}
 	if s := strings.ToLower(m.str("status")); s == "0" || strings.HasPrefix(s, "paus") {
 		r.off(c, "paused in UptimeRobot")
@@ -304,6 +305,9 @@ func (r *robot) web(c *check, m *tree, keyword bool) (problem string) {
 	}
 	if len(q.wants) > 0 && when != "1" && when != "2" && !strings.Contains(when, "exist") {
 		c.differs("the file doesn't say whether its keyword has to be there; dmonitor wants it. If it must not be, write --not-string in place of -s")
+	}
+	if asksForHead := q.method == "" && !keyword; asksForHead {
+		c.louder(noiseBody)
 	}
 	if err := r.request(c, nil, q); err != nil {
 		return err.Error()

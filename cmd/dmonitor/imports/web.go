@@ -120,6 +120,9 @@ func (d *draft) request(c *check, logins []request, steps ...request) error {
 			d.list("files that every node needs", file)
 		}
 	}
+	if slices.ContainsFunc(steps, request.warnsOfCertificate) {
+		c.louder(noiseCertificate)
+	}
 	for i := range steps {
 		if steps[i].body != "" { // dmonitor would name a type if the other tool names none.
 			steps[i].usualHeader("Content-Type", "")
