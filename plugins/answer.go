@@ -15,12 +15,9 @@ import (
 
 // noAnswer returns the outcome of a request without a response.
 func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
-	at, host := where(w.first), w.call.host
+	at, host := where(w.asked), w.asked.Hostname()
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		err = u.Err
-		if to, perr := url.Parse(u.URL); perr == nil { // where a redirect led to
-			at, host = where(to), to.Hostname()
-		}
 	}
 	if to, ok := errors.AsType[redirectError](err); ok {
 		return fail("%s: %v", at, to)
@@ -58,7 +55,7 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	if to, ok := strings.CutPrefix(err.Error(), "failed to parse Location header "); ok { // in the library's words, password and all
 		to, _ = strconv.QuotedPrefix(to)
 		to, _ = strconv.Unquote(to)
-		return fail("%s: redirect to an invalid URL, %s", at, quote(withoutLogin(to)))
+		return fail("%s: redirect to an invalid URL, %s", at, shownLocation(to))
 	}
 	return fail("%s: no sign of %s: %s", at, stage, reason(err))
 }
@@ -73,6 +70,11 @@ func (w *httpCheck) cutOff(ctx context.Context, answered string, page pageSeen) 
 		return fail("%s, but the page stopped before %s: no more data within %s", answered, page.missing, fineSpan(w.call.budget))
 	}
 	return fail("%s, but the page broke off before %s: %s", answered, page.missing, reason(page.err))
+}
+
+// challenged returns the outcome of a bot challenge. People pass it, so it says nothing about the site behind it.
+func challenged(at *url.URL, status, vendor string) outcome {
+	return unknown("%s answered %s with a bot challenge of %s instead of the page: exempt the nodes from it", where(at), quote(status), vendor)
 }
 
 // expiry adds the lifetime of the server's certificate.

@@ -51,14 +51,19 @@ func inspect(certs []*x509.Certificate, name string, roots *x509.CertPool, now t
 		f.hold(sentChain(certs), certs)
 		return f, now
 	}
+	f.holdLongest(chains, certs)
+	return f, now
+}
+
+// holdLongest is hold for the chain that is valid longest.
+func (f *findings) holdLongest(chains [][]*x509.Certificate, sent []*x509.Certificate) {
 	for _, chain := range chains {
-		other := f
-		other.hold(chain, certs)
+		other := *f
+		other.hold(chain, sent)
 		if other.ends.After(f.ends) {
-			f = other
+			*f = other
 		}
 	}
-	return f, now
 }
 
 // hold stores how long all certificates of a chain are valid. Sent has the certificates as the server sent them.

@@ -47,6 +47,7 @@
 //
 //	certificates (verify.go, certread.go)
 //	expired, for another name, not trusted            host           FAIL; WARNING after STARTTLS that nobody asked for
+//	about to expire, at a web server                  host           WARNING, unless the check has its own rule (httpexpiry.go)
 //	an incomplete chain, SHA-1 signatures             host           FAIL: curl refuses them, too
 //	not valid yet, by a clock that isn't synchronised node           UNKNOWN
 //	no authorities installed, --ca-file unreadable    node           UNKNOWN
@@ -62,7 +63,10 @@
 //	lengths that contradict each other or are none    library        the page ends with the connection
 //	HTTP_1_1_REQUIRED                                 nobody         asked again without HTTP/2
 //	more than 256 KiB of headers                      host           FAIL: browsers refuse them, too
-//	a page that can't be unpacked, or is cut short    host           FAIL if something in it is wanted
+//	a page that can't be unpacked                     host           FAIL if something in it is wanted
+//	it breaks off, or hangs short of its length       host           FAIL within 64 KiB (httparrival.go), or if the rest is wanted
+//	a page without a length stays open                nobody         OK, unless its end is wanted
+//	a bot challenge                                   not known      UNKNOWN
 //	401 for a login                                   node           UNKNOWN instead of FAIL; web checks: also 403 for a secret
 //	a redirect that isn't followed                    nobody         its target isn't checked
 //

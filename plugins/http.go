@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
@@ -51,7 +52,7 @@ type httpCheck struct {
 	ownCert  clientCert
 	certDays dayBounds
 
-	first *url.URL               // what is asked for
+	asked *url.URL               // of the latest request
 	stage atomic.Pointer[string] // what is being waited for, in words
 }
 
@@ -89,7 +90,7 @@ func newWeb(c *call, overTLS bool) *httpCheck {
 	f.Lookup("ssl").NoOptDefVal = "true"
 	w.trust.flags(f)
 	w.ownCert.flags(f)
-	f.VarP(&w.certDays, "certificate", "C", "warning if the certificate expires within this many days; 14,7 also fails within 7")
+	f.VarP(&w.certDays, "certificate", "C", "warning if the certificate expires within this many days (default: as check_cert; 0: never); 14,7 also fails within 7")
 	for _, name := range []string{"sni", "continue-after-certificate"} {
 		f.Bool(name, false, "")
 		_ = f.MarkHidden(name) // what they ask for is always done
@@ -143,7 +144,13 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 		return w.ownCert.judge(&w.call.course, w.noAnswer(ctx, err))
 	}
 	defer resp.Body.Close()
-	o := w.judge(ctx, x, resp)
+	if vendor := web.Challenger(resp.Header); vendor != "" {
+		return challenged(w.asked, resp.Status, vendor)
+	}
+	o := w.judge(ctx, x, resp, route{req.URL, w.asked})
+	if hasOwnRule := w.certDays.text != ""; !hasOwnRule {
+		o = x.due.warn(o, time.Now())
+	}
 	if isClientError := resp.StatusCode/100 == 4; isClientError && w.statuses.judge(resp.StatusCode).exit != exitOK {
 		return w.ownCert.warn(w.turnedAway(resp, o))
 	}
@@ -166,11 +173,11 @@ func (w *httpCheck) turnedAway(resp *http.Response, o outcome) outcome {
 }
 
 // judge returns the outcome of a response: first its status, then its headers and the page.
-func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response) outcome {
+func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response, way route) outcome {
 	o := w.statuses.judge(resp.StatusCode)
-	o.text = fmt.Sprintf("%s answered %s", where(resp.Request.URL), quote(resp.Status))
+	o.text = w.whoAnswered(way) + " answered " + quote(resp.Status)
 	if to := resp.Header.Get("Location"); to != "" && resp.StatusCode/100 == 3 {
-		o.text += " to " + quote(shownURL(to))
+		o.text += " to " + shownLocation(to)
 		if len(w.statuses.ranges) == 0 {
 			o.exit = w.redirects.exit()
 		}
@@ -181,6 +188,7 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response)
 	if w.inHeader != "" {
 		if !headerHas(resp.Header, w.inHeader) {
 			o.exit, o.text = exitFail, o.text+", but "+quote(w.inHeader)+" is not in its headers"
+			_ = w.awaitPage(ctx, x, resp, o) // The page may explain the failure.
 			return o
 		}
 		o.text += " with " + quote(w.inHeader) + " in its headers"
@@ -198,6 +206,9 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response)
 		o.exit = max(o.exit, page.outcome.exit) // ok, warning and fail are in this order
 		o.perf = append(o.perf, page.outcome.perf...)
 	}
+	if err := w.awaitPage(ctx, x, resp, o); err != nil {
+		return w.cutOff(ctx, o.text, x.unfinished(err))
+	}
 	elapsed, perf := w.call.elapsed()
 	o.text += " in " + fineSpan(elapsed)
 	if len(x.odd) > 0 {
@@ -206,6 +217,22 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response)
 	}
 	o.perf = append([]string{perf}, o.perf...)
 	return w.slow.judge(elapsed, w.expiry(resp.TLS, o))
+}
+
+// whoAnswered names the server that has answered, and also the first one if that is another site.
+func (w *httpCheck) whoAnswered(way route) string {
+	if way.leavesSite() && !w.redirects.sticky() {
+		return where(way.from) + way.detour()
+	}
+	return where(way.to)
+}
+
+// awaitPage is exchange.awaitPage, unless the options turn that off.
+func (w *httpCheck) awaitPage(ctx context.Context, x *exchange, resp *http.Response, soFar outcome) error {
+	if w.page.noBody {
+		return nil
+	}
+	return x.awaitPage(ctx, resp, soFar.exit == exitFail)
 }
 
 // headerHas reports whether a header line, written "Name: value", contains the text.

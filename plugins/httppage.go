@@ -40,7 +40,7 @@ func (p *pageRule) flags(f *pflag.FlagSet) {
 	f.BoolVarP(&p.linespan, "linespan", "l", false, "let . in the expression match line ends, too")
 	f.BoolVar(&p.none, "invert-regex", false, "the page must not match the expression")
 	f.VarP(&p.size, "pagesize", "m", "warning if the page has fewer bytes, or more: MIN or MIN:MAX")
-	f.BoolVarP(&p.noBody, "no-body", "N", false, "no effect: the page is only read if another option needs it")
+	f.BoolVarP(&p.noBody, "no-body", "N", false, "don't wait for the page, unless another option needs it")
 }
 
 // prepare compiles the pattern. It returns an error for invalid options.
@@ -72,7 +72,7 @@ func (p *pageRule) prepare() error {
 	return nil
 }
 
-// wanted reports whether the page has to be read at all.
+// wanted reports whether an option is about the content of the page.
 func (p *pageRule) wanted() bool {
 	return p.want != "" || p.not != "" || p.pattern != nil || p.size != sizeRange{}
 }

@@ -104,7 +104,7 @@ func (w *httpCheck) request(ctx context.Context) (*http.Request, error) {
 	if w.port != 0 {
 		u.Host += ":" + strconv.Itoa(int(w.port))
 	}
-	w.first = u
+	w.asked = u
 	w.waitFor(connection)
 	method := http.MethodGet
 	if w.post != "" {

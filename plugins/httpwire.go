@@ -7,7 +7,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -29,10 +28,14 @@ type exchange struct {
 	secret bool   // the request has a password that isn't in its header Authorization
 
 	odd []string // properties of the server that some clients refuse: a warning
+
+	page *web.Progress // the body of the last response
+	due  dueCertificate
 }
 
 // RoundTrip implements http.RoundTripper.
 func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
+	x.web.asked = req.URL
 	req = req.Clone(req.Context())
 	if all := x.cookies.Header(req.URL, req.Header.Get("Cookie")); all != "" {
 		req.Header.Set("Cookie", all)
@@ -131,6 +134,7 @@ func (x *exchange) secure(ctx context.Context, conn net.Conn, addr, host string)
 	if err != nil {
 		return nil, err
 	}
+	x.due.note(trust.verified, host, time.Now())
 	x.odd = append(peer.odd, trust.odd...)
 	if peer.oddCert != "" && !trust.insecure {
 		x.odd = append(x.odd, peer.oddCert)
@@ -159,7 +163,16 @@ func (x *exchange) askHTTP2(peer *tlsPeer, req *http.Request) (*http.Response, e
 		DisableCompression:     true, // what comes compressed all the same is unpacked within limits
 		MaxResponseHeaderBytes: web.MaxHeader,
 	}
-	return t.RoundTrip(req)
+	resp, err := t.RoundTrip(req)
+	if err != nil {
+		return nil, err
+	}
+	x.page = &web.Progress{Reader: resp.Body, Closer: resp.Body, Length: resp.ContentLength}
+	if web.Bodiless(req.Method, resp.StatusCode) {
+		x.page.Length = 0
+	}
+	resp.Body = x.page
+	return resp, nil
 }
 
 // ask speaks HTTP/1.1.
@@ -189,10 +202,9 @@ func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error)
 		return nil, x.proxy.refusal(resp)
 	}
 	resp.Request, resp.ContentLength = req, -1
-	resp.Body = struct {
-		io.Reader
-		io.Closer
-	}{web.BodyOf(r, resp, req.Method), conn}
+	body, length := web.BodyOf(r, resp, req.Method)
+	x.page = &web.Progress{Reader: body, Closer: conn, Length: length}
+	resp.Body = x.page
 	return resp, nil
 }
 

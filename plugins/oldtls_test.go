@@ -60,8 +60,8 @@ func TestOldCipherSuites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	device, file := ownCert(t, key, 9*day)
-	curved, curvedFile := ownCert(t, newKey(t), 9*day)
+	device, file := ownCert(t, key, 90*day)
+	curved, curvedFile := ownCert(t, newKey(t), 90*day)
 	const fine, broken = "HTTP/1.1 200 OK\r\n\r\nhello", "HTTP/1.1 503 No\r\n\r\n"
 	for _, c := range []struct {
 		suite    uint16

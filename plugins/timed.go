@@ -22,6 +22,7 @@ type timedConn struct {
 	repeatedSYN uint32       // how often that was sent again
 	reply       atomic.Int32 // a helloReply
 	lost        atomic.Bool  // as of Close
+	untimed     atomic.Bool  // in the first connection of a leg: see stopTiming
 
 	mu    sync.Mutex // libraries read from goroutines of their own
 	since time.Time  // when the current wait began
@@ -49,6 +50,13 @@ func (k *course) watch(conn net.Conn, took time.Duration) net.Conn {
 	return w
 }
 
+// stopTiming ends the times of the last leg, and returns that leg. Unlike after stop, the leg can still fail, and others can follow.
+func (k *course) stopTiming() *leg {
+	_, last := k.now()
+	last.conn.untimed.Store(true)
+	return last
+}
+
 // Close implements io.Closer. The kernel forgets a closed connection, and nobody knows yet whether the run will fail.
 func (w *timedConn) Close() error {
 	if w.losesPackets() {
@@ -64,6 +72,9 @@ func (w *timedConn) losesPackets() bool {
 	}
 	return trafficOf(w.Conn).showsLoss(w.repeatedSYN) || w.lost.Load()
 }
+
+// isTimed reports whether waiting still adds to the course.
+func (w *timedConn) isTimed() bool { return w.leg != nil && !w.leg.conn.untimed.Load() }
 
 // Write implements io.Writer.
 func (w *timedConn) Write(p []byte) (int, error) {
@@ -95,7 +106,7 @@ func (w *timedConn) Read(p []byte) (int, error) {
 			end = time.Now().Add(-ago)
 		}
 	}
-	if end.After(w.since) {
+	if end.After(w.since) && w.isTimed() {
 		w.course.add(w.leg, end.Sub(w.since))
 		w.since = end
 	}

@@ -24,7 +24,8 @@ type trust struct {
 	caFile   string // PEM; empty: the system's authorities
 	insecure bool
 
-	odd []string // what OpenSSL accepts in a certificate and some clients refuse: a warning
+	verified findings // how long the latest chain is valid; empty if it wasn't verified
+	odd      []string // what OpenSSL accepts in a certificate and some clients refuse: a warning
 }
 
 // flags declares the options.

@@ -17,6 +17,7 @@ func (t *trust) setVerification(conf *tls.Config, name string) {
 	conf.ServerName, _, _ = strings.Cut(name, "%") // no certificate is for a zone
 	conf.InsecureSkipVerify = true                 // VerifyConnection does that
 	t.odd = nil
+	t.verified = findings{}
 	if t.insecure {
 		return
 	}
@@ -40,9 +41,12 @@ func (t *trust) verify(certs []*x509.Certificate, name string, roots *x509.CertP
 		between.AddCert(c)
 	}
 	t.odd = allowExtensions(certs[0])
-	if _, err := certs[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, CurrentTime: time.Now()}); err != nil {
+	chains, err := certs[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, CurrentTime: time.Now()})
+	if err != nil {
 		return chainError{err, certs}
 	}
+	t.verified = findings{leaf: certs[0]}
+	t.verified.holdLongest(chains, certs)
 	odd, err := verifyName(certs[0], name)
 	if odd != "" {
 		t.odd = append(t.odd, odd)

@@ -26,7 +26,9 @@ type webRun struct {
 	x      exchange
 }
 
-func openWeb(c *call) func(context.Context) outcome {
+func openWeb(c *call) func(context.Context) outcome { return newWebRun(c).run }
+
+func newWebRun(c *call) *webRun {
 	r := &webRun{call: c, client: httpCheck{call: c}}
 	r.x.web = &r.client
 	c.target = func() string { return r.client.addr }
@@ -46,7 +48,7 @@ func openWeb(c *call) func(context.Context) outcome {
 		}
 		return r.prepare()
 	})
-	return r.run
+	return r
 }
 
 // prepare settles whom to ask for, and where to connect.
@@ -106,7 +108,12 @@ func (r *webRun) run(ctx context.Context) outcome {
 		}
 	}
 	r.call.budget = budget
-	return r.client.ownCert.warn(r.report(results))
+	o := r.report(results)
+	if !r.check.NamesCertificate() {
+		r.x.due.host = r.values.Hide(r.x.due.host)
+		o = r.x.due.warn(o, time.Now())
+	}
+	return r.client.ownCert.warn(o)
 }
 
 // blameCertificate makes a step unknown if this node's certificate may be why it failed.

@@ -95,8 +95,16 @@ func (s *stepResult) overLimit() bool {
 	return true
 }
 
-// problem says why the step isn't OK.
-func (s *stepResult) problem(values *webcheck.Values) (text string) {
+// problem says why the step isn't OK, and at which server if it isn't the step's own.
+func (s *stepResult) problem(values *webcheck.Values) string {
+	if s.route.leavesServer() {
+		return s.reason(values) + "; after a redirect to " + values.Hide(s.route.destination())
+	}
+	return s.reason(values)
+}
+
+// reason says why the step isn't OK.
+func (s *stepResult) reason(values *webcheck.Values) (text string) {
 	switch v := s.decisive(); {
 	case s.trouble.exit != exitOK:
 		return values.Hide(s.trouble.text)
@@ -136,9 +144,11 @@ func (r *webRun) report(results []*stepResult) (o outcome) {
 		o.overLimit = decisive.overLimit()
 		r.call.course.resume(decisive.leg)
 	case len(results) == 1:
-		o.text = clean(last.step.Where(&r.values), 2*maxQuoted) + " answered " + quote(r.values.Hide(last.status)) + " in " + fineSpan(elapsed) + holding(results)
+		who := clean(last.step.Where(&r.values), 2*maxQuoted) + r.values.Hide(last.route.detour())
+		o.text = who + " answered " + quote(r.values.Hide(last.status)) + " in " + fineSpan(elapsed) + holding(results)
 	default:
 		o.text = fmt.Sprintf("%d steps on %s passed in %s%s", len(results), where(r.check.Origin(&r.values)), fineSpan(elapsed), holding(results))
+		o.text += r.values.Hide(detours(results))
 	}
 	if last.address != "" {
 		o.detail = append(o.detail, addressPrefix+last.address)
@@ -149,6 +159,17 @@ func (r *webRun) report(results []*stepResult) (o outcome) {
 		o.perf = s.amounts(o.perf, &r.values, len(results) > 1)
 	}
 	return o
+}
+
+// detours names the other servers that have answered steps.
+func detours(results []*stepResult) string {
+	var text strings.Builder
+	for _, s := range results {
+		if s.route.leavesServer() {
+			fmt.Fprintf(&text, "; step %d redirects to %s", s.number, s.route.destination())
+		}
+	}
+	return text.String()
 }
 
 func holding(results []*stepResult) string {

@@ -31,6 +31,7 @@ type stepResult struct {
 	answer   webcheck.Answer
 	status   string // "200 OK"
 	redirect string // what became of redirects
+	route    route
 	odd      []string
 	took     times
 	leg      *leg   // the run's last one when the step ended
@@ -58,7 +59,9 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 		s.trouble = fail("%v", err)
 		return
 	}
+	s.route.from = req.URL
 	resp, err := r.follow(asking, s, &req)
+	s.route.to = req.URL
 	if err != nil {
 		s.trouble = r.client.noAnswer(asking, err)
 		return
@@ -67,6 +70,10 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	s.status, s.odd = resp.Status, r.x.odd
 	s.noteCourse(&r.call.course, before, earlier)
 	s.answer = webcheck.Answer{Status: resp.StatusCode, Header: resp.Header, IP: s.address, URL: req.URL}
+	if vendor := web.Challenger(resp.Header); vendor != "" {
+		s.trouble = challenged(req.URL, resp.Status, vendor)
+		return
+	}
 	if !s.leftTLS {
 		s.answer.Expires, s.answer.Authority = s.expires, s.authority
 	}
@@ -75,7 +82,7 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	}
 	if s.step.NeedsBody() {
 		if err := r.read(asking, resp, &s.answer); err != nil {
-			s.trouble = r.client.cutOff(asking, where(req.URL)+" answered "+quote(resp.Status), pageSeen{err: err, missing: "its end"})
+			s.trouble = r.cutOff(asking, s, err)
 			return
 		}
 	}
@@ -89,6 +96,14 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	if refused && req.Secret && !s.wantsStatus() {
 		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
 	}
+	if err := r.x.awaitPage(asking, resp, s.exit() >= exitFail); err != nil {
+		s.trouble = r.cutOff(asking, s, err)
+	}
+}
+
+// cutOff returns the outcome of a step whose page didn't arrive.
+func (r *webRun) cutOff(ctx context.Context, s *stepResult, err error) outcome {
+	return r.client.cutOff(ctx, where(s.route.to)+" answered "+quote(s.status), r.x.unfinished(err))
 }
 
 // noteCourse stores what has happened since the step began, when the course had the given times and last leg.
@@ -164,7 +179,10 @@ func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Reques
 		if err != nil {
 			return nil, redirectError{err}
 		}
-		s.redirect = "after a redirect to " + r.shownTarget(location)
+		s.redirect = ""
+		if sameServer(s.route.from, to) { // Another server is named by the route.
+			s.redirect = "after a redirect to " + r.shownTarget(location)
+		}
 		redirect(req, to, resp.StatusCode)
 	}
 }
@@ -184,10 +202,9 @@ func (r *webRun) noteCertificate(s *stepResult, resp *http.Response, from *url.U
 	}
 }
 
-// shownTarget returns where a redirect leads, without the login and the query, which often has a token.
+// shownTarget is shownLocation without secrets and captured values.
 func (r *webRun) shownTarget(location string) string {
-	location, _, _ = strings.Cut(r.values.Hide(location), "?")
-	return quote(shownURL(location))
+	return shownLocation(r.values.Hide(location))
 }
 
 func isRedirect(code int) bool {
@@ -221,7 +238,7 @@ func redirect(req *webcheck.Request, to *url.URL, code int) {
 
 // send sends one request.
 func (r *webRun) send(ctx context.Context, req *webcheck.Request) (*http.Response, error) {
-	r.client.first = req.URL
+	r.client.asked = req.URL
 	r.client.waitFor(connection)
 	if r.x.conf == nil && (req.URL.Scheme == "https" || r.x.proxy != nil && r.x.proxy.Scheme == "https") {
 		var err error

@@ -47,6 +47,7 @@ func (addCmd) Help() string {
 	b.WriteString("    dmonitor add https://www.example.com/\n")
 	b.WriteString("    dmonitor add db.example.com backup --expect \"daily 03:00 Europe/Berlin\"\n")
 	b.WriteString("\nWith a URL, a 404 is down. With the tests http and https, it is only a warning.\n")
+	b.WriteString("The command requests a URL once, and says so if another site or a bot challenge answers.\n")
 	b.WriteString("\nIncluded tests:\n\n")
 	for _, p := range plugins.All() {
 		fmt.Fprintf(&b, "    %-9s %s\n", p.Name, p.Does)
@@ -107,6 +108,9 @@ func (c addCmd) Run(a *app) error {
 		fmt.Fprintln(a.stdout, "For another check, write its name after the URL.")
 	}
 	a.afterAdding(&e, c.Interval, done)
+	if c.url != "" && len(done.Created) > 0 {
+		a.noteWhoAnswers(c.url)
+	}
 	return exitIf(len(content) > 0 && len(done.Existing) > 0) // The settings were not written.
 }
 

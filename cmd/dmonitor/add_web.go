@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/plugins"
 )
 
 // forURL returns the command for the web check of a URL: the URL's host, and a test that is named after its path.
@@ -49,6 +50,18 @@ func plainOrQuoted(s string) string {
 		return s
 	}
 	return inQuotes(s)
+}
+
+// noteWhoAnswers prints a note if the new web check won't see the page that its URL names.
+func (a *app) noteWhoAnswers(address string) {
+	preview := plugins.PreviewOf(a.ctx, address)
+	if preview.OtherSite != "" {
+		fmt.Fprintf(a.stdout, "note: the URL redirects to another site, %s, so the check tests that site. "+
+			"If that is a login page, check a URL that needs no login.\n", preview.OtherSite)
+	}
+	if preview.Challenger != "" {
+		fmt.Fprintf(a.stdout, "note: %s answers with a bot challenge, so the check can't see the page. Exempt the nodes from it.\n", preview.Challenger)
+	}
 }
 
 // webRuns says what the new web check does.

@@ -358,12 +358,19 @@ func (c *Check) Origin(v *Values) *url.URL { return c.url.origin(v) }
 // Origin returns the scheme, the host and the port of a step whose URL isn't captured.
 func (s *Step) Origin(v *Values) *url.URL { return s.url.origin(v) }
 
+// NamesCertificate reports whether a condition of any step is about the expiry of certificates.
+func (c *Check) NamesCertificate() bool {
+	return slices.ContainsFunc(c.Steps, func(s *Step) bool {
+		return slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.kind == ofCertificate })
+	})
+}
+
 // NamesStatus reports whether a condition of the step is about the status.
 func (s *Step) NamesStatus() bool {
 	return slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.OnStatus() })
 }
 
-// NeedsBody reports whether the body of the answer has to be read.
+// NeedsBody reports whether a condition or a capture needs the whole body of the answer.
 func (s *Step) NeedsBody() bool {
 	return slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.onBody() }) ||
 		slices.ContainsFunc(s.Captures, func(c *Capture) bool { return c.onBody() })

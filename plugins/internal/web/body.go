@@ -13,24 +13,29 @@ import (
 	"github.com/dmonitor/dmonitor/plugins/internal/printable"
 )
 
-// BodyOf returns the body of a response. Like browsers it ignores invalid lengths; then the body ends with the connection.
-func BodyOf(r *bufio.Reader, resp *http.Response, method string) io.Reader {
-	code := resp.StatusCode
-	if method == http.MethodHead || code == http.StatusNoContent || code == http.StatusNotModified || code/100 == 1 {
-		return http.NoBody
+// Bodiless reports whether a response has no body, whatever its headers announce.
+func Bodiless(method string, code int) bool {
+	return method == http.MethodHead || code == http.StatusNoContent || code == http.StatusNotModified || code/100 == 1
+}
+
+// BodyOf returns the body of a response, and its length or NoLength. Like browsers it ignores invalid lengths; then the body ends with
+// the connection.
+func BodyOf(r *bufio.Reader, resp *http.Response, method string) (body io.Reader, length int64) {
+	if Bodiless(method, resp.StatusCode) {
+		return http.NoBody, 0
 	}
 	codings := listed(resp.Header, "Transfer-Encoding")
 	if resp.ProtoMinor > 0 && slices.Contains(codings, "chunked") {
-		return &chunks{r: r}
+		return &chunks{r: r}, NoLength
 	}
 	n, exact := contentLength(resp.Header["Content-Length"])
 	switch {
 	case n < 0:
-		return r
+		return r, NoLength
 	case !exact:
-		return io.LimitReader(r, n)
+		return io.LimitReader(r, n), NoLength
 	}
-	return &exactly{r: r, left: n}
+	return &exactly{r: r, left: n}, n
 }
 
 // listed returns the words of a header that is a list, in small letters.

@@ -33,7 +33,8 @@ func FuzzHTTPAnswer(f *testing.F) {
 				t.Errorf("header %q: %q", name, values)
 			}
 		}
-		body, err := io.ReadAll(BodyOf(r, resp, http.MethodGet))
+		reader, _ := BodyOf(r, resp, http.MethodGet)
+		body, err := io.ReadAll(reader)
 		if len(body) > len(said) || errors.Is(err, errLongHeader) {
 			t.Errorf("%d bytes of a page, from %d: %v", len(body), len(said), err)
 		}

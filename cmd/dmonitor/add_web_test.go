@@ -1,0 +1,31 @@
+package main
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+)
+
+// Whoever adds a URL learns at once if the check won't see its page.
+func TestAddSaysWhoAnswers(t *testing.T) {
+	t.Parallel()
+	mux := http.NewServeMux()
+	s := httptest.NewServer(mux)
+	t.Cleanup(s.Close)
+	other := strings.Replace(s.URL, "127.0.0.1", "localhost", 1)
+	mux.Handle("/wiki", http.RedirectHandler(other+"/login?token=1", http.StatusFound))
+	mux.Handle("/moved", http.RedirectHandler("/new", http.StatusFound))
+	mux.HandleFunc("/shop", func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Cf-Mitigated", "challenge") })
+	for path, want := range map[string]string{
+		"/wiki":  "note: the URL redirects to another site, " + other,
+		"/shop":  "note: Cloudflare answers with a bot challenge",
+		"/moved": "",
+	} {
+		var out strings.Builder
+		(&app{ctx: t.Context(), stdout: &out}).noteWhoAnswers(s.URL + path)
+		if got, _, _ := strings.Cut(out.String(), ", so "); got != want {
+			t.Errorf("%s: %q, want %q", path, out.String(), want)
+		}
+	}
+}
