@@ -52,6 +52,7 @@ type httpCheck struct {
 	ownCert  clientCert
 	certDays dayBounds
 
+	first *http.Request          // without the login
 	asked *url.URL               // of the latest request
 	stage atomic.Pointer[string] // what is being waited for, in words
 }
@@ -100,12 +101,13 @@ func newWeb(c *call, overTLS bool) *httpCheck {
 	return w
 }
 
-// checkRequest returns an error if the options make no valid request.
+// checkRequest builds the first request. It returns an error if the options make no valid one.
 func (w *httpCheck) checkRequest() error {
 	if w.bareAuth != "" {
 		return fmt.Errorf("-a: %w with --auth-file, or use --login-secret", errBareSecret)
 	}
-	_, err := w.request(context.Background())
+	var err error
+	w.first, err = w.request(context.Background())
 	return err
 }
 
@@ -132,10 +134,7 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 	if err != nil {
 		return broken(err)
 	}
-	req, err := w.request(ctx)
-	if err != nil {
-		return w.call.misused(err)
-	}
+	req := w.first.WithContext(ctx)
 	if err := w.auth.authorize(req); err != nil {
 		return broken(err)
 	}
