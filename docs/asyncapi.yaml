@@ -865,6 +865,7 @@ components:
         status: {type: integer, minimum: 1, maximum: 65535, description: 'The code of the answer that made the run fail: HTTP''s, or that of SMTP or FTP.'}
         lost: {type: boolean, description: 'Packets were lost: some pings, or a part of the connection that failed.'}
         elsewhere: {type: boolean, description: 'Address and phase are about another server than the check''s, such as a proxy or the target of a redirect.'}
+        host: {type: string, maxLength: 254, description: 'The name of that other server, if a redirect or a later request led to it.'}
         others: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Attempt'}, description: The host's other addresses that were tried to the end.}
         named: {type: array, maxItems: 16, items: {type: string}, description: 'All addresses of the name, if the run failed and they are known.'}
     Attempt:

@@ -31,7 +31,6 @@ type course struct {
 	took    times
 	first   *leg // the first one to the target; nil until there is one
 	last    *leg
-	spoken  bool // the server has sent something in the phase of an answer
 	stopped bool // the result is known, so what follows is a goodbye
 }
 
@@ -41,6 +40,8 @@ type leg struct {
 	elsewhere bool         // it leads to another server than the check's
 	addrs     []netip.Addr // the one that answered, or all that were tried in vain; sorted
 	answered  bool
+	host      string     // the name of that other server, if the run came to it from the target
+	spoken    bool       // the server has sent something in the phase of an answer
 	conn      *timedConn // the first one; a later one is only a second try at TLS
 	lookup    *lookup    // nil if the host is an address
 
@@ -121,6 +122,10 @@ func (c *call) addLeg(host string, l *leg, took times) {
 	defer k.mu.Unlock()
 	target := c.isTarget(host)
 	l.elsewhere = c.elsewhere || !target && (k.first == nil || host != k.first.addr.String())
+	ledOn := l.elsewhere && !c.elsewhere && k.first != nil
+	if ledOn && validHost(host) == nil {
+		l.host = host
+	}
 	if l.lookup == nil && k.first != nil { // A plugin may return to its target by the address.
 		l.lookup = k.first.lookup
 	}
@@ -177,6 +182,15 @@ func (k *course) noteNoMessage() {
 	k.change(func(l *leg) { l.fault, l.noted = faultNoMessage, true })
 }
 
+// hideHost forgets the name of the last leg's host if hide masks a part of it.
+func (k *course) hideHost(hide func(string) string) {
+	k.change(func(l *leg) {
+		if hide(l.host) != l.host {
+			l.host = ""
+		}
+	})
+}
+
 // noteCertificate stores what is wrong with a certificate that was checked after the handshake, and reports whether anything is.
 func (k *course) noteCertificate(f findings, now time.Time) bool {
 	how, expired := f.fault(now)
@@ -210,7 +224,7 @@ func (k *course) add(l *leg, d time.Duration) {
 
 // hear notes that bytes have arrived.
 func (k *course) hear() {
-	k.change(func(l *leg) { k.spoken = k.spoken || l.phase >= phaseAnswer && !k.stopped })
+	k.change(func(l *leg) { l.spoken = l.spoken || l.phase >= phaseAnswer && !k.stopped })
 }
 
 // stop ends the recording.

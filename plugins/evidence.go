@@ -59,7 +59,7 @@ func (k *course) recorded(o outcome) *evidence {
 		case e.phase < phaseAnswer:
 		case e.fault == "" && !e.noted:
 			e.fault = faultWrong
-		case e.fault == faultTimeout && k.spoken:
+		case e.fault == faultTimeout && e.spoken:
 			e.fault = faultStalled
 		}
 	}
@@ -69,7 +69,7 @@ func (k *course) recorded(o outcome) *evidence {
 	return e
 }
 
-// appendLine appends the line for the prober: see frames.EvidenceMark. It has numbers, addresses and fixed words, and no text of a server.
+// appendLine appends the line for the prober: see frames.EvidenceMark. It has numbers, addresses, fixed words and a valid host name, and no other text of a server.
 func (e *evidence) appendLine(b []byte) []byte {
 	b = append(b, frames.EvidenceMark)
 	start, took := len(b), e.took
@@ -100,6 +100,7 @@ func (e *evidence) appendLine(b []byte) []byte {
 	}
 	if e.elsewhere {
 		b = append(b, `,"elsewhere":true`...)
+		b = appendWord(b, "host", strings.ToLower(e.host))
 	}
 	b = appendNamed(appendOthers(b, e.others), e.named)
 	if len(b) == start {

@@ -24,6 +24,7 @@ type probe struct {
 	TLS                               float64 `json:"tls_ms"`
 	Answer                            float64 `json:"answer_ms"`
 	Address, Transport, Failed, Fault string
+	Host                              string
 	Port                              int
 	Expired                           time.Time
 	Elsewhere, Root, Lost             bool
@@ -46,7 +47,7 @@ func readEvidence(t *testing.T, exit int, output string) (p probe, short string)
 	}
 	words := []string{short, p.Address, p.Transport, p.Failed, p.Fault}
 	if p.Elsewhere {
-		words = append(words, "elsewhere")
+		words = append(words, "elsewhere", p.Host)
 	}
 	for _, o := range p.Others {
 		words = append(words, "+", o.Address, o.Failed, o.Fault)
@@ -54,12 +55,12 @@ func readEvidence(t *testing.T, exit int, output string) (p probe, short string)
 	return p, strings.Join(strings.Fields(strings.Join(words, " ")), " ")
 }
 
-// expectEvidence runs a plugin for a prober. In a condition or a step, an underscore is a space.
+// expectEvidence runs a plugin for a prober. In a condition, a step or a capture, an underscore is a space.
 func expectEvidence(t *testing.T, names resolver, line, want string) (p probe) {
 	t.Helper()
 	args := strings.Fields(line)
 	for i := range args {
-		if strings.HasPrefix(args[i], "--assert") || strings.HasPrefix(args[i], "--step") {
+		if strings.HasPrefix(args[i], "--assert") || strings.HasPrefix(args[i], "--step") || strings.HasPrefix(args[i], "--capture") {
 			args[i] = strings.ReplaceAll(args[i], "_", " ")
 		}
 	}
@@ -187,13 +188,19 @@ func TestEvidenceOfAnswers(t *testing.T) {
 		{"a page that stalls", "http 127.0.0.1 -s end -t 0.2 -p " + serve(t, says(cutPage)), "fail 127.0.0.1 answer stalled"},
 		{"a dialog that stalls", "smtp 127.0.0.1 -t 0.2 -p " + serve(t, says("220 mail ESMTP\r\n")), "fail 127.0.0.1 answer stalled"},
 		{"a page that breaks off", "http 127.0.0.1 -s end -p " + serve(t, readSays(cutPage)), "fail 127.0.0.1 answer closed"},
-		{"a redirect fails elsewhere", "http 127.0.0.1 -f -u " + to(other) + " -p " + port, "fail 127.0.0.2 connect refused elsewhere"},
+		{"a redirect fails elsewhere", "http 127.0.0.1 -f -u " + to(other) + " -p " + port, "fail 127.0.0.2 connect refused elsewhere other.example"},
 		{"or on the same host", "http 127.0.0.1 -f -u " + to("http://127.0.0.1:"+refuses) + " -p " + port, "fail 127.0.0.1 connect refused"},
 		{"success is about the host", "http 127.0.0.1 -f -u " + to("http://alias.example:"+port+"/logout") + " -p " + port, "ok 127.0.0.1"},
 		{"a condition", at + "/health --assert=$.up_==_false", "fail 127.0.0.1 answer wrong"},
 		{"a condition on the time", at + "/health --assert=time_>_1h", "fail 127.0.0.1"},
-		{"a redirect to no name", at + to("http://gone.example/"), "fail name elsewhere"},
-		{"a later step", at + " --step=GET_/logout --step=GET_" + other, "fail 127.0.0.2 connect refused elsewhere"},
+		{"a redirect to no name", at + to("http://Gone.example/"), "fail name elsewhere gone.example"},
+		{"or to one that isn't valid", at + to(`http://a"b.example/`), "fail name elsewhere"},
+		{"or to a silent server", at + to("http://alias.example:"+serve(t, silent)) + " -t 0.4", "fail 127.0.0.1 answer timeout elsewhere alias.example"},
+		{"a later step", at + " --step=GET_/logout --step=GET_" + other, "fail 127.0.0.2 connect refused elsewhere other.example"},
+		{
+			"a captured value in the name", "dmonitor-web --url=http://127.0.0.1:" + serve(t, readSays("HTTP/1.1 200 OK\r\n\r\n"+`{"id":"other"}`)) +
+				" --step=GET_/ --capture=id_from_$.id --step=GET_" + other, "fail 127.0.0.2 connect refused elsewhere",
+		},
 		{"a step that cleans up", at + " --step=GET_/status/500 --step=GET_" + other + " --always=true", "fail 127.0.0.1 answer wrong"},
 		{"a proxy that can't get there", "dmonitor-web --url=https://other.example/ --proxy=http://127.0.0.1:" + proxy, "fail 127.0.0.1 elsewhere"},
 		{"a relayed answer", "dmonitor-web --url=http://other.example/ --proxy=http://127.0.0.1:" + proxy, "fail 127.0.0.1 answer wrong elsewhere"},

@@ -143,6 +143,7 @@ func (r *webRun) report(results []*stepResult) (o outcome) {
 		o.text = "step " + strconv.Itoa(decisive.number) + ": " + decisive.problem(&r.values)
 		o.overLimit = decisive.overLimit()
 		r.call.course.resume(decisive.leg)
+		r.call.course.hideHost(r.values.Hide)
 	case len(results) == 1:
 		who := clean(last.step.Where(&r.values), 2*maxQuoted) + r.values.Hide(last.route.detour())
 		o.text = who + " answered " + quote(r.values.Hide(last.status)) + " in " + fineSpan(elapsed) + holding(results)

@@ -103,6 +103,7 @@ func (p *Probe) appendJSON(b []byte) []byte {
 	if p.Elsewhere {
 		b = append(b, `,"elsewhere":true`...)
 	}
+	b = appendNonEmpty(b, `,"host":`, p.Host)
 	for i, a := range p.Others {
 		b = appendAddress(append(b, listMark(i, `,"others":[`)...), `{"address":`, a.Address)
 		b = append(appendFailure(b, a.Failed, a.Fault), '}')

@@ -114,6 +114,9 @@ func (s *scanner) probe() (p Probe) {
 	}
 	p.Lost = next(`"lost":true`)
 	p.Elsewhere = next(`"elsewhere":true`)
+	if next(`"host":`) {
+		p.Host = s.text(``)
+	}
 	if next(`"others":[`) {
 		for more := true; more; more = s.has(`,`) {
 			p.Others = append(p.Others, s.attempt())

@@ -72,6 +72,7 @@ type Probe struct {
 	Status    uint16    `json:"status,omitempty"`    // the code of the answer that made the run fail: HTTP's, or that of SMTP or FTP
 	Lost      bool      `json:"lost,omitempty"`      // packets were lost: some pings, or a part of the connection that failed
 	Elsewhere bool      `json:"elsewhere,omitempty"` // Address and Failed are about another server than the check's, such as a proxy or the target of a redirect
+	Host      string    `json:"host,omitempty"`      // with Elsewhere: the name of that server, if a redirect or a later request led to it
 	Others    []Attempt `json:"others,omitempty"`    // the host's other addresses that were tried to the end
 
 	// Named has all addresses of the name, sorted, if the run failed. It is empty unless they are all known, and for a host that is an address.
@@ -99,8 +100,9 @@ func (v NodeVote) ResponseTime() Millis { return cmp.Or(measured(v.Response), v.
 
 // Limits of a probe.
 const (
-	maxOthers = 16
-	maxWord   = 32 // bytes of a phase, a fault or a transport
+	maxOthers   = 16
+	maxHostName = 254 // bytes, with a dot at the end
+	maxWord     = 32  // bytes of a phase, a fault or a transport
 )
 
 // timeKeys are the keys of a probe's times in JSON.
@@ -150,6 +152,9 @@ func (p Probe) limited() Probe {
 	if p.Address.Zone() != "" { // A zone can be any text, and means nothing on another node.
 		p.Address = netip.Addr{}
 	}
+	if !isHostName(p.Host) {
+		p.Host = ""
+	}
 	p.Expired = stamp(p.Expired)
 	if validateTime("expired", p.Expired) != nil {
 		p.Expired = time.Time{}
@@ -167,6 +172,11 @@ func (p Probe) limited() Probe {
 }
 
 func isUnfit(a netip.Addr) bool { return !a.IsValid() || a.Zone() != "" }
+
+// isHostName reports whether a text has only the characters of a name or an address. A server has chosen it, and notifications show it.
+func isHostName(s string) bool {
+	return len(s) <= maxHostName && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789_-.:") == ""
+}
 
 // isWord reports whether a phase, a fault or a transport could be one of a later release.
 func isWord[T ~string](word T) bool {

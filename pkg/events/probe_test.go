@@ -34,7 +34,7 @@ func (g gen) probe() *events.Probe {
 		Transport: events.Transport(word()), Failed: events.Phase(word()), Fault: events.Fault(word()),
 		Expired: pick(g, []time.Time{{}, g.time(), time.Unix(1<<40, 0)}), Elsewhere: g.IntN(2) == 0, Others: some(g, pick(g, []int{1, 30}), attempt),
 		Place: pick(g, []uint8{0, 2, 255}), Root: g.IntN(2) == 0, Status: pick(g, []uint16{0, 502, 65535}), Lost: g.IntN(2) == 0,
-		Named: some(g, pick(g, []int{1, 2, 30}), g.ip),
+		Named: some(g, pick(g, []int{1, 2, 30}), g.ip), Host: word(),
 	}
 }
 
@@ -55,11 +55,13 @@ func TestEvidenceMakesNoResultInvalid(t *testing.T) {
 		`{"tls_ms":-1,"address":"fe80::1%<b>","port":443}`: {Port: 443},
 		`{"port":443,"others":[{"failed":"connect"}]}`:     {Port: 443},
 		`{"port":443,"named":["::1","fe80::1%a"]}`:         {Port: 443},
-		`{"place":256}`:                 {},
-		`{"port":443,"failed":"<b>"}`:   {},
-		`{"address":"www.example.com"}`: {},
-		`{"port":70000}`:                {},
-		`"text"`:                        {},
+		`{"port":443,"host":"a <b> c"}`:                    {Port: 443},
+		`{"host":"www.example.com"}`:                       {Host: "www.example.com"},
+		`{"place":256}`:                                    {},
+		`{"port":443,"failed":"<b>"}`:                      {},
+		`{"address":"www.example.com"}`:                    {},
+		`{"port":70000}`:                                   {},
+		`"text"`:                                           {},
 	} {
 		got, err := events.Decode[events.Result](withProbe(t, probe))
 		if err != nil || got.Probe == nil || !reflect.DeepEqual(*got.Probe, want) {

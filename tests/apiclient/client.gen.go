@@ -885,6 +885,9 @@ type Probe struct {
 	// Fault How it failed, such as timeout or refused.
 	Fault *string `json:"fault,omitempty"`
 
+	// Host The name of that other server, if a redirect or a later request led to it.
+	Host *string `json:"host,omitempty"`
+
 	// Lost Packets were lost.
 	Lost   *bool    `json:"lost,omitempty"`
 	NameMs *float32 `json:"name_ms,omitempty"`

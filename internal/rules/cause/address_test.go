@@ -33,7 +33,7 @@ func TestANewAddressComesFirst(t *testing.T) {
 	first := run("fra", 0, connect, refused, movedTo(second))
 	atNew := func() votes { return both(connect, refused, movedTo(second)) }
 	roaming := workedAt(host)
-	roaming[0].Roams = true
+	roaming[0].Pool = netip.PrefixFrom(host, 29) // without the second address
 	tell(t, []story{
 		{name: "nothing else is known", votes: timeouts(movedTo(second)), results: workedAt(host), want: moved},
 		{
@@ -55,7 +55,7 @@ func TestANewAddressComesFirst(t *testing.T) {
 		},
 		{name: "all are older", votes: both(connect, refused, address(second)), results: workedAt(host), want: closed + lastWorked},
 		{name: "a CDN answers", votes: both(answer, events.FaultWrong, status(502), movedTo(second)), results: roaming, want: badGateway + lastWorked},
-		{name: "a name that rotates is refused", votes: atNew(), results: roaming, want: moved + " All nodes are refused on port 443."},
+		{name: "a name that leaves its pool is refused", votes: atNew(), results: roaming, want: moved + " All nodes are refused on port 443."},
 		{name: "or silent", votes: timeouts(movedTo(second)), results: roaming, want: moved},
 		{name: "the check has worked at the new address", votes: atNew(), results: workedAt(second), want: closed},
 		{name: "it has never worked", votes: atNew(), want: closed},

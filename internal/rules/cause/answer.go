@@ -135,6 +135,9 @@ func (f *facts) waited() string {
 
 // connect returns "All nodes connect in 20 ms", with the time of the slowest.
 func (f *facts) connect() string {
+	if f.otherHost != "" { // The time is that of the connections to both hosts.
+		return f.who("connects", "connect")
+	}
 	took := time.Millisecond
 	for _, v := range f.failing {
 		took = max(took, v.Probe.Connect.Duration())

@@ -21,6 +21,8 @@
 // Lost pings count only if several runs lose some, on each failing node that pings. Answers and losses count for ten minutes. Routers limit
 // how often they answer, so no sentence blames a router that a trace has passed in that time.
 //
+// What was always so is no evidence: addresses that rotate, and pings that are limited (usual.go).
+//
 // When many hosts fail, the nodes trace only some of them. So a router may have more failed hosts behind it than a sentence says. Proxies,
 // targets of redirects and loopback addresses are never traced.
 //

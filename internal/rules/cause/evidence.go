@@ -34,7 +34,8 @@ type Result struct {
 	events.NodeVote
 	Worked   netip.Addr // the address with which the check last worked on this node; zero: unknown
 	WorkedAt time.Time
-	Roams    bool // the check has lately worked with changing addresses, so a wrong answer at a new one is no sign of a move
+	Pool     netip.Prefix // the network in which the check has lately worked with changing addresses; zero if they don't rotate
+	Lossless time.Time    // of a ping check: until when it is known to have lost no pings
 }
 
 // facts is the evidence, sorted by what it can prove.
@@ -47,8 +48,9 @@ type facts struct {
 	up      []string          // their names, and those of such nodes whose address is unknown
 	pending []string
 	doubt   bool // a node works, but maybe only since the recovery, or with an unknown address; or it may work with another one
-	unclear bool // a node fails in an unknown phase, or not at the host
+	unclear bool // a node fails in an unknown phase, or not at the host that the rules speak of
 
+	otherHost string       // the rules speak of this host; empty: of the check's own
 	addresses []netip.Addr // that fail, sorted
 	answerNow []netip.Addr // that have worked in the run of a failing or working vote
 	move      *move        // nil unless the name has lost the address that worked
@@ -69,7 +71,11 @@ func sift(e Evidence) *facts {
 		}
 	}
 	f.Known = moment.Later(f.Known, f.Since)
-	for i, v := range e.Votes {
+	f.otherHost = f.findOtherHost()
+	if f.otherHost != "" {
+		f.turnToOtherHost()
+	}
+	for i, v := range f.Votes {
 		switch {
 		case f.isPending(v):
 			f.pending = append(f.pending, v.Node)
@@ -92,7 +98,7 @@ func sift(e Evidence) *facts {
 			f.addWorking(v)
 		}
 	}
-	f.doubt = f.doubt || slices.ContainsFunc(e.Results, f.awaitsOtherAddress)
+	f.doubt = f.doubt || slices.ContainsFunc(f.Results, f.awaitsOtherAddress)
 	f.signs = f.findSigns()
 	f.paths = f.findPaths()
 	return f
@@ -123,6 +129,9 @@ func (f *facts) awaitsOtherAddress(r Result) bool {
 // check that needs all of a host's addresses may be about any of them.
 func failureFirst(v events.NodeVote) events.NodeVote {
 	if v.Vote != events.Down || v.Probe == nil || v.Probe.Failed != "" && !v.Probe.Unreached() {
+		return v
+	}
+	if v.Probe.Host != "" { // The other addresses may be those of the check's own host.
 		return v
 	}
 	if v.Probe.Failed == "" && doorOf(v.Probe) == ping { // A ping check needs only one address, so a limit has failed it.
@@ -156,7 +165,8 @@ func (f *facts) addWorking(v events.NodeVote) {
 	if f.ranDuring(v) {
 		f.up = append(f.up, v.Node)
 	}
-	if p := v.Probe; f.ranDuring(v) && p != nil && !p.Elsewhere && p.Address.IsValid() {
+	knownAddress := v.Probe != nil && !v.Probe.Elsewhere && v.Probe.Address.IsValid()
+	if f.ranDuring(v) && knownAddress && f.otherHost == "" {
 		f.working = append(f.working, v)
 		f.answerNow = append(f.answerNow, answeredInRun(v)...)
 	} else {
@@ -242,6 +252,8 @@ func Symptom(v events.NodeVote) string {
 	switch p := v.Probe; {
 	case v.Vote != events.Down || p == nil || hurried(v):
 		return ""
+	case p.Host != "":
+		return "elsewhere/" + symptomOf(p.Failed, p.Fault)
 	case p.Elsewhere:
 		return "elsewhere"
 	default:

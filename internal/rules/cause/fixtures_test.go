@@ -82,7 +82,7 @@ func without(v vote) vote { v.Probe = nil; return v }
 
 // sibling returns a result of another check that has worked before.
 func sibling(test string, v vote) cause.Result {
-	return cause.Result{Test: test, NodeVote: v, Worked: host, WorkedAt: at(-30)}
+	return cause.Result{Test: test, NodeVote: v, Worked: host, WorkedAt: at(-30), Lossless: at(-30)}
 }
 
 func hops(routers ...netip.Addr) (all []events.Hop) {

@@ -29,11 +29,11 @@ func TestTLSFailsInAnUnknownWay(t *testing.T) {
 	})
 }
 
-// Only a CDN's definite answer is the same at each of its addresses. A new address that hangs comes first.
+// Only a CDN's definite answer is the same at each of its addresses. An address outside its pool that hangs comes first.
 func TestANameThatRoamsMovesToASilentServer(t *testing.T) {
 	t.Parallel()
 	roaming := workedAt(host)
-	roaming[0].Roams = true
+	roaming[0].Pool = netip.PrefixFrom(host, 29) // without the second address
 	e := cause.Evidence{Test: "https", Votes: both(events.PhaseAnswer, events.FaultTimeout, movedTo(second)), Results: roaming}
 	if w := cause.Locate(e).Where; w == nil || w.Kind != events.WhereName {
 		t.Errorf("got %+v", w)

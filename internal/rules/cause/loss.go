@@ -51,7 +51,8 @@ func (f *facts) showsLoss(r Result) bool {
 	case r.Test == f.Test:
 		return p.Lost && r.Vote == events.Down && !p.Unreached()
 	default:
-		return f.isPing(r) && p.Lost && r.answered() // If no ping is answered, they may be blocked.
+		lostSome := p.Lost && r.answered() // If no ping is answered, they may be blocked.
+		return f.isPing(r) && lostSome && f.lossIsNew(r)
 	}
 }
 

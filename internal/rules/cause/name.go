@@ -18,14 +18,13 @@ type move struct {
 // findMove returns how the name has changed; nil unless it has lost the address that worked for each failing node that can tell.
 func (f *facts) findMove() *move {
 	var m move
-	answered := f.failIn(events.PhaseAnswer) && f.failBy(events.FaultWrong)
 	for _, v := range f.failing {
 		m.to = append(m.to, v.Probe.Named...)
 		own := f.ownResult(v.Node)
 		if !canCompare(v, own) {
 			continue
 		}
-		if own.Roams && answered { // A CDN passes on the same error at each of its addresses.
+		if f.onlyRotates(v, own) {
 			return nil
 		}
 		m.from = append(m.from, own.Worked)

@@ -16,7 +16,7 @@ type rule struct {
 	says func(*facts) string
 }
 
-// rules is read from the top, and the first row that returns a sentence counts. If the name has moved, Locate says that first.
+// rules is read from the top, and the first row that returns a sentence counts. If the name has moved, or another host fails, Locate says that first.
 var rules = []rule{
 	{events.WhereName, nameFails},            // the failing nodes can't look up the name
 	{events.WhereAddress, otherAddressWorks}, // some addresses fail, and others work
@@ -26,6 +26,7 @@ var rules = []rule{
 	{events.WhereHost, nothingAnswers},       // the last router misses the host, or more than this check has fallen silent
 	{events.WherePort, portRefused},          // the port is refused
 	{events.WherePort, portSilent},           // the address answers the failing nodes, but not on this port
+	{events.WherePort, otherHostSilent},      // the target of a redirect gives no answer
 	{events.WherePort, hangsUp},              // the connection is closed without a byte of TLS
 	{events.WhereTLS, handshakeFails},        // the nodes connect, and TLS fails
 	{events.WhereApplication, answerFails},   // the nodes connect, and get no answer or a wrong one
@@ -69,10 +70,14 @@ func Locate(e Evidence) Finding {
 		text = strings.TrimSpace(nameMoved(f) + " " + text)
 	case text == "":
 		return found
-	case kind != events.WhereAddress:
+	case kind != events.WhereAddress && f.otherHost == "":
 		text += f.whichAddress()
 	}
 	found.Where = &events.Where{Kind: kind, Text: text, Evidence: f.lines()}
+	if f.otherHost != "" {
+		found.Where.Text = "The check fails at another host, " + f.otherHost + ". " + text
+		return found // The check's own host doesn't have that address, so it shares it with nobody.
+	}
 	if first := f.failing[0].Probe.Address; f.all(func(p *events.Probe) bool { return p.Address == first }) {
 		found.Address = first
 	}

@@ -48,7 +48,10 @@ func (c *check) appendResults(all []cause.Result, since time.Time) []cause.Resul
 		hasProbe := m.apart() || m.probe != nil
 		lostPackets := m.probe != nil && m.probe.Lost // The loss may have begun before a run timed out.
 		if hasProbe && !w.arrived.Before(since) || lostPackets {
-			all = append(all, cause.Result{Test: c.Test, NodeVote: w.asVote(), Worked: m.workedAddress(), WorkedAt: time.UnixMilli(m.worked), Roams: m.roams()})
+			all = append(all, cause.Result{
+				Test: c.Test, NodeVote: w.asVote(), Worked: m.workedAddress(), WorkedAt: time.UnixMilli(m.worked),
+				Pool: m.usual.pool(m.lastAddress()), Lossless: m.usual.losslessAt(),
+			})
 		}
 	}
 	return all

@@ -87,7 +87,7 @@ func TestNameRoamsFromItsSecondChangeOfAddress(t *testing.T) {
 	for changes, want := range []bool{false, false, true} {
 		address = address.Next()
 		round.Apply(s, probed(fmt.Sprint(changes), "a", events.OK, &events.Probe{Address: address}), start)
-		if got := standingOf(t, s).Evidence(start).Results[0].Roams; got != want {
+		if got := standingOf(t, s).Evidence(start).Results[0].Pool.IsValid(); got != want {
 			t.Errorf("after %d changes, it roams: %t", changes, got)
 		}
 	}

@@ -9,14 +9,18 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses that are part of a secret.
+// readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses and names that are part of a secret.
 func readProbe(evidence []byte, secrets []Secret) *events.Probe {
 	var p events.Probe
 	if len(evidence) == 0 || p.UnmarshalJSON(evidence) != nil {
 		return nil
 	}
 	for _, s := range secrets {
-		shows := func(a netip.Addr) bool { return strings.Contains(strings.ToLower(s.Value.Reveal()), a.String()) }
+		secret := strings.ToLower(s.Value.Reveal())
+		if strings.Contains(secret, p.Host) || strings.Contains(p.Host, secret) {
+			p.Host = ""
+		}
+		shows := func(a netip.Addr) bool { return strings.Contains(secret, a.String()) }
 		if shows(p.Address) {
 			p.Address, p.Port = netip.Addr{}, 0
 		}

@@ -34,6 +34,14 @@ func TestResponse(t *testing.T) {
 	}
 }
 
+func TestTheOtherHostShowsNoSecret(t *testing.T) {
+	for secret, want := range map[string]string{"https://T0ken.example.com/a": "", "T0ken": "", "password": "t0ken.example.com"} {
+		if p := readProbe([]byte(`{"elsewhere":true,"host":"t0ken.example.com"}`), given(secret)); p.Host != want {
+			t.Errorf("with the secret %s, the host is %q", secret, p.Host)
+		}
+	}
+}
+
 // Whatever a plugin gives as evidence, its result can be published and read.
 func FuzzEvidence(f *testing.F) {
 	f.Add([]byte("\x1e" + `{"name_ms":1.5,"address":"::1","port":443,"failed":"tls","fault":"expired","expired":"2026-01-02T03:00:00Z","elsewhere":true,` +

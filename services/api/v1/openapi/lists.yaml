@@ -158,6 +158,7 @@ schemas:
       lost: {type: boolean, description: Packets were lost.}
       named: {type: array, items: {type: string}, description: "All addresses of the name, if the run failed and they are known."}
       elsewhere: {type: boolean, description: The address and the failure are those of a proxy or of the target of a redirect.}
+      host: {type: string, description: "The name of that other server, if a redirect or a later request led to it."}
       others:
         type: array
         description: The other addresses of the host that were tried.
