@@ -975,8 +975,8 @@ components:
         storm: {type: boolean, description: 'It waits for the end of a pause in a storm, and is sent with the others of its sender.'}
     FindingKind:
       type: string
-      description: 'warning: the latest results of two sites are warnings. partial: for half an hour, too few sites for an outage have reported DOWN, and others UP.'
-      enum: [warning, partial]
+      description: 'warning: the latest results of two sites are warnings. partial: for half an hour, too few sites for an outage have reported DOWN, and others UP. flaky: a warning that the check fails again and again; its one vote is a recent failure.'
+      enum: [warning, partial, flaky]
     Finding:
       type: object
       required: [v, kind, host, test, since, noted, output, votes, by]

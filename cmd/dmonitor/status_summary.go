@@ -33,6 +33,10 @@ func (s *status) printWarnings(w io.Writer) {
 			fmt.Fprintf(w, "  WARNING  %s  reported by %s%s\n", nameFor(one.Check, one.Report), one.Sender(), since)
 			continue
 		}
+		if one.Flaky {
+			fmt.Fprintf(w, "  WARNING  %s  %s%s\n", one.Check, firstLine(one.Output), since)
+			continue
+		}
 		var others []string
 		for _, other := range group[1:] {
 			others = append(others, other.Check.String())

@@ -257,3 +257,17 @@ func TestStatusNamesSuspectedChecks(t *testing.T) {
 		t.Errorf("%+v\n%s", s.Suspected, out)
 	}
 }
+
+// Repeated failures have a line of their own, beside another warning of the check.
+func TestStatusNamesFlakyChecks(t *testing.T) {
+	def := events.Definition{Run: events.Run{Check: up, Plugin: "ssh"}, Agree: 1, Interval: events.Millis(time.Minute)}
+	var f view.Facts
+	f.Catalog.Checks = map[events.Check]events.Definition{up: def}
+	f.Nodes = []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}}
+	f.Results = []bus.Arrived{resultOf("fra", up, events.Warning, "WARNING slow")}
+	f.Findings = []events.Finding{{Kind: events.FindingFlaky, Check: up, Output: "failed 12 of its last 36 runs"}}
+	want := "  WARNING  up.example.com/ssh  failed 12 of its last 36 runs\n  WARNING  up.example.com/ssh  fra: slow\n"
+	if out := screen(judged(f)); !strings.Contains(out, want) {
+		t.Errorf("no %q in\n%s", want, out)
+	}
+}

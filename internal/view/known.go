@@ -31,6 +31,7 @@ type Known struct {
 	Others map[events.CheckState]int
 	listed []events.ListedChecks
 	since  map[events.Check]time.Time // since when they are suspected; nil: no node has answered
+	flaky  []events.Finding           // only with their outputs
 }
 
 // Learn asks the nodes, or else reads the logs. The answer has a part of the checks, as the request says.
@@ -70,6 +71,9 @@ func KnownFrom(s *events.States) Known {
 		d := &s.Described[i]
 		several(d.From)
 		k.since[d.Check] = d.Since
+		if d.Flaky != "" {
+			k.flaky = append(k.flaky, events.Finding{Kind: events.FindingFlaky, Check: d.Check, Output: d.Flaky})
+		}
 		if d.Outage != nil {
 			k.Last[d.Check] = bus.Committed{Outage: *d.Outage, Seq: 1}
 		}
@@ -134,6 +138,9 @@ func (k *Known) Board(now time.Time) *board.Board {
 	}
 	for _, p := range k.Nodes { // They still count as up, however long ago their presence arrived.
 		b.Presence(board.LastPresence{Presence: p, Time: now})
+	}
+	for _, f := range k.flaky {
+		b.Finding(f)
 	}
 	b.Others(k.Others)
 	b.SuspectedSince(k.since)

@@ -17,11 +17,15 @@ type Warning struct {
 	Nodes  []string `json:"nodes"`  // all that report a warning
 
 	Since time.Time `json:"since,omitzero"` // if two nodes report it
+	Flaky bool      `json:"-"`              // it fails again and again, which no single node reports
 	board.Report
 }
 
 // Cause returns a key that warnings with one cause share.
 func (w Warning) Cause() string {
+	if w.Flaky {
+		return events.FindingName(events.FindingFlaky, w.Check)
+	}
 	if own := alike.OwnWarning(w.Output); own != "" && w.Alert == nil {
 		return w.Node + " " + own
 	}
@@ -68,7 +72,13 @@ func (s *Status) listDoubts(o *board.Overview, b *board.Board, results []bus.Arr
 		}
 	}
 	for _, w := range o.Warnings {
-		one := Warning{Check: w.Check, Since: w.Since, Report: w.Report}
+		one := Warning{Check: w.Check, Since: w.Since, Flaky: w.Flaky, Report: w.Report}
+		if w.Flaky {
+			one.Output = w.Outputs[0].Output
+			one.Nodes = []string{}
+			s.Warnings = append(s.Warnings, one)
+			continue
+		}
 		if w.Alert != nil {
 			one.Output, one.Nodes = w.Called(w.Test), []string{}
 			s.Warnings = append(s.Warnings, one)

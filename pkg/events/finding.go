@@ -16,10 +16,11 @@ type FindingKind string
 const (
 	FindingWarning FindingKind = "warning" // the latest results of two sites are warnings
 	FindingPartial FindingKind = "partial" // a partial outage: too few sites report DOWN, and others report UP, for a long time
+	FindingFlaky   FindingKind = "flaky"   // a warning that the check fails again and again; its one vote is a recent failure
 )
 
 // FindingKinds lists every kind.
-var FindingKinds = []FindingKind{FindingWarning, FindingPartial}
+var FindingKinds = []FindingKind{FindingWarning, FindingPartial, FindingFlaky}
 
 // MaxFindingTexts is how many texts a finding remembers. Further ones are no news.
 const MaxFindingTexts = 4

@@ -52,6 +52,7 @@ type DescribedCheck struct {
 	Votes  []NodeVote `json:"votes,omitempty"`  // the latest result of each node
 	Outage *Outage    `json:"outage,omitempty"` // the event that opened it; nil: the check isn't DOWN
 	Since  time.Time  `json:"since,omitzero"`   // since when some sites report DOWN, too few for an outage; zero: unknown
+	Flaky  string     `json:"flaky,omitempty"`  // the output of its FindingFlaky; empty: it has none
 }
 
 // ListedChecks are checks of a host that are alike.

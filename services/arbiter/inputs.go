@@ -58,6 +58,9 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 	if err := keep(a.bus.SubscribeTroubles(func(c bus.CommittedTrouble) { a.putTrouble(ctx, committedTrouble(c)) })); err != nil {
 		return stop, err
 	}
+	if err := keep(bus.Subscribe(a.bus, events.AllFindings, a.findings.published)); err != nil {
+		return stop, err
+	}
 	if err := keep(a.statistics.answer(ctx, a.do)); err != nil {
 		return stop, err
 	}
@@ -67,6 +70,7 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 		return stop, err
 	}
 	a.bus.OnReconnect(a.wantReread)
+	a.bus.OnReconnect(func() { a.findings.outdated.Store(true) })
 	return stop, nil
 }
 

@@ -152,6 +152,7 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 	if in, ok := in.(round.Arrived); ok {
 		a.causes.Result(in.Result, a.now)
 	}
+	a.countFailures(in, decisions)
 	for _, d := range decisions {
 		a.causes.Decided(d)
 		if d.Ended != nil {

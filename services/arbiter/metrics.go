@@ -96,9 +96,8 @@ func (m *metrics) show(c round.Counts, r round.Rounds, troubles []events.Trouble
 
 // findings sets the gauges for warnings and partial outages.
 func (m *metrics) findings(b *findings.Book) {
-	for _, kind := range events.FindingKinds {
-		m.warnings.WithLabelValues(string(kind)).Set(float64(b.Count(kind)))
-	}
+	m.warnings.WithLabelValues(string(events.FindingWarning)).Set(float64(b.Count(events.FindingWarning) + b.Count(events.FindingFlaky)))
+	m.warnings.WithLabelValues(string(events.FindingPartial)).Set(float64(b.Count(events.FindingPartial)))
 }
 
 // committed records an event that this arbiter has just written. It may be called from any goroutine.

@@ -86,6 +86,7 @@ type survey struct {
 	matched map[events.Check]bool
 	parents map[string]bool // hosts, if a child is DOWN
 	partial map[events.Check]time.Time
+	book    *findings.Book
 	runs    map[string]*events.DroppedRuns // by node
 	listed  []listedCheck
 
@@ -126,6 +127,7 @@ func matching(c *events.Catalog, pattern string) map[events.Check]bool {
 // run finds out what only the arbiter knows. Meanwhile it judges nothing, so whatever can be done later is left to finish.
 func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 	s.now, s.partial = now, book.Partial()
+	s.book = book
 	if !s.request.Unusual && !s.request.List {
 		s.described = slices.Collect(maps.Keys(s.matched))
 		return
@@ -137,6 +139,9 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 	for c := range round.Standings(state, now) {
 		s.count(c)
 		is := c.State()
+		if is == events.StateOK && book.Flaky(c.Check) != "" {
+			is = events.StateWarning
+		}
 		s.pending = s.pending || is == events.StatePending
 		unusual := is != events.StateOK && is != events.StatePending || s.parents[c.Host] || !s.partial[c.Check].IsZero()
 		switch {
@@ -168,7 +173,9 @@ func (s *survey) describe(state *round.State, checks []events.Check) (all []even
 	for _, check := range checks {
 		if c, ok := round.StandingOf(state, check, s.now); ok {
 			s.pending = s.pending || c.State() == events.StatePending
-			all = append(all, events.DescribedCheck{Definition: *c.Definition(), Votes: c.Votes(), Outage: c.Outage(), Since: s.partial[check]})
+			all = append(all, events.DescribedCheck{
+				Definition: *c.Definition(), Votes: c.Votes(), Outage: c.Outage(), Since: s.partial[check], Flaky: s.book.Flaky(check),
+			})
 		}
 	}
 	return all

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -31,6 +32,26 @@ type findingWatch struct {
 
 	calm bool   // there was nothing to see
 	odd  uint64 // round.UnusualChanges then
+
+	// Each arbiter counts failures for itself, so another one may store a warning that this one doesn't find.
+	outdated atomic.Bool // that may have happened; any goroutine may set it
+	reread   bool        // the next look reads the records again: by then, this node's copy has the new one
+}
+
+// published notes that an arbiter is storing a finding. It may be called from any goroutine.
+func (w *findingWatch) published(f events.Finding) {
+	if f.Kind == events.FindingFlaky {
+		w.outdated.Store(true)
+	}
+}
+
+// countFailures lets the book count what an input has led to.
+func (a *Arbiter) countFailures(in round.Input, decisions []round.Decision) {
+	planned := func(c events.Check) bool { return a.statistics.planned.now.Load().covers(c, a.statistics.now()) }
+	a.findings.book.Watch(a.state, in, decisions, planned, a.now)
+	if len(decisions) > 0 {
+		a.findings.calm = false
+	}
 }
 
 // updateFindings does what is due, without waiting for the bus.
@@ -40,11 +61,13 @@ func (a *Arbiter) updateFindings(ctx context.Context, now time.Time) {
 		return
 	}
 	w.next = now.Add(lookEvery)
-	if !w.read {
+	if !w.read || w.reread {
+		w.reread = false
 		w.busy = true
 		a.tasks.Go(func() { a.readFindings(ctx) })
 		return
 	}
+	w.reread = w.outdated.Swap(false)
 	if w.calm && w.odd == round.UnusualChanges(a.state) {
 		return
 	}
@@ -74,7 +97,13 @@ func (a *Arbiter) readFindings(ctx context.Context) {
 		a.log.Debug().Err(err).Msg("can't read the warnings; trying again")
 	}
 	_ = a.do(ctx, func() { // It fails only when the arbiter stops.
-		a.findings.busy, a.findings.read = false, err == nil
+		a.findings.busy = false
+		if err != nil {
+			a.findings.outdated.Store(true)
+			return
+		}
+		a.findings.read = !a.standby.Idle()
+		a.findings.calm = false
 		for _, f := range all {
 			if f.Alert == nil {
 				a.findings.book.Know(f.Finding, f.Seq)

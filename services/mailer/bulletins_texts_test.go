@@ -52,3 +52,21 @@ func TestFailureIsNotQuotedAsTheWarningBeforeIt(t *testing.T) {
 		t.Errorf("the warning was %q", got.Output)
 	}
 }
+
+func TestRepeatedFailuresAreTheWarningBeforeAnOutage(t *testing.T) {
+	t.Parallel()
+	m, f := warnedOfDisk(t)
+	opened := time.Now().Add(time.Minute)
+	outage := outageOf(ssh, "r1", events.Opened, opened, opened)
+	f.Kind = events.FindingFlaky
+	f.Output = "failed 12 of its last 36 runs"
+	m.warned.put(f)
+	if got := m.warningBefore(outage); got.Output != f.Output {
+		t.Errorf("the warning was %q", got.Output)
+	}
+	f.Ended = time.Now()
+	m.warned.put(f)
+	if got := m.warningBefore(outage); got.Output != "disk 97%" {
+		t.Errorf("after their end, the warning was %q", got.Output)
+	}
+}

@@ -29,8 +29,8 @@ import (
 // warned knows which warnings last. It is safe for concurrent use.
 type warned struct {
 	mu       sync.Mutex
-	all      map[events.Check]events.Finding
-	complete chan struct{} // closed when it has those from before the start
+	all      map[string]events.Finding // by events.FindingName
+	complete chan struct{}             // closed when it has those from before the start
 
 	// Only notifyOfWarnings uses these, so they need no lock.
 	queued  map[string]time.Time // by recipient in lower case: Until of the last record whose bulletin is queued
@@ -40,24 +40,29 @@ type warned struct {
 }
 
 func (w *warned) put(f events.Finding) {
-	if f.Kind != events.FindingWarning {
+	if f.Kind == events.FindingPartial {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.all == nil {
-		w.all = map[events.Check]events.Finding{}
+		w.all = map[string]events.Finding{}
 	}
-	delete(w.all, f.Check)
+	name := events.FindingName(f.Kind, f.Check)
+	delete(w.all, name)
 	if f.Ended.IsZero() {
-		w.all[f.Check] = f
+		w.all[name] = f
 	}
 }
 
+// get returns the warning of a check. If it has two, repeated failures say more about an outage.
 func (w *warned) get(c events.Check) (events.Finding, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	f, ok := w.all[c]
+	f, ok := w.all[events.FindingName(events.FindingFlaky, c)]
+	if !ok {
+		f, ok = w.all[events.FindingName(events.FindingWarning, c)]
+	}
 	return f, ok
 }
 
@@ -370,6 +375,9 @@ func (m *Mailer) warningBefore(o events.Outage) letter.Warned {
 	f, ok := m.warned.get(o.Check)
 	if !ok || f.Since.After(o.Opened) {
 		return letter.Warned{}
+	}
+	if f.Kind == events.FindingFlaky {
+		return letter.Warned{Since: f.Since, Output: f.Output}
 	}
 	w := letter.Warned{Since: f.Since}
 	ctx, cancel := context.WithTimeout(context.Background(), m.timing.mention)

@@ -107,6 +107,9 @@ func (w Warned) aboutNodes() (own []SharedOutput) {
 
 // cause returns a key that warnings with one cause share.
 func (w Warned) cause() string {
+	if w.Flaky {
+		return events.FindingName(events.FindingFlaky, w.Check)
+	}
 	var said []string
 	for _, o := range w.aboutNodes() {
 		for _, node := range o.Nodes {

@@ -25,6 +25,7 @@ type Detail struct {
 	Nodes      []NodeResult       `json:"nodes"` // sorted
 	Conflicts  []events.Conflict  `json:"conflicts"`
 	Voter      string             `json:"-"` // see events.Voter
+	Flaky      string             `json:"-"` // the warning that it fails again and again
 	Report
 }
 
@@ -95,6 +96,9 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
 	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {
 		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}
+	}
+	if f, lasts := b.flaky(c); lasts {
+		d.Flaky = f.Output
 	}
 	d.Recipients = append([]string{}, d.In(b.catalog, c).RecipientsOf(c)...)
 	d.Audience = reach.Audience(d.In(b.catalog, c), c)

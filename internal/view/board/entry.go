@@ -24,6 +24,8 @@ type Entry struct {
 	Votes     []events.NodeVote // as they are now, one for each node of the list
 	Recent    Recent
 	Lanes     [][RecentTurns]events.Status // for each node of the list its latest results, the newest last; empty: none
+
+	flaky string // the warning that it fails again and again, if nothing is worse
 }
 
 // lines returns a function that describes a check.
@@ -40,6 +42,9 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 		l := Entry{
 			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
 			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)), Caption: events.Cut(caption, maxCaption),
+		}
+		if f, lasts := b.flaky(c); lasts && state == Shown(events.StateWarning) {
+			l.flaky = f.Output
 		}
 		if s := open[c]; s != nil {
 			l.Open = new(*s)
@@ -69,7 +74,7 @@ func (b *Board) VotesNow(c events.Check, nodes []string, now time.Time) []events
 }
 
 // Output returns what the node with the worst result says.
-func (l Entry) Output() string { return worst(l.Votes).Output }
+func (l Entry) Output() string { return cmp.Or(l.flaky, worst(l.Votes).Output) }
 
 func worst(votes []events.NodeVote) (w events.NodeVote) {
 	for _, v := range votes {

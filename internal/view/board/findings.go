@@ -34,6 +34,29 @@ func (b *Board) warnedSince(c events.Check) time.Time {
 	return time.Time{}
 }
 
+// flaky returns the warning that a check fails again and again, and reports whether that lasts.
+func (b *Board) flaky(c events.Check) (events.Finding, bool) {
+	f, ok := b.findings[found{events.FindingFlaky, c}]
+	return f, ok && f.Ended.IsZero()
+}
+
+// warningsOf lists the warnings of a check in a state. A check that fails again and again is often suspected, and keeps that warning then.
+func (b *Board) warningsOf(c events.Check, s events.CheckState, now time.Time) (all []Warned) {
+	if s != events.StateWarning && s != events.StateSuspected {
+		return nil
+	}
+	if f, lasts := b.flaky(c); lasts {
+		all = append(all, Warned{Check: c, Outputs: []SharedOutput{{Nodes: []string{}, Output: f.Output}}, Since: f.Since, Flaky: true})
+	}
+	if s == events.StateSuspected {
+		return all
+	}
+	if outputs := b.warnings(c, now); len(outputs) > 0 {
+		all = append(all, Warned{Check: c, Outputs: outputs, Since: b.warnedSince(c)})
+	}
+	return all
+}
+
 // partial lists the partial outages that last, the oldest first. An outage ends one at once, and its record follows a little later.
 func (b *Board) partial() []events.Finding {
 	out, isDown := []events.Finding{}, b.open()

@@ -33,3 +33,25 @@ func TestFindings(t *testing.T) {
 		t.Errorf("after its end: %+v", o.Partial)
 	}
 }
+
+// A check that fails again and again has its warning whatever its latest result is, and beside another warning.
+func TestFlakyCheck(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	shop := events.Check{Host: "shop", Test: "web"}
+	for latest, want := range map[events.Status]int{events.OK: 1, events.Fail: 1, events.Warning: 2} {
+		b := New()
+		b.Catalog(events.Catalog{Checks: map[events.Check]events.Definition{shop: {Run: events.Run{Check: shop}}}})
+		b.Result(&events.Result{Check: shop, Node: "fra", Site: "fra", Status: latest, Output: "something"}, now)
+		f := events.Finding{Kind: events.FindingFlaky, Check: shop, Since: now, Output: "failed 12 of its last 36 runs"}
+		b.Finding(f)
+		if got := b.Overview(now).SharedWarnings(); len(got) != want || got[0].Outputs[0].Output != f.Output {
+			t.Errorf("%s: the warnings are %+v", latest, got)
+		}
+		f.Ended = now
+		b.Finding(f)
+		if got := b.Overview(now).Warnings; len(got) != want-1 {
+			t.Errorf("%s: after its end, the warnings are %+v", latest, got)
+		}
+	}
+}

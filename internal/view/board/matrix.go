@@ -158,7 +158,11 @@ func (b *Board) states(now time.Time) func(events.Check) events.CheckState {
 				latest = append(latest, s.status)
 			}
 		}
-		return events.StateOf(open[c], able(&def) < def.Agree, latest)
+		state := events.StateOf(open[c], able(&def) < def.Agree, latest)
+		if _, flaky := b.flaky(c); flaky && state == events.StateOK {
+			return events.StateWarning
+		}
+		return state
 	}
 }
 

@@ -54,6 +54,7 @@ type Warned struct {
 	events.Check
 	Outputs []SharedOutput `json:"voices"`
 	Since   time.Time      `json:"since,omitzero"` // if two nodes report it
+	Flaky   bool           `json:"-"`              // it fails again and again; the one output is of no node
 	Report
 }
 
@@ -129,9 +130,7 @@ func (b *Board) count(o *Overview, now time.Time) {
 	for c := range b.catalog.Checks {
 		s := state(c)
 		tally.Add(s)
-		if s == events.StateWarning {
-			o.Warnings = append(o.Warnings, Warned{Check: c, Outputs: b.warnings(c, now), Since: b.warnedSince(c)})
-		}
+		o.Warnings = append(o.Warnings, b.warningsOf(c, s, now)...)
 		if s == events.StateSuspected {
 			o.Suspected = append(o.Suspected, b.suspected(c, now))
 		}
@@ -141,7 +140,7 @@ func (b *Board) count(o *Overview, now time.Time) {
 		o.Checks += n
 	}
 	slices.SortFunc(o.Suspected, func(a, b SuspectedCheck) int { return a.Check.Compare(b.Check) })
-	slices.SortFunc(o.Warnings, func(a, b Warned) int { return a.Check.Compare(b.Check) })
+	slices.SortStableFunc(o.Warnings, func(a, b Warned) int { return a.Check.Compare(b.Check) })
 	o.NodesUp, o.Absent = b.absent(now)
 	o.Nodes = o.NodesUp + len(o.Absent)
 	tally.NodesUp, tally.Nodes = o.NodesUp, o.Nodes

@@ -6,6 +6,8 @@
 //   - A warning begins when the latest results of two sites are warnings, and none of them is older than two intervals. With agree=1, one
 //     site is enough.
 //   - A partial outage begins when for PartialAfter at least one site reports DOWN, too few for an outage, while another one reports UP.
+//   - A check is flaky if it fails again and again (flaky.go), by what this arbiter has counted since its start (tally.go). People see a
+//     warning. It has a record of its own, so that another warning doesn't hide it, and an older arbiter doesn't end it.
 //   - A finding ends when that was no longer so for Calm, or the check was removed. Without results nothing ends. While the check is DOWN, a
 //     warning goes on: people want to know since when there had been signs. A partial outage ends then.
 //   - One that comes back within Returns is the same as before, and no news. So a check that flaps makes neither many writes nor many
@@ -16,6 +18,7 @@ package findings
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -41,6 +44,11 @@ type Reports struct {
 	Results  []events.NodeVote // the latest of each node
 }
 
+// fresh returns the results that aren't older than two intervals.
+func (r Reports) fresh(now time.Time) []events.NodeVote {
+	return slices.DeleteFunc(slices.Clone(r.Results), func(v events.NodeVote) bool { return now.Sub(v.Time) > 2*r.Interval })
+}
+
 // Change is a finding that has to be stored in place of the record with this sequence; 0: there is none.
 type Change struct {
 	events.Finding
@@ -62,18 +70,32 @@ type entry struct {
 
 func (e *entry) active() bool { return e.seq != 0 && e.stored.Ended.IsZero() }
 
+func (e *entry) calmLongEnough(now time.Time) bool {
+	return !e.calm.IsZero() && now.Sub(e.calm) >= Calm
+}
+
+// comesBack reports whether a finding that begins now is the one that has ended. It keeps the time at which it was noted, so it is no news.
+func (e *entry) comesBack(now time.Time) bool { return e.seq != 0 && now.Sub(e.stored.Ended) < Returns }
+
 // Book is what one arbiter knows. It is not safe for concurrent use.
 type Book struct {
-	by      string
-	entries map[key]*entry
+	by        string
+	entries   map[key]*entry
+	tallies   map[events.Check]*tally // only of checks that have failed lately
+	firstLook time.Time               // since then it counts failures
 }
 
 // New makes an empty book for the arbiter with this name.
-func New(by string) *Book { return &Book{by: by, entries: map[key]*entry{}} }
+func New(by string) *Book {
+	return &Book{by: by, entries: map[key]*entry{}, tallies: map[events.Check]*tally{}}
+}
 
 // Know records what is stored.
 func (b *Book) Know(f events.Finding, seq uint64) {
 	e := b.entry(key{f.Kind, f.Check})
+	if !e.active() { // If another arbiter has brought it back, the calm before that is no reason to end it.
+		e.calm = time.Time{}
+	}
 	e.stored, e.seq = f, seq
 }
 
@@ -100,7 +122,7 @@ func (b *Book) Has(c events.Check) bool {
 			return true
 		}
 	}
-	return false
+	return b.tallies[c].hasEnoughFailures()
 }
 
 // Empty reports whether nothing is known about any check.
@@ -134,16 +156,21 @@ func (b *Book) Count(k events.FindingKind) (n int) {
 // Look returns the changes that have to be stored, by check. It returns them again until Know records them. configured reports whether a
 // check exists.
 func (b *Book) Look(now time.Time, all iter.Seq[Reports], configured func(events.Check) bool) (changes []Change) {
+	if b.firstLook.IsZero() {
+		b.firstLook = now
+	}
+	maps.DeleteFunc(b.tallies, func(c events.Check, _ *tally) bool { return !configured(c) })
 	for r := range all {
+		flaky := b.tallies[r.Check].streak(r, now)
 		for _, kind := range events.FindingKinds {
 			k := key{kind, r.Check}
-			holds, unclear := condition(kind, r, now)
+			holds, unclear := b.condition(kind, r, flaky != nil, now)
 			if !holds && b.entries[k] == nil {
 				continue
 			}
 			e := b.entry(k)
 			e.observe(holds, unclear, now)
-			if f, changed := e.next(k, r, now); changed {
+			if f, changed := e.next(k, r, flaky, now); changed {
 				f.By = b.by
 				changes = append(changes, Change{f, e.seq})
 			}
@@ -166,12 +193,15 @@ func (b *Book) Look(now time.Time, all iter.Seq[Reports], configured func(events
 }
 
 // condition reports whether a finding's condition holds now, and if not, whether the results are too few to say so.
-func condition(kind events.FindingKind, r Reports, now time.Time) (holds, unclear bool) {
-	fresh := slices.DeleteFunc(slices.Clone(r.Results), func(v events.NodeVote) bool { return now.Sub(v.Time) > 2*r.Interval })
+func (b *Book) condition(kind events.FindingKind, r Reports, flaky bool, now time.Time) (holds, unclear bool) {
+	if kind == events.FindingFlaky {
+		return flaky, b.mayMissFailures(r, now)
+	}
+	fresh := r.fresh(now)
 	up, down := events.Sites(fresh, events.Up), events.Sites(fresh, events.Down)
 	agree := max(r.Agree, 1)
 	if kind == events.FindingPartial {
-		if r.Open {
+		if r.Open || flaky { // A flaky check may always be down for one node, but for another one each time.
 			return false, false
 		}
 		return len(down) > 0 && len(down) < agree && len(up) > 0, len(up) == 0
@@ -206,7 +236,10 @@ func (e *entry) observe(holds, unclear bool, now time.Time) {
 func (e *entry) holds() bool { return !e.since.IsZero() && e.calm.IsZero() }
 
 // next returns the record as it should be, and whether it differs from the stored one.
-func (e *entry) next(k key, r Reports, now time.Time) (f events.Finding, changed bool) {
+func (e *entry) next(k key, r Reports, flaky *streak, now time.Time) (f events.Finding, changed bool) {
+	if k.kind == events.FindingFlaky {
+		return e.nextFlaky(k.check, flaky, now)
+	}
 	if e.active() {
 		return e.goOnOrEnd(k.kind, r, now)
 	}
@@ -217,8 +250,7 @@ func (e *entry) next(k key, r Reports, now time.Time) (f events.Finding, changed
 func (e *entry) goOnOrEnd(kind events.FindingKind, r Reports, now time.Time) (f events.Finding, changed bool) {
 	f = e.stored
 	becameOutage := kind == events.FindingPartial && r.Open
-	calmLongEnough := !e.calm.IsZero() && now.Sub(e.calm) >= Calm
-	if becameOutage || calmLongEnough {
+	if becameOutage || e.calmLongEnough(now) {
 		f.Ended = now
 		return f, true
 	}
@@ -238,8 +270,7 @@ func (e *entry) begin(kind events.FindingKind, r Reports, now time.Time) (f even
 	if !e.holds() || tooShort {
 		return e.stored, false
 	}
-	hasRecord := e.seq != 0
-	if hasRecord && now.Sub(e.stored.Ended) < Returns { // It has come back. It keeps the time at which it was noted, so it is no news.
+	if e.comesBack(now) {
 		f = e.stored
 		f.Ended = time.Time{}
 		return f, true

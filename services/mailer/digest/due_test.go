@@ -354,3 +354,27 @@ func TestEarlierPartialOutageStaysInTheDigest(t *testing.T) {
 	}
 	s.reads(3*time.Hour, "earlier")
 }
+
+// A check that fails again and again is a warning, although its latest results are OK. Its outages don't end its incident.
+func TestFlakyCheck(t *testing.T) {
+	t.Parallel()
+	flaky := func(s *story) *Finding {
+		f := s.warn("shop", time.Hour)
+		f.Kind = events.FindingFlaky
+		s.latest[f.Check] = ""
+		return f
+	}
+	for _, mode := range []events.WarningMode{events.WarningsNow, events.WarningsDaily} {
+		s := newStory(t, mode)
+		flaky(s)
+		s.reads(time.Minute, "")
+		s.reads(2*time.Hour, "shop")
+	}
+	s := newStory(t, events.WarningsNow)
+	shop := flaky(s)
+	s.deliver(events.Sent, s.gets(time.Hour, "Warning: shop.test/disk")...)
+	shop.Down = true
+	s.gets(time.Minute, "")
+	shop.Ended = s.Now
+	s.gets(time.Minute, "Warning: shop.test/disk has ended")
+}

@@ -151,7 +151,11 @@ func (v *View) followEnd(p *Plan, in *events.WarningIncident, fate Fate, byID ma
 }
 
 // lasts reports whether a finding deserves an incident. An outage takes its place, unless nobody is notified of the outage yet.
-func (f *Finding) lasts() bool { return f.Ended.IsZero() && (!f.Down || !f.CoveredUntil.IsZero()) }
+// A check that fails again and again keeps its incident, or each of its short outages would end one and open the next.
+func (f *Finding) lasts() bool {
+	replaced := f.Down && f.CoveredUntil.IsZero() && f.Kind != events.FindingFlaky
+	return f.Ended.IsZero() && !replaced
+}
 
 // opens reports whether an incident is due for a finding that has none. Incident managers get no digest.
 func (v *View) opens(p *Plan, f *Finding) bool {
