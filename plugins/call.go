@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -53,6 +54,8 @@ type call struct {
 	elsewhere bool          // the target is not the host, but a server that is asked about it
 	aside     bool          // the run says nothing about the way to its host, so it has no evidence
 	course    course
+
+	failedOver atomic.Bool // the first resolver was silent in a lookup of this run
 
 	limits *limits // nil: the check is from a file, and may do everything
 

@@ -62,15 +62,21 @@ func askUDP[T any](ctx context.Context, to netip.AddrPort, question []byte, read
 	if err != nil {
 		return none, err
 	}
-	return askUntilAnswered(ctx, conn, question, read, resendAfter)
+	return askUntilAnswered(ctx, conn, question, read, resending{first: resendAfter, factor: 2})
 }
 
-// askUntilAnswered sends a query, again after firstWait, and then each time after twice as long. It closes the connection.
-func askUntilAnswered[T any](ctx context.Context, conn net.Conn, question []byte, read understanding[T], firstWait time.Duration) (T, error) {
+// resending says when a query is sent again.
+type resending struct {
+	first  time.Duration
+	factor int // by which each wait is longer than the one before
+}
+
+// askUntilAnswered sends a query until a response comes or the context ends. It closes the connection.
+func askUntilAnswered[T any](ctx context.Context, conn net.Conn, question []byte, read understanding[T], again resending) (T, error) {
 	var none T
 	defer bound(ctx, conn)()
 	other, buf := "", make([]byte, maxDatagram)
-	for wait := firstWait; ctx.Err() == nil; wait *= 2 {
+	for wait := again.first; ctx.Err() == nil; wait *= time.Duration(again.factor) {
 		switch _, err := conn.Write(question); {
 		case timedOut(err):
 			return none, onlyOther(ctx, other)

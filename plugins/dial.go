@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -149,9 +150,11 @@ func whoseFault[T any](failed []attempt[T], silence string) (theirs, ours []stri
 	for _, a := range failed {
 		switch {
 		case timedOut(a.err):
-			theirs = append(theirs, fmt.Sprintf("%s: %s", a.addr, silence))
+			theirs = append(theirs, fmt.Sprintf("%s: %s%s", a.addr, silence, ipv6Hint(a.addr)))
 		case isOwn(a.err):
 			ours = append(ours, fmt.Sprintf("%s: %s", a.addr, reason(a.err)))
+		case errors.Is(a.err, syscall.EHOSTUNREACH), errors.Is(a.err, syscall.ENETUNREACH):
+			theirs = append(theirs, fmt.Sprintf("%s: %s%s", a.addr, reason(a.err), ipv6Hint(a.addr)))
 		default:
 			theirs = append(theirs, fmt.Sprintf("%s: %s", a.addr, reason(a.err)))
 		}

@@ -84,6 +84,15 @@ func isPublic(a netip.Addr) bool { return a.IsGlobalUnicast() && !a.IsPrivate() 
 // noIPv6 is the reason for an address of which lacksIPv6 is true.
 const noIPv6 = "this node has no public IPv6 address"
 
+// ipv6Hint returns what to add to the text about an address that this node didn't reach; usually nothing. The node keeps its vote, because
+// behind a router that translates addresses it would otherwise never report an outage.
+func ipv6Hint(to netip.Addr) string {
+	if !lacksIPv6(to) {
+		return ""
+	}
+	return " (" + noIPv6 + ")"
+}
+
 // verdictAt is the outcome of a plugin at one address.
 type verdictAt struct {
 	outcome

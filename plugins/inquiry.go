@@ -35,7 +35,7 @@ type inquiry struct {
 func (c *call) inquireIfSlow(ctx context.Context, host string) (result func() error, dismiss func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	result = sync.OnceValue(func() error { return c.inquire(ctx, host) })
-	early := time.AfterFunc(min(slowLookup, timeLeft(ctx)/8), func() { _ = result() })
+	early := time.AfterFunc(slowAfter(ctx), func() { _ = result() })
 	return result, func() {
 		early.Stop()
 		cancel()

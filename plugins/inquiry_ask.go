@@ -39,7 +39,7 @@ func (q inquiry) askAll(ctx context.Context, resolver netip.AddrPort, questions 
 	return q.askWithin(ctx, resolver, questions, timeLeft(ctx))
 }
 
-// askWithin asks all questions at once, until the context ends. Each is sent up to five times within wait.
+// askWithin asks all questions at once, until the context ends. Each is sent up to maxSends times within wait.
 func (q inquiry) askWithin(ctx context.Context, resolver netip.AddrPort, questions []dnsQuestion, wait time.Duration) []response {
 	return inParallel(questions, func(question dnsQuestion) response {
 		reply, err := q.ask(ctx, resolver, &question, wait)
@@ -66,7 +66,7 @@ func (q inquiry) ask(ctx context.Context, resolver netip.AddrPort, question *dns
 		return dnsReply{}, err
 	}
 	understand := func(b []byte) (dnsReply, bool, error) { return question.understand(id, b) }
-	return askUntilAnswered(ctx, conn, message, understand, max(wait/20, time.Millisecond))
+	return askUntilAnswered(ctx, conn, message, understand, resending{first: max(wait/maxSends, time.Millisecond), factor: 1})
 }
 
 // inParallel calls do for all items at once, and returns the results in their order. If a call panics, its result is the zero value:

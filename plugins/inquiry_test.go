@@ -99,7 +99,12 @@ func (c conduct) when(applies func(dnsmessage.Question) bool, rest conduct) cond
 // listen runs a resolver on loopback until the test ends.
 func (c conduct) listen(t *testing.T) netip.AddrPort {
 	t.Helper()
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	return c.listenAt(t, "127.0.0.1:0")
+}
+
+func (c conduct) listenAt(t *testing.T, address string) netip.AddrPort {
+	t.Helper()
+	conn, err := net.ListenPacket("udp", address)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -134,9 +134,9 @@ func (p *pinger) silence(echoes []*echo) outcome {
 		case e.err != nil:
 			unable = append(unable, fmt.Sprintf("%s: %v", e.to, e.err))
 		case e.routerError != "":
-			silent = append(silent, fmt.Sprintf("%s (%s)", e.to, e.routerError))
+			silent = append(silent, fmt.Sprintf("%s (%s)%s", e.to, e.routerError, ipv6Hint(e.to)))
 		default:
-			silent = append(silent, e.to.String())
+			silent = append(silent, e.to.String()+ipv6Hint(e.to))
 		}
 	}
 	if len(silent) == 0 {

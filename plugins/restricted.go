@@ -222,8 +222,8 @@ func (c *call) lookUpForProxy(ctx context.Context, host string) ([]netip.Addr, e
 	defer dismiss()
 	ctx, cancel := context.WithTimeout(ctx, c.budget/2)
 	defer cancel()
-	addrs, err := c.names.LookupNetIP(ctx, "ip", host)
-	if err == nil {
+	addrs := c.allAddresses(ctx, host, dismiss)
+	if len(addrs) > 0 {
 		return addrs, nil
 	}
 	broken := inquire()

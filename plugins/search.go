@@ -10,18 +10,18 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 )
 
 const (
 	// resolutionDelay is how long an IPv4 address waits for the IPv6 ones (RFC 8305, section 3).
 	resolutionDelay = 50 * time.Millisecond
-	// slowLookup is how long a lookup may take before an inquiry begins beside it, or an eighth of the run's time if that is less.
+	// slowLookup is how long a lookup may take before it causes further queries, or an eighth of the run's time if that is less.
 	slowLookup     = time.Second
 	resolverConfig = "/etc/resolv.conf"
 	maxNdots       = 15 // resolv.conf(5)
 	maxFullNames   = 16 // that a host's name may stand for
+	maxAnswers     = 2 * maxFullNames
 )
 
 // search looks up the addresses of a host. It queries both address families in parallel and returns each answer at once (RFC
@@ -42,16 +42,15 @@ type search struct {
 	noWay error   // why an address can't be reached from here
 	wrong []error // failed lookups; "not found" is no failure
 
-	exists, missing atomic.Bool // a name server has said so about the name
-
-	inquire func() error // begins the inquiry unless it has begun, and waits for its result; nil if there is no query
-	dismiss func()       // ends the inquiry, or keeps it from beginning
+	queries *queries     // nil if there is no query, like inquire
+	inquire func() error // begins the inquiry unless it has begun, and waits for its result
 }
 
 // found is the answer to one lookup.
 type found struct {
 	addrs []netip.Addr
 	err   error
+	late  bool // it came only after a resolver had stayed silent for the whole timeout of resolv.conf
 }
 
 // search starts the lookups for at most limit addresses. They may take half of the run's time, so that the host has the other
@@ -80,22 +79,23 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 		return s, func() {}
 	}
 	s.began = time.Now()
-	s.inquire, s.dismiss = c.inquireIfSlow(ctx, host)
+	inquire, dismiss := c.inquireIfSlow(ctx, host)
+	s.inquire = inquire
+	s.queries = c.newQueries(ctx, host, c.families(), dismiss)
 	ctx, release := c.outlasting(ctx)
-	s.answers = make(chan found, 2*maxFullNames) // has room for all answers, as the reader may stop early
+	s.answers = make(chan found, maxAnswers) // has room for all answers, as the reader may stop early
 	go func() {
 		defer close(s.answers)
 		defer close(s.lookup.done)
-		config, hostname := resolverSettings()
-		for _, name := range fullNames(host, config, hostname) {
-			if s.lookUp(ctx, name) {
-				return
-			}
-		}
+		s.queries.run(ctx, func(f found) {
+			s.lookup.add(f)
+			s.answers <- f
+		})
 	}()
 	return s, func() {
 		release()
-		s.dismiss()
+		dismiss()
+		s.queries.unneeded.Store(true)
 	}
 }
 
@@ -135,32 +135,6 @@ func (c *call) families() []string {
 		return []string{"ip6"}
 	}
 	return []string{"ip6", "ip4"}
-}
-
-// lookUp queries all families for one name in parallel, and reports whether the name has an address.
-func (s *search) lookUp(ctx context.Context, name string) (any bool) {
-	c := s.call
-	networks, names := c.families(), s.listening(name)
-	each := make(chan found, len(networks))
-	for _, network := range networks {
-		go func() {
-			var f found
-			defer func() {
-				if p := recover(); p != nil { // uncaught it would end the process with what reads as "the host is down"
-					f.err = own("%s crashed: %v", c.plugin.name, p)
-				}
-				each <- f
-			}()
-			f.addrs, f.err = names.LookupNetIP(ctx, network, name)
-		}()
-	}
-	for range networks {
-		f := <-each
-		any = any || len(f.addrs) > 0
-		s.lookup.add(f)
-		s.answers <- f
-	}
-	return any
 }
 
 // knownAddresses returns the addresses that need no query: the host itself if it is an address, or its entry in /etc/hosts.
@@ -230,9 +204,6 @@ func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
 		s.wrong = append(s.wrong, f.err)
 	}
 	s.open--
-	if len(f.addrs) > 0 && s.dismiss != nil {
-		s.dismiss()
-	}
 	for _, a := range f.addrs {
 		a = a.Unmap()
 		if slices.Contains(s.seen, a) || s.call.v4 && !a.Is4() || s.call.v6 && a.Is4() {
@@ -289,10 +260,8 @@ func (s *search) nothing() error {
 		return s.noWay
 	case len(s.wrong) == 0 && (strings.Contains(s.host+".", "-.") || strings.Contains("."+s.host, ".-")):
 		return own("a name with a hyphen at an end of a part, as in %s, can't be looked up here; give its address", s.host)
-	case len(s.wrong) == 0 && (s.call.v4 || s.call.v6):
-		return nameError{fmt.Errorf("host name %s not found: DNS has no such name, or it has no %s address", s.host, s.call.family()), s.lacks()}
 	case len(s.wrong) == 0:
-		return nameError{fmt.Errorf("host name %s not found: DNS has no such name, or no address for it", s.host), s.lacks()}
+		return s.notFound()
 	}
 	if err := s.inquire(); err != nil {
 		return err
@@ -305,6 +274,19 @@ func (s *search) nothing() error {
 		return own("the resolver gave no answer about %s within %s", s.host, fineSpan(s.call.budget/2))
 	}
 	return own("the resolver can't say where %s is: %w", s.host, err)
+}
+
+// notFound returns the error for a name that the resolvers have denied.
+func (s *search) notFound() error {
+	or := "no address for it"
+	if s.call.v4 || s.call.v6 {
+		or = "it has no " + s.call.family() + " address"
+	}
+	err := fmt.Errorf("host name %s not found: DNS has no such name, or %s", s.host, or)
+	if s.queries.silent.IsValid() {
+		err = fmt.Errorf("%w (the first resolver, %s, gave no answer)", err, s.queries.silent)
+	}
+	return nameError{err, s.queries.lacks()}
 }
 
 func resolverSaid(dns *net.DNSError) string {

@@ -3,30 +3,68 @@ package plugins
 import (
 	"context"
 	"net"
-	"strings"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// listening returns the resolver for one of the host's full names. Package net has one error for a name that doesn't exist and for a name
-// without addresses, so the search reads the code of each reply itself.
-func (s *search) listening(name string) resolver {
-	r, _ := systemResolver(s.call.names)
-	if r == nil {
-		return s.call.names
+const (
+	// maxSends is how often a query goes to a resolver that doesn't reply, in a lookup and again in an inquiry. If 40 % of the packets are
+	// lost in each direction, all 32 stay unanswered less than once in a million times.
+	maxSends = 16
+	// resendShare is the part of a query's first wait that lies between its repetitions.
+	resendShare = 8
+)
+
+// addressQuery is the query for one full name in one family. Package net sends it, over connections that add what that package lacks:
+// it repeats a lost query too late, and has one error for a name that doesn't exist and for a name without addresses.
+type addressQuery struct {
+	queries  *queries
+	skipped  int         // how many of the resolvers aren't asked
+	meant    bool        // the replies say whether the host's name exists
+	rejected atomic.Bool // a resolver has replied SERVFAIL or REFUSED
+	late     atomic.Bool // a resolver has not replied in its time
+}
+
+func (a *addressQuery) resolver() resolver {
+	system, _ := systemResolver(a.queries.call.names)
+	if system == nil {
+		return a.queries.call.names
 	}
-	// A name with a dot is meant as it is. That it doesn't exist in a search domain says nothing.
-	if host := strings.TrimSuffix(s.host, "."); strings.Contains(host, ".") && name != host+"." {
-		return r
-	}
-	dial := dialOf(r)
-	return &net.Resolver{PreferGo: r.PreferGo, Dial: func(ctx context.Context, network, server string) (net.Conn, error) {
+	dial := dialOf(system)
+	return &net.Resolver{PreferGo: system.PreferGo, Dial: func(ctx context.Context, network, server string) (net.Conn, error) {
+		if a.skips(server) {
+			return nil, errNoDNS
+		}
 		conn, err := dial(ctx, network, server)
 		if udp, ok := conn.(*net.UDPConn); ok {
-			return replyReader{udp, s}, err
+			return &resolverConn{UDPConn: udp, query: a, ended: ctx.Err}, err
 		}
 		return conn, err
 	}}
+}
+
+func (a *addressQuery) skips(server string) bool {
+	addr, err := netip.ParseAddrPort(server)
+	return err == nil && slices.Contains(a.queries.resolvers[:a.skipped], addr)
+}
+
+// note stores what the code of a reply says.
+func (a *addressQuery) note(reply []byte) {
+	var parser dnsmessage.Parser
+	switch h, bad := parser.Start(reply); {
+	case bad != nil, !h.Response, h.Truncated:
+	case h.RCode == dnsmessage.RCodeServerFailure, h.RCode == dnsmessage.RCodeRefused:
+		a.rejected.Store(true)
+	case !a.meant:
+	case h.RCode == dnsmessage.RCodeSuccess:
+		a.queries.exists.Store(true)
+	case h.RCode == dnsmessage.RCodeNameError:
+		a.queries.missing.Store(true)
+	}
 }
 
 // dialOf returns the function with which a resolver connects to name servers.
@@ -37,33 +75,53 @@ func dialOf(r *net.Resolver) func(ctx context.Context, network, address string) 
 	return new(net.Dialer).DialContext
 }
 
-// replyReader is a connection to a name server that tells a search whether the name exists.
-type replyReader struct {
+// resolverConn carries one query to one resolver.
+type resolverConn struct {
 	*net.UDPConn
-	search *search
+	query    *addressQuery
+	ended    func() error // returns an error when the resolver's time is over, or nobody waits for it any more
+	deadline time.Time
+	message  []byte
+	sends    int
 }
 
-// Read implements io.Reader.
-func (r replyReader) Read(p []byte) (int, error) {
-	n, err := r.UDPConn.Read(p)
-	var parser dnsmessage.Parser
-	switch h, bad := parser.Start(p[:n]); {
-	case bad != nil, !h.Response, h.Truncated:
-	case h.RCode == dnsmessage.RCodeSuccess:
-		r.search.exists.Store(true)
-	case h.RCode == dnsmessage.RCodeNameError:
-		r.search.missing.Store(true)
-	}
-	return n, err
+// SetDeadline implements net.Conn. Only reading can take long.
+func (r *resolverConn) SetDeadline(t time.Time) error {
+	r.deadline = t
+	return nil
 }
 
-// lacks returns the fault of a name for which no address was found. It is empty if the replies don't agree.
-func (s *search) lacks() fault {
-	switch exists, missing := s.exists.Load(), s.missing.Load(); {
-	case exists && !missing:
-		return faultNoAddress
-	case missing && !exists:
-		return faultNoName
+// Write implements io.Writer.
+func (r *resolverConn) Write(p []byte) (int, error) {
+	r.message = append(r.message[:0], p...)
+	r.sends++
+	return r.UDPConn.Write(p)
+}
+
+// Read implements io.Reader. It repeats the query while it waits.
+func (r *resolverConn) Read(p []byte) (int, error) {
+	first := min(r.query.queries.slow, time.Until(r.deadline)/2)
+	for wait := first; r.ended() == nil; wait = first / resendShare {
+		_ = r.SetReadDeadline(time.Now().Add(wait)) // fails only on a closed connection: the read says so
+		n, err := r.UDPConn.Read(p)
+		if !timedOut(err) {
+			r.query.note(p[:n])
+			return n, err
+		}
+		if err := r.resend(); err != nil {
+			return 0, err
+		}
 	}
-	return ""
+	r.query.late.Store(true)
+	return 0, r.ended()
+}
+
+// resend sends the query again, if that can still be of use.
+func (r *resolverConn) resend() error {
+	needed := r.ended() == nil && !r.query.queries.unneeded.Load()
+	if !needed || r.sends >= maxSends {
+		return nil
+	}
+	_, err := r.Write(r.message)
+	return err
 }

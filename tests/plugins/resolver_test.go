@@ -138,7 +138,7 @@ func TestBrokenDomainsAtUnbound(t *testing.T) {
 	expect("one", "www.silent.se", 2, silence)
 	expect("one", "db.corp", 3, abstains)
 	expect("two", "www.expired.com", 2, servfail)
-	expect("two", "www.blog.com", 3, abstains)
+	expect("two", "www.blog.com", 0, "answered")
 	expect("search", "www", 0, "answered")
 	expect("search", "db", 2, "the DNS of db.expired.com is broken")
 
