@@ -48,7 +48,7 @@ func (c *call) inquire(ctx context.Context, host string) error {
 	if system == nil || c.aside {
 		return nil
 	}
-	config, hostname := resolverSettings()
+	config, hostname := c.resolverSettings()
 	q := inquiry{resolvers: resolversIn(config), names: likeliestFirst(host, fullNames(host, config, hostname)), dial: dialOf(system), random: random}
 	if !c.v6 {
 		q.types = append(q.types, dnsType(dnsmessage.TypeA))

@@ -19,6 +19,7 @@ const gatherShare = 8
 type workerResolver struct {
 	*net.Resolver
 	random *randomQuestions // of all runs
+	config string           // the text of resolv.conf
 }
 
 // systemResolver returns the resolver that asks name servers, or nil if names is none. It also returns whom its inquiries share

@@ -41,7 +41,7 @@ func TestChecksShareControlQuestions(t *testing.T) {
 				return c.resolver(m)
 			})
 			server := counting.resolver(t)
-			w := new(worker)
+			w := &worker{resolv: readResolverConfig()}
 			var runs sync.WaitGroup
 			for i := range checks {
 				names := w.resolver()

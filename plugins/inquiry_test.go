@@ -104,10 +104,11 @@ func (c conduct) listen(t *testing.T) netip.AddrPort {
 
 func (c conduct) listenAt(t *testing.T, address string) netip.AddrPort {
 	t.Helper()
-	conn, err := net.ListenPacket("udp", address)
+	conn, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(netip.MustParseAddrPort(address)))
 	if err != nil {
 		t.Fatal(err)
 	}
+	_ = conn.SetReadBuffer(1 << 20) // Dozens of runs may ask at once.
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		buf := make([]byte, 1500)

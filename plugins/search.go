@@ -100,10 +100,17 @@ func (c *call) search(ctx context.Context, host string, limit int) (s *search, s
 }
 
 // resolverSettings returns the text of resolv.conf and this machine's name. If one is missing, the defaults count.
-func resolverSettings() (config, hostname string) {
-	text, _ := os.ReadFile(resolverConfig)
+func (c *call) resolverSettings() (config, hostname string) {
 	hostname, _ = os.Hostname()
-	return string(text), hostname
+	if shared, inWorker := c.names.(workerResolver); inWorker {
+		return shared.config, hostname
+	}
+	return readResolverConfig(), hostname
+}
+
+func readResolverConfig() string {
+	text, _ := os.ReadFile(resolverConfig)
+	return string(text)
 }
 
 // took returns how long the name servers took, if the first address was tried at the given time.

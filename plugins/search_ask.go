@@ -27,7 +27,7 @@ type queries struct {
 }
 
 func (c *call) newQueries(ctx context.Context, host string, networks []string, onAddress func()) *queries {
-	config, hostname := resolverSettings()
+	config, hostname := c.resolverSettings()
 	return &queries{
 		call: c, host: host, names: fullNames(host, config, hostname), networks: networks,
 		resolvers: resolversIn(config), slow: slowAfter(ctx), onAddress: onAddress,

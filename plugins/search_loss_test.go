@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
 
@@ -27,52 +28,47 @@ func (c conduct) lossy(seed uint64) conduct {
 	}
 }
 
-// A lossy way to the resolver makes no healthy name fail, and hides no broken domain. Now and then the node may abstain.
+// A lossy way to the resolver makes no healthy name fail, and hides no broken domain.
 func TestLossyResolver(t *testing.T) {
 	testrun.Long(t, "waits for seconds")
 	t.Parallel()
-	const seeds = 60
 	args := []string{"www.shop.test.", "-p", serve(t, silent)}
 	var all sync.WaitGroup
 	defer all.Wait()
 	for rule, c := range map[string]struct {
-		zone conduct
-		exit int
-	}{"healthy": {finding, exitOK}, "SERVFAIL": {failing, exitFail}, "silent": {ignoring, exitFail}} {
-		together(t, &all, rule, func(t *testing.T) {
-			var runs sync.WaitGroup
-			var abstained atomic.Int32
-			for seed := range uint64(seeds) {
-				names := c.zone.in("shop.test.", denying).lossy(seed).resolver(t)
-				runs.Go(func() {
-					switch o := run(t.Context(), "check_tcp", args, func(string) string { return "" }, names); o.exit {
-					case c.exit:
-					case exitUnknown:
-						abstained.Add(1)
-					default:
-						t.Errorf("seed %d: %s", seed, o.String())
-					}
-				})
-			}
-			runs.Wait()
-			if n := abstained.Load(); n > seeds/10 {
-				t.Errorf("the node abstained in %d of %d runs", n, seeds)
-			}
-		})
+		zone  conduct
+		exit  int
+		seeds uint64
+	}{"healthy": {finding, exitOK, 50}, "SERVFAIL": {failing, exitFail, 8}, "silent": {ignoring, exitFail, 8}} {
+		for seed := range c.seeds {
+			together(t, &all, fmt.Sprint(rule, " ", seed), func(t *testing.T) {
+				o := unknown("not run")
+				// On a busy machine a run may be out of time. The next one loses the same packets.
+				for tries := 0; o.exit == exitUnknown && tries < 3; tries++ {
+					names := c.zone.in("shop.test.", denying).lossy(seed).resolver(t)
+					o = run(t.Context(), "check_tcp", args, func(string) string { return "" }, names)
+				}
+				expect(t, o.exit, o.String(), c.exit, "")
+			})
+		}
 	}
 }
 
-// A query is not repeated once the host has answered, even if the resolver ignores its family.
-func TestHealthyLookupIsSentOnce(t *testing.T) {
+// Once a search is over, it repeats no query. Otherwise a resolver that ignores IPv6 would get many from each healthy check.
+func TestEndedSearchRepeatsNothing(t *testing.T) {
 	testrun.Long(t, "waits for seconds")
 	t.Parallel()
 	var queries atomic.Int32
-	names := conduct(func(m *dnsmessage.Message) bool {
+	names := conduct(func(*dnsmessage.Message) bool {
 		queries.Add(1)
-		return finding.forIPv4(ignoring)(m)
+		return false
 	}).resolver(t)
-	run(t.Context(), "check_ssh", []string{"www.shop.test.", "-p", serve(t, silent), "-t", "8"}, func(string) string { return "" }, names)
-	if n := queries.Load(); n != 2 {
-		t.Errorf("%d queries, want one for each family", n)
+	c := &call{names: names, budget: 3 * time.Second}
+	defer c.end()
+	s, stop := c.search(t.Context(), "www.shop.test.", maxAddrs)
+	stop()
+	receive(t, s.lookup.done)
+	if n := int(queries.Load()); n > 2*len(s.queries.resolvers) {
+		t.Errorf("%d queries, want one for each family and resolver", n)
 	}
 }

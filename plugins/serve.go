@@ -41,6 +41,7 @@ func Worker() int {
 // as in a process of its own; "Start-up" in the package's comment says what that takes.
 func Serve(requests io.Reader, replies io.Writer) error {
 	w := &worker{replies: replies, running: map[uint32]*job{}, next: make(chan task), files: readFiles(cachedFiles()...)}
+	w.resolv = readResolverConfig()
 	w.idle.L = &w.mu
 	w.send(append(frames.Begin(nil, 0, frames.Hello), frames.Version...))
 	err := frames.Read(requests, w.handle)
@@ -65,6 +66,7 @@ type worker struct {
 	files   filesRead  // used by one goroutine
 	next    chan task  // to a goroutine that waits
 	random  randomQuestions
+	resolv  string // the text of resolv.conf, which is one of the files
 
 	mu      sync.Mutex // guards what follows
 	idle    sync.Cond  // nothing runs or is unsent
@@ -167,7 +169,9 @@ func (w *worker) run(ctx context.Context, j *job) {
 }
 
 // resolver returns a resolver for one run. net.DefaultResolver would make one query of those for the same name at the same time.
-func (w *worker) resolver() workerResolver { return workerResolver{new(net.Resolver), &w.random} }
+func (w *worker) resolver() workerResolver {
+	return workerResolver{new(net.Resolver), &w.random, w.resolv}
+}
 
 // remove removes a job that needs no more reply. The caller holds the lock.
 func (w *worker) remove(j *job) {
