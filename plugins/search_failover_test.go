@@ -13,7 +13,7 @@ import (
 func TestFailover(t *testing.T) {
 	t.Parallel()
 	type lookup []struct {
-		ms     time.Duration // after the answer before
+		ms     int // after the answer before
 		answer found
 	}
 	const never = 1e6
@@ -27,7 +27,7 @@ func TestFailover(t *testing.T) {
 		rule    string
 		lookups []lookup // nil: it must not begin
 		chosen  int
-		ms      time.Duration
+		ms      int
 	}{
 		{"the first finds the name", []lookup{{{900, address}}, nil, nil}, 0, 900},
 		{"the first denies it", []lookup{denies, nil}, 0, 10},
@@ -54,7 +54,7 @@ func TestFailover(t *testing.T) {
 				}
 				for _, next := range c.lookups[skipped] {
 					select {
-					case <-time.After(next.ms * time.Millisecond):
+					case <-time.After(time.Duration(next.ms) * time.Millisecond):
 						report(next.answer)
 					case <-ctx.Done():
 						report(found{err: ctx.Err()})
@@ -64,7 +64,7 @@ func TestFailover(t *testing.T) {
 			began := time.Now()
 			answers := 0
 			chosen := f.run(ctx, func(found) { answers++ })
-			if took := time.Since(began); chosen != c.chosen || took != c.ms*time.Millisecond || answers != len(c.lookups[chosen]) {
+			if took := time.Since(began); chosen != c.chosen || took != time.Duration(c.ms)*time.Millisecond || answers != len(c.lookups[chosen]) {
 				t.Errorf("%s: %d answers of lookup %d after %v; want all of %d after %d ms", c.rule, answers, chosen, took, c.chosen, c.ms)
 			}
 		})
