@@ -37,7 +37,8 @@ func crashes(down, period time.Duration) service {
 	return func(_ string, at time.Duration) bool { return at%period < down }
 }
 
-func every(d time.Duration) func(*world)   { return func(w *world) { w.def.Interval = events.Millis(d) } }
+func every(d time.Duration) func(*world) { return func(w *world) { w.def.Interval = events.Millis(d) } }
+
 func waiting(d time.Duration) func(*world) { return func(w *world) { w.def.For = events.Millis(d) } }
 func agreeing(n int) func(*world)          { return func(w *world) { w.def.Agree = n } }
 func silenced(w *world)                    { w.planned = true }
