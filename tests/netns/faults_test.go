@@ -19,6 +19,7 @@ type fault struct {
 	v6        bool
 	forwarded bool // the address is the last router's, which forwards port 80 to the second address
 	pinged    bool // it has a ping check, too
+	limited   bool // one ping of each run gets no answer, also before the fault
 	deaf      bool // no router ever answers a trace to it
 	neverUp   bool // its check is added when it has failed
 

@@ -43,8 +43,12 @@ const (
 	waitingProxy
 	status502
 	proxyWithoutBackend
-	longPage   // the answer needs several packets
-	eachItsOwn // the server hangs up on node-1, node-2 gets the status 500, and node-3 no answer
+	cutPage   // the connection is closed in the middle of the page
+	stuckPage // the rest of the page never comes
+	redirectToNoName
+	redirectToClosedPort // of the second address
+	longPage             // the answer needs several packets
+	eachItsOwn           // the server hangs up on node-1, node-2 gets the status 500, and node-3 no answer
 )
 
 // Ports of the hosts' machine.
@@ -135,6 +139,17 @@ func (l *lab) answer(w http.ResponseWriter, r *http.Request) {
 		l.proxyTo(closedPort).ServeHTTP(w, r)
 	case p == waitingProxy:
 		l.proxyTo(hangingPort).ServeHTTP(w, r)
+	case p == cutPage, p == stuckPage:
+		w.Header().Set("Content-Length", "100")
+		_, _ = io.WriteString(w, "the beginning")
+		_ = http.NewResponseController(w).Flush()
+		if p == stuckPage {
+			<-r.Context().Done()
+		}
+	case p == redirectToNoName:
+		http.Redirect(w, r, "http://gone.example.com/", http.StatusFound)
+	case p == redirectToClosedPort:
+		http.Redirect(w, r, "http://"+net.JoinHostPort(l.faultAt(local).second, closedPort), http.StatusFound)
 	case p == longPage:
 		_, _ = io.WriteString(w, strings.Repeat("a line of the page\n", 260))
 	}

@@ -118,6 +118,9 @@ func (l *lab) wire() {
 			l.sh(near, "ip route add %s via %s", f.address, far4)
 			l.sh(far, "ip address add %s dev in; %s", f.address, natRule("forwards", "ip daddr "+f.address+" tcp dport 80 dnat to "+f.second))
 		}
+		if f.limited {
+			l.sh(near, "%s", chainFilter("prerouting", "ip daddr "+f.address+" icmp type echo-request icmp sequence 2 drop"))
+		}
 		if f.deaf {
 			for _, router := range []string{near, far} {
 				l.sh(router, "%s", chainFilter("prerouting", "ip daddr "+f.address+" ip ttl 1 drop"))
@@ -176,6 +179,8 @@ func (l *lab) configure(f *fault) {
 	switch {
 	case f.v6:
 		write(f.test(), fmt.Sprintf("%s, -I, %q, --ca-file, %s", f.host(), f.address, l.authority()))
+	case f.play == redirectToNoName, f.play == redirectToClosedPort:
+		write(f.test(), f.host()+", --onredirect=follow")
 	case f.plugin == "https":
 		write(f.test(), f.host()+", --ca-file, "+l.authority())
 	default:

@@ -48,6 +48,19 @@ var plans = []plan{
 		{name: "each-its-own", play: eachItsOwn},
 		{name: "own-plugin", plugin: "own", at: hosts, rule: reset},
 	}},
+	{name: "pages", singles: []fault{
+		{name: "cut-page", play: cutPage, kind: events.WhereApplication, says: "the connection is closed", atOnce: true},
+		{name: "stuck-page", play: stuckPage, kind: events.WhereApplication, says: "no complete answer comes"},
+		{name: "limited-pings", pinged: true, limited: true, play: noAnswer, kind: events.WhereApplication, says: "no answer comes"},
+		{
+			name: "to-no-name", play: redirectToNoName,
+			kind: events.WhereName, says: `another host, gone\.example\.com\. .*the DNS`, untrue: "{A}", atOnce: true,
+		},
+		{
+			name: "to-closed-port", play: redirectToClosedPort,
+			kind: events.WherePort, says: `another host, {B}\. .*refused on port 81`, untrue: "{A}", atOnce: true,
+		},
+	}},
 	{name: "fronts", pairs: []pair{refusedPort, closedBeforeTLS, unknownIssuer, badGateway, endlessWait}},
 	{name: "detours", pairs: []pair{newAddress, oneOfTwoAddresses, silentPort, lostPackets}},
 	{name: "silence", traced: true, pairs: []pair{endOfThePath}, singles: []fault{
