@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -124,7 +125,7 @@ func (c *call) addLeg(host string, l *leg, took times) {
 	l.elsewhere = c.elsewhere || !target && (k.first == nil || host != k.first.addr.String())
 	ledOn := l.elsewhere && !c.elsewhere && k.first != nil
 	if ledOn && validHost(host) == nil {
-		l.host = host
+		l.host = strings.TrimSuffix(host, ".")
 	}
 	if l.lookup == nil && k.first != nil { // A plugin may return to its target by the address.
 		l.lookup = k.first.lookup

@@ -245,10 +245,10 @@ func TestBrokenDNSEverywhere(t *testing.T) {
 		"tcp " + www + " -p 1 -4":                                                    down,
 		"tcp " + www + " -p 1 --each-address":                                        down,
 		"dns x.test --server " + www:                                                 "fail udp name broken_dns elsewhere",
-		"http 127.0.0.1 -u /moved --onredirect=follow -p " + moved.port:              down + " elsewhere",
+		"http 127.0.0.1 -u /moved --onredirect=follow -p " + moved.port:              down + " elsewhere www.shop.test",
 		"dmonitor-web --url=https://" + www:                                          down,
-		"dmonitor-web --url=" + moved.URL + "/moved":                                 down + " elsewhere",
-		"dmonitor-web --url=" + moved.URL + " --step=GET_/ --step=GET_http://" + www: down + " elsewhere",
+		"dmonitor-web --url=" + moved.URL + "/moved":                                 down + " elsewhere www.shop.test",
+		"dmonitor-web --url=" + moved.URL + " --step=GET_/ --step=GET_http://" + www: down + " elsewhere www.shop.test",
 		editor + "ssh " + www:                                                        down,
 		editor + "dmonitor-web --url=http://" + www + " --proxy=" + moved.URL:        down,
 		"dmonitor-web --url=" + moved.URL + " --proxy=http://" + www + ":3128":       abstains,
@@ -288,7 +288,7 @@ func TestBrokenDNSAfterASlowRedirect(t *testing.T) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	for _, line := range []string{"http 127.0.0.1 --onredirect=follow -p " + slowly.port, "dmonitor-web --url=" + slowly.URL} {
-		together(t, &all, line, func(t *testing.T) { expectEvidence(t, names, line+" --timeout=9", "fail name broken_dns elsewhere") })
+		together(t, &all, line, func(t *testing.T) { expectEvidence(t, names, line+" --timeout=9", "fail name broken_dns elsewhere www.shop.test") })
 	}
 }
 
