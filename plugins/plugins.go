@@ -124,9 +124,12 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 }
 
 func find(name string) (plugin, bool) {
-	for _, p := range append(append(list(), reserved()...), tracer(), plugin{name: prefix + restrictedName}) {
-		if name == p.name || prefix+name == p.name {
-			return p, true
+	name = prefix + strings.TrimPrefix(name, prefix)
+	for _, group := range [][]plugin{list(), reserved(), {tracer(), {name: prefix + restrictedName}}} {
+		for _, p := range group {
+			if p.name == name {
+				return p, true
+			}
 		}
 	}
 	return plugin{}, false

@@ -15,6 +15,7 @@ const MaxQuoted = 60
 // perfdata. It cuts what is longer than limit bytes.
 func Clean(s string, limit int) string {
 	var b strings.Builder
+	b.Grow(max(min(len(s), limit), 0))
 	for len(s) > 0 {
 		r, n := utf8.DecodeRuneInString(s)
 		piece := s[:n]
