@@ -843,6 +843,7 @@ components:
         elapsed_ms: {$ref: '#/components/schemas/Millis', description: How long the plugin ran.}
         response_ms: {$ref: '#/components/schemas/Millis', description: 'How long the host took, by the plugin''s own measurement.'}
         probe: {$ref: '#/components/schemas/Probe'}
+        reply: {type: string, maxLength: 1200, description: 'What a web server said with a failing status: up to 300 characters of its text, or a page''s title.'}
     Probe:
       type: object
       description: What an included plugin measured. It never decides a vote. Ignore a phase or a fault that you don't know.

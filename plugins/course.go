@@ -53,6 +53,8 @@ type leg struct {
 	others   []ending // the other addresses that were tried to the end
 	noted    bool     // an error has ended the phase, even if it shows no fault
 	unplaced bool     // if the run fails here, no phase is to blame
+
+	reply *failedReply // nil unless a web server has sent an error status
 }
 
 // service is what a plugin talks to on a host.

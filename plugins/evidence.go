@@ -18,7 +18,8 @@ type evidence struct {
 	failed bool         // in the leg's phase
 	named  []netip.Addr // all addresses of the target, if the run failed there and they are known
 
-	repeatable bool // see call.repeatable
+	repeatable  bool   // see call.repeatable
+	explanation string // see leg.replyText
 }
 
 // evidence returns the evidence for an outcome, or nil if the run has none. For a failure it is about the last leg, and otherwise about
@@ -52,7 +53,7 @@ func (k *course) recorded(o outcome) *evidence {
 	if k.last == nil {
 		return nil
 	}
-	e := &evidence{leg: *cmp.Or(k.first, k.last), took: k.took}
+	e := &evidence{leg: *cmp.Or(k.first, k.last), took: k.took, explanation: k.last.replyText()}
 	if o.exit == exitFail && !o.overLimit {
 		e.leg, e.failed = *k.last, !k.last.unplaced
 		switch {
@@ -69,7 +70,7 @@ func (k *course) recorded(o outcome) *evidence {
 	return e
 }
 
-// appendLine appends the line for the prober: see frames.EvidenceMark. It has numbers, addresses, fixed words and a valid host name, and no other text of a server.
+// appendLine appends the line for the prober: see frames.EvidenceMark. Its only texts of a server are a valid host name and the explanation.
 func (e *evidence) appendLine(b []byte) []byte {
 	b = append(b, frames.EvidenceMark)
 	start, took := len(b), e.took
@@ -107,7 +108,7 @@ func (e *evidence) appendLine(b []byte) []byte {
 		return b[:start-1]
 	}
 	b[start] = '{'
-	b = append(b, '}')
+	b = frames.AddExplanation(append(b, '}'), e.explanation)
 	if e.repeatable {
 		b = frames.MarkRepeatable(b)
 	}

@@ -27,6 +27,8 @@ type exchange struct {
 	proxy  *proxy // may be nil
 	secret bool   // the request has a password that isn't in its header Authorization
 
+	private bool // some request of the run may have a secret, a login or a cookie
+
 	odd []string // properties of the server that some clients refuse: a warning
 
 	page *web.Progress // the body of the last response
@@ -51,6 +53,7 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	x.recordReply(req, resp)
 	x.cookies.Store(req.URL, resp.Header)
 	if to := resp.Header.Get("Location"); to != "" {
 		resp.Header.Set("Location", web.TidyURL(to))

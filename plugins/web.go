@@ -81,6 +81,7 @@ func (r *webRun) prepare() error {
 
 // run runs the steps. After a failure only those with "always" run, and a part of the time is reserved for them.
 func (r *webRun) run(ctx context.Context) outcome {
+	r.x.private = hasPrivateValues(r.check)
 	for _, name := range r.check.Secrets {
 		value := r.call.env(secretVariable(name))
 		if value == "" {

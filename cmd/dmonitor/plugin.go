@@ -202,7 +202,7 @@ func (a *app) readSources(read func(context.Context, *bus.Bus) ([]events.Contrib
 func (c pluginCmd) result(e proc.Env, check events.Check, a plugin.Answer) *events.Result {
 	return &events.Result{
 		V: events.Version, ID: "by-hand", Node: e.Node, Site: e.Site, Check: check, Status: a.Status, Output: a.Output, Detail: a.Detail,
-		Perf: a.Perf, Started: a.Started, Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe,
+		Perf: a.Perf, Started: a.Started, Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe, Reply: a.Reply,
 	}
 }
 

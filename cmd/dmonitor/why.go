@@ -83,6 +83,9 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 		if where := whereLine(a); where != "" {
 			rows = append(rows, []string{"", where})
 		}
+		if reply := replyLine(a); reply != "" {
+			rows = append(rows, []string{"", reply})
+		}
 	}
 	columns(w, rows)
 	fmt.Fprintf(w, "\nfor the details: dmonitor why %s\n", answers[0].Check)
@@ -91,6 +94,9 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 func printWhy(w io.Writer, a why.Answer) {
 	a = a.ForPeople()
 	fmt.Fprintf(w, "%s\n\n", a.Answer)
+	if reply := replyLine(a); reply != "" {
+		fmt.Fprintf(w, "%s\n\n", reply)
+	}
 	printWhere(w, a)
 	if a.Alert != nil {
 		fmt.Fprintln(w, "  "+nameFor(a.Check, a.Report))
@@ -148,6 +154,15 @@ func printPeople(w io.Writer, people []why.Person) {
 
 // sentenceLine returns a text of a diagnosis as one line that can't control a terminal.
 func sentenceLine(text string) string { return oneLine(events.CleanText(text, events.MaxReason)) }
+
+// replyLine quotes what a web server said with its failing status; empty if that isn't known.
+func replyLine(a why.Answer) string {
+	r := a.Reply
+	if r == nil {
+		return ""
+	}
+	return fmt.Sprintf("the server's reply to %s at %s: %s", sentenceLine(r.Node), moment(r.Time), sentenceLine(r.Text))
+}
 
 // whereLine says where the check breaks; empty if the evidence allows no conclusion.
 func whereLine(a why.Answer) string {

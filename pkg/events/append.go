@@ -66,7 +66,7 @@ func (r *Result) appendJSON(b []byte) []byte {
 	if r.Probe != nil {
 		b = r.Probe.appendJSON(append(b, `,"probe":`...))
 	}
-	return append(b, '}')
+	return append(appendNonEmpty(b, `,"reply":`, r.Reply), '}')
 }
 
 // appendJSON writes each field after a comma, and then makes the first comma a brace. A probe that has been tidied isn't empty.

@@ -205,7 +205,7 @@ func (g gen) messages() []sample {
 		{"result", &events.Result{
 			ID: g.id(), Confirms: g.id(), Node: g.node(), Site: g.node(), Check: g.check(), Status: pick(g, events.Statuses),
 			Output: g.text(30_000), Detail: g.text(60_000), Perf: some(g, 70, g.perf), Due: g.time(), Started: g.time(),
-			Elapsed: g.between(0, time.Hour), Response: g.response(), Probe: g.probe(),
+			Elapsed: g.between(0, time.Hour), Response: g.response(), Probe: g.probe(), Reply: g.text(300),
 		}, decoder[events.Result]},
 		{"presence", &events.Presence{
 			Node: g.node(), Site: g.node(), Version: g.text(300), Instance: g.id(), Plugins: some(g, 30, func() string { return g.text(9) }),

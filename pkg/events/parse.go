@@ -69,6 +69,9 @@ func (r *Result) parseJSON(data []byte) bool {
 	if s.has(`,"probe":`) {
 		r.Probe = new(s.probe())
 	}
+	if s.has(`,"reply":`) {
+		r.Reply = s.text(``)
+	}
 	return s.end()
 }
 

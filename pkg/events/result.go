@@ -31,6 +31,10 @@ type Result struct {
 
 	Response Millis `json:"response_ms,omitempty"` // how long the host took, if the plugin measures that itself
 	Probe    *Probe `json:"probe,omitempty"`       // only from the included plugins
+
+	// Reply is what a web server said with a failing status: up to 300 characters of its text, or a page's title. Only people who have
+	// logged in may see it, so votes don't have it.
+	Reply string `json:"reply,omitempty"`
 }
 
 // ConfirmedID returns the id of a node's answer to a confirmation. That answer can cause the next confirmation, so ids grow. An id that
@@ -71,6 +75,7 @@ func (r *Result) Validate() error {
 	return cmp.Or(
 		validateText("output", r.Output, maxOutput),
 		validateText("detail", r.Detail, maxDetail),
+		validateText("reply", r.Reply, maxReply),
 		validatePerf(r.Perf),
 		validateTime("due", r.Due),
 		validateTime("started", r.Started),
@@ -80,6 +85,7 @@ func (r *Result) Validate() error {
 
 func (r *Result) tidy() {
 	r.Output, r.Detail = CleanText(r.Output, maxOutput), CleanText(r.Detail, maxDetail)
+	r.Reply = CleanText(r.Reply, maxReply)
 	r.Perf = tidyPerf(r.Perf)
 	r.Due, r.Started, r.Elapsed = stamp(r.Due), stamp(r.Started), r.Elapsed.round()
 	r.Response, r.Probe = measured(r.Response), tidyProbe(r.Probe)
@@ -90,6 +96,9 @@ const (
 	maxOutput = 3 * MaxOutput
 	maxDetail = 6 * MaxOutput
 )
+
+// maxReply has room for 300 characters, in bytes.
+const maxReply = 1200
 
 func (r *Result) version() *int                 { return &r.V }
 func (r *Result) belongsOn(subject string) bool { return subject == r.Subject() }

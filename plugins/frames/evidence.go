@@ -1,6 +1,9 @@
 package frames
 
-import "bytes"
+import (
+	"bytes"
+	"encoding/json"
+)
 
 // A prober sets the variable EvidenceVariable only for a plugin that is one of dmonitor's programs. The plugin then writes one more line before its
 // output: EvidenceMark, and the JSON of a result's probe. That works in a worker and in a program, and whichever side is older. No server can
@@ -37,4 +40,30 @@ func CutRepeatable(evidence []byte) (probe []byte, repeatable bool) {
 		probe = append(bytes.Clone(probe), '}')
 	}
 	return probe, repeatable
+}
+
+// replyKey begins the explanation of a failed reply, which comes before the mark of MarkRepeatable. It is no
+// part of the probe, because probes are copied into outage events. A reader that doesn't know the key ignores it.
+const replyKey = `,"reply":`
+
+// AddExplanation adds the explanation of a failed reply, if there is one, to bytes that end with the JSON of a probe. It may overwrite them.
+func AddExplanation(b []byte, reply string) []byte {
+	if reply == "" || bytes.HasSuffix(b, []byte("{}")) {
+		return b
+	}
+	quoted, _ := json.Marshal(reply) // A string can always be encoded.
+	b = append(bytes.TrimSuffix(b, []byte("}")), replyKey...)
+	return append(append(b, quoted...), '}')
+}
+
+// ReadExplanation returns what AddExplanation has added to the evidence.
+func ReadExplanation(evidence []byte) string {
+	if !bytes.Contains(evidence, []byte(replyKey)) { // Healthy checks shouldn't pay for the decoding.
+		return ""
+	}
+	var read struct {
+		Reply string `json:"reply"`
+	}
+	_ = json.Unmarshal(evidence, &read) // Broken evidence has no reply.
+	return read.Reply
 }

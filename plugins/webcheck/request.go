@@ -83,6 +83,11 @@ func (s *Step) uses(kind func(part) bool) bool {
 	return s.sends(kind) || s.url.link.has(kind) || s.url.path.has(kind) || s.url.query.has(kind)
 }
 
+// HasHeader reports whether the step has a header whose name is of some kind.
+func (s *Step) HasHeader(kind func(name string) bool) bool {
+	return slices.ContainsFunc(s.headers, func(h header) bool { return kind(h.name) })
+}
+
 // Lacks returns the name of a value that the step needs, and that wasn't captured; empty if there is none.
 func (s *Step) Lacks(v *Values) (name string) {
 	missing := func(p part) bool {

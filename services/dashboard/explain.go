@@ -55,11 +55,20 @@ func (d *Dashboard) why(r *http.Request) (whyData, error) {
 	ctx, stop := context.WithTimeout(r.Context(), whyWait)
 	defer stop()
 	if _, configured := known.Catalog.Checks[c]; configured {
-		return whyData(why.Explain(evidence.GatherMore(ctx, d.bus, known, c, at, now))), nil
+		return d.explainTo(r, evidence.GatherMore(ctx, d.bus, known, c, at, now)), nil
 	}
 	e, err := evidence.Gather(ctx, d.bus, c, at, now, known.Nodes)
 	if err != nil {
 		return whyData{}, err
 	}
-	return whyData(why.Explain(e)), nil
+	return d.explainTo(r, e), nil
+}
+
+// explainTo returns as much of the answer as the sender of a request may see.
+func (d *Dashboard) explainTo(r *http.Request, e why.Evidence) whyData {
+	a := why.Explain(e)
+	if d.who(r) == "" {
+		a.Reply = nil
+	}
+	return whyData(a)
 }

@@ -140,6 +140,6 @@ func (p *Prober) result(o *admit.Request, a *plugin.Answer) events.Result {
 	return events.Result{
 		ID: o.ID, Confirms: o.Confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
 		Status: a.Status, Output: a.Output, Detail: a.Detail, Perf: a.Perf,
-		Due: o.Due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe,
+		Due: o.Due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe, Reply: a.Reply,
 	}
 }

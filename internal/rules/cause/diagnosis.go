@@ -21,6 +21,7 @@ type Diagnosis struct {
 	Time   time.Time      `json:"time"`             // when it last changed
 	Where  *events.Where  `json:"where,omitempty"`  // nil if the evidence allows no conclusion
 	Traces []events.Trace `json:"traces,omitempty"` // one for each node, sorted by node
+	Reply  *Reply         `json:"reply,omitempty"`  // from the beginning of an outage
 
 	Symptom string    `json:"symptom,omitempty"` // of the Finding that Where is from; only for arbiters
 	Since   time.Time `json:"since,omitzero"`    // of the same

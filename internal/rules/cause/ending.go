@@ -57,5 +57,6 @@ func (d Diagnosis) Ended(now time.Time) (last Diagnosis, changed bool) {
 	}
 	return Diagnosis{
 		Check: d.Check, Outage: d.Outage, Time: moment.Later(d.Time, now), Where: s.Where, Traces: s.Traces, Symptom: s.Symptom, Since: s.Since,
+		Reply: d.Reply,
 	}, true
 }

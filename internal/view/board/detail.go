@@ -42,6 +42,7 @@ type NodeResult struct {
 	Detail  string        `json:"detail,omitempty"`
 	Address string        `json:"address,omitempty"`
 	Perf    []events.Perf `json:"perf,omitempty"`
+	Reply   string        `json:"-"` // only for people who have logged in
 
 	short string // the output as the board has it
 }
@@ -57,8 +58,19 @@ func (d *Detail) AddDetails(r *events.Result) {
 	for i := range d.Nodes {
 		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.short == cutOutput(r.Output) {
 			n.Output, n.Detail, n.Address, n.Perf, n.Elapsed, n.Response = r.Output, r.Detail, r.Address(), r.Perf, r.Elapsed, r.Response
+			n.Reply = r.Reply
 		}
 	}
+}
+
+// FailedReply returns the first valid result in which a web server explains its status; nil if there is none.
+func (d Detail) FailedReply() *NodeResult {
+	for _, n := range d.Nodes {
+		if n.Reply != "" && !n.Old {
+			return &n
+		}
+	}
+	return nil
 }
 
 // Votes returns the latest results that are still valid, as votes.

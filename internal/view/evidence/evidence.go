@@ -172,6 +172,7 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 		return err
 	}
 	g.OldestResult = g.resultsBegin(ctx, oldest)
+	g.Replies = map[string]string{}
 	return g.bus.ResultsOf(ctx, g.Check, g.At.Add(-reach), func(r bus.Arrived) error {
 		if g.isMisdated(r.Time) {
 			return nil
@@ -183,6 +184,9 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 			Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Elapsed: r.Elapsed, Result: r.ID,
 			Address: r.Address(), Response: r.Response, Probe: r.Probe,
 		})
+		if r.Reply != "" {
+			g.Replies[r.ID] = r.Reply
+		}
 		return nil
 	})
 }

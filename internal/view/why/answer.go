@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -82,6 +83,8 @@ type Answer struct {
 	Traces []events.Trace `json:"traces,omitempty"` // sorted by node
 	Over   bool           `json:"-"`                // the outage has ended, so Where is about the past
 
+	Reply *cause.Reply `json:"reply,omitempty"` // only for people who have logged in
+
 	Addresses string `json:"addresses,omitempty"` // see OtherAddress
 	Changed   string `json:"changed,omitempty"`   // how the check was changed shortly before the outage
 	board.Report
@@ -99,6 +102,7 @@ func Explain(e Evidence) Answer {
 	a := Answer{Check: e.Check, At: e.At, Votes: append([]events.NodeVote{}, m.votes...), Outage: m.outage(), Unread: e.Unread}
 	a.Addresses, a.Changed = m.otherAddress(), m.changedBefore()
 	a.Where, a.Traces = m.where()
+	a.Reply = m.reply()
 	a.Over = m.closed != nil
 	if m.round != nil {
 		a.Round = m.round.ID

@@ -50,6 +50,7 @@ type file struct {
 	kept     []cause.Result
 	tried    []cause.Tried
 	traces   []events.Trace
+	reply    *cause.Reply // the latest one
 
 	queued bool
 	ended  bool            // it is no longer in the book
@@ -71,6 +72,7 @@ func (b *Book) Result(r *events.Result, now time.Time) {
 	vote := r.Status.Vote()
 	if (vote == events.Down || b.files[r.Check] != nil) && round.Runs(b.state, r.Check, r.Node) {
 		b.note(r.Check, events.NodeVote{Node: r.Node, Vote: vote, Status: r.Status, Time: now, Elapsed: r.Elapsed, Probe: r.Probe})
+		b.noteReply(r, now)
 	}
 	f := b.files[r.Check]
 	if f != nil && vote == events.Down {
@@ -81,6 +83,13 @@ func (b *Book) Result(r *events.Result, now time.Time) {
 	}
 	if f != nil && !r.Started.IsZero() && round.IsPresent(b.state, r.Node) {
 		b.behind[r.Node] = now.Sub(r.Started) - r.Elapsed.Duration()
+	}
+}
+
+// noteReply remembers what a web server said when the check failed.
+func (b *Book) noteReply(r *events.Result, now time.Time) {
+	if f := b.files[r.Check]; f != nil && r.Reply != "" {
+		f.reply = &cause.Reply{Node: r.Node, Time: now.Round(0).UTC(), Text: r.Reply}
 	}
 }
 

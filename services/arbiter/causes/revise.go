@@ -49,6 +49,7 @@ func (b *Book) look(f *file, now time.Time) (d cause.Diagnosis, news bool) {
 	f.queued = false
 	if f.ended {
 		d, news = f.stored.Revise(cause.Finding{}, f.traces, now)
+		news = d.KeepReply(f.reply) || news
 		b.dropTraces(f)
 		if last, restored := f.stored.Ended(now); restored {
 			return last, true
@@ -80,6 +81,7 @@ func (b *Book) next(f *file, now time.Time) (r revision, changed bool) {
 	}
 	found := b.conclude(f, standing)
 	r.Diagnosis, changed = f.stored.Revise(found, f.traces, now)
+	changed = r.KeepReply(f.reply) || changed
 	if !partial {
 		r.life = outageLife
 		return r, changed

@@ -31,6 +31,7 @@ type world struct {
 	apart    string              // the node for which the name has another address
 	behind   time.Duration       // the nodes' clocks
 	alter    func(*events.Probe) // changes each probe, unless it is nil
+	reply    string              // of each run that fails
 	t        *testing.T
 	defs     []events.Definition
 	arbiters []*arbiter
@@ -155,6 +156,9 @@ func (w *world) report(c events.Check, fault events.Fault, from ...string) {
 			p.Failed = events.PhaseAnswer
 		default:
 			p.Failed = events.PhaseConnect
+		}
+		if fault != "" {
+			r.Reply = w.reply
 		}
 		if node == w.apart {
 			p.Address = host.Next()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
 // readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses and names that are part of a secret.
@@ -30,6 +31,22 @@ func readProbe(evidence []byte, secrets []Secret) *events.Probe {
 		}
 	}
 	return &p
+}
+
+// readReply returns the explanation of a failed reply, unless the check has a secret. The plugin knows its logins and cookies, but not
+// what looks like a secret in a URL or a body.
+func readReply(evidence []byte, run events.Run, secrets []Secret) string {
+	reply := frames.ReadExplanation(evidence)
+	if reply == "" || len(secrets) > 0 {
+		return ""
+	}
+	if run.Plugin == events.RestrictedPlugin { // Shown would mask even its harmless headers. The others are among the secrets.
+		run.Plugin = ""
+	}
+	if _, _, masked := run.Shown(); masked {
+		return ""
+	}
+	return reply
 }
 
 // Response returns how long the host took by the plugin's own measurement, or 0 if it has none. For an included plugin that is the

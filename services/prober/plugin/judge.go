@@ -41,6 +41,7 @@ type Verdict struct {
 	Detail string // further lines, and what the plugin wrote to standard error
 	Perf   []events.Perf
 	Probe  *events.Probe // only from an included plugin
+	Reply  string        // see events.Result.Reply
 
 	// Repeatable is set if the plugin has failed, and says that running it for the other addresses of the name is harmless.
 	Repeatable bool

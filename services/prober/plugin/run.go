@@ -157,6 +157,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	a.Verdict = judgeMasked(o.Seen, secrets)
 	evidence, a.Repeatable = frames.CutRepeatable(evidence)
 	a.Probe = readProbe(evidence, secrets)
+	a.Reply = readReply(evidence, run, secrets)
 	r.buffers.Put(buf) // Judge has copied what it needs
 	return a
 }

@@ -94,6 +94,9 @@ func appendAnswer(b []byte, a *plugin.Answer) []byte {
 	}
 	if a.Probe != nil {
 		probe, _ := json.Marshal(a.Probe) // It is within its limits. Without it the answer is still valid.
+		if len(probe) > 0 {
+			probe = frames.AddExplanation(probe, a.Reply)
+		}
 		if a.Repeatable && len(probe) > 0 {
 			probe = frames.MarkRepeatable(probe)
 		}
@@ -139,6 +142,7 @@ func parseAnswer(body []byte) (a plugin.Answer, ok bool) {
 		a.Probe = new(events.Probe)
 		probe, repeatable := frames.CutRepeatable(f.next(uint64(len(f.rest))))
 		a.Repeatable = repeatable
+		a.Reply = events.CleanText(frames.ReadExplanation(probe), events.MaxOutput)
 		f.bad = a.Probe.UnmarshalJSON(probe) != nil || f.bad
 	}
 	return a, f.done() && slices.Contains(events.Statuses, a.Status)

@@ -69,3 +69,14 @@ func TestAnAnswerSaysWhetherToRepeat(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnswerHasTheReply(t *testing.T) {
+	const reply = `{"db":"down","repeatable":true}`
+	for _, repeatable := range []bool{false, true} {
+		sent := plugin.Answer{Verdict: plugin.Verdict{Status: events.Fail, Probe: &events.Probe{Port: 80}, Reply: reply, Repeatable: repeatable}}
+		got, ok := parseAnswer(appendAnswer(nil, &sent))
+		if !ok || got.Reply != reply || got.Repeatable != repeatable || got.Probe.Port != 80 {
+			t.Errorf("%+v, want %+v", got, sent)
+		}
+	}
+}
