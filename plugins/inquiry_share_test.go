@@ -63,9 +63,12 @@ func TestChecksShareControlQuestions(t *testing.T) {
 // A question that is on its way may show the resolver as it was before a lookup failed, so a later inquiry asks its own.
 func TestSentQuestionIsNotShared(t *testing.T) {
 	t.Parallel()
-	arrived := make(chan string, 100)
+	arrived := make(chan string, 1)
 	resolver := conduct(func(m *dnsmessage.Message) bool {
-		arrived <- m.Questions[0].Name.String()
+		select {
+		case arrived <- m.Questions[0].Name.String():
+		default: // Only the first question matters.
+		}
 		return false
 	}).listen(t)
 	q := inquiry{dial: new(net.Dialer).DialContext, random: new(randomQuestions)}

@@ -288,7 +288,9 @@ func TestBrokenDNSAfterASlowRedirect(t *testing.T) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	for _, line := range []string{"http 127.0.0.1 --onredirect=follow -p " + slowly.port, "dmonitor-web --url=" + slowly.URL} {
-		together(t, &all, line, func(t *testing.T) { expectEvidence(t, names, line+" --timeout=9", "fail name broken_dns elsewhere www.shop.test") })
+		together(t, &all, line, func(t *testing.T) {
+			expectEvidence(t, names, line+" --timeout=9", "fail name broken_dns elsewhere www.shop.test")
+		})
 	}
 }
 
