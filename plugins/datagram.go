@@ -71,12 +71,13 @@ type resending struct {
 	factor int // by which each wait is longer than the one before
 }
 
-// askUntilAnswered sends a query until a response comes or the context ends. It closes the connection.
+// askUntilAnswered sends a query up to maxSends times, until a response comes or the context ends. It closes the connection.
 func askUntilAnswered[T any](ctx context.Context, conn net.Conn, question []byte, read understanding[T], again resending) (T, error) {
 	var none T
 	defer bound(ctx, conn)()
 	other, buf := "", make([]byte, maxDatagram)
-	for wait := again.first; ctx.Err() == nil; wait *= time.Duration(again.factor) {
+	wait := again.first
+	for sends := 1; sends <= maxSends && ctx.Err() == nil; sends++ {
 		switch _, err := conn.Write(question); {
 		case timedOut(err):
 			return none, onlyOther(ctx, other)
@@ -84,6 +85,10 @@ func askUntilAnswered[T any](ctx context.Context, conn net.Conn, question []byte
 			return none, err
 		}
 		until := sooner(ctx, wait)
+		if sends == maxSends {
+			until, _ = ctx.Deadline()
+		}
+		wait *= time.Duration(again.factor)
 		for ctx.Err() == nil {
 			_ = conn.SetReadDeadline(until) // fails only on a closed connection: the next read says so
 			n, err := conn.Read(buf)

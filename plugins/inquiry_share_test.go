@@ -104,3 +104,20 @@ func TestSharedQuestionOutlivesItsFirstAsker(t *testing.T) {
 		t.Errorf("%+v: want the denial", other.response)
 	}
 }
+
+// A shared question is repeated at the pace of the asker with the least time, for as long as any other one waits.
+func TestHurriedQuestionIsNoFlood(t *testing.T) {
+	t.Parallel()
+	var arrived atomic.Int32
+	resolver := conduct(func(*dnsmessage.Message) bool {
+		arrived.Add(1)
+		return false
+	}).listen(t)
+	ctx, stop := context.WithTimeout(t.Context(), time.Second)
+	defer stop()
+	question := dnsQuestion{name: dnsmessage.MustNewName("shop.test."), typ: dnsType(dnsmessage.TypeA)}
+	inquiry{dial: new(net.Dialer).DialContext}.askWithin(ctx, resolver, []dnsQuestion{question}, time.Millisecond)
+	if n := arrived.Load(); n > maxSends {
+		t.Errorf("the resolver got it %d times", n)
+	}
+}
