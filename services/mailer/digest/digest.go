@@ -58,10 +58,14 @@ func Own(key, text, remedy string, since, noted time.Time) Finding {
 // IsOwn reports whether the finding is about dmonitor itself.
 func (f *Finding) IsOwn() bool { return f.Remedy != "" }
 
-// IsNew reports whether a finding is news in a period. A partial outage is news also if it is over: nobody has heard of it. A warning isn't.
+// IsNew reports whether a finding is news in a period.
 func IsNew(f events.Finding, from, until time.Time) bool {
-	return f.Noted.After(from) && !f.Noted.After(until) && (f.Ended.IsZero() || f.Kind == events.FindingPartial)
+	return f.Noted.After(from) && !f.Noted.After(until) && matters(f)
 }
+
+// matters reports whether a finding can be news. A plugin's warning that is over can't. Failures can, because nobody has heard of them:
+// a shop that fails only under the day's load is well again at each digest.
+func matters(f events.Finding) bool { return f.Ended.IsZero() || f.Kind != events.FindingWarning }
 
 const introduction = "Nobody has to get up for these, but somebody should look at them.\n"
 
@@ -238,17 +242,26 @@ func section(b *strings.Builder, heading string, all []Finding, zone *time.Locat
 			return
 		}
 		first := s.all[0]
-		since := slices.MinFunc(s.all, func(a, b Finding) int { return a.Since.Compare(b.Since) }).Since
 		if len(s.all) == 1 {
-			fmt.Fprintf(b, "  %s  %s\n      since %s\n", first.name(), first.text(), Day(since, zone))
+			fmt.Fprintf(b, "  %s  %s\n      %s\n", first.name(), first.text(), s.period(zone))
 			first.writeLinks(b)
 			if first.IsOwn() {
 				fmt.Fprintf(b, "      %s\n", first.Remedy)
 			}
 			continue
 		}
-		fmt.Fprintf(b, "  The same %s warning on %d hosts: %s\n      %s; since %s\n", oneLine(first.Alert.TitleOr(first.Test)), len(s.all), first.text(), names(s.all), Day(since, zone))
+		fmt.Fprintf(b, "  The same %s warning on %d hosts: %s\n      %s; %s\n", oneLine(first.Alert.TitleOr(first.Test)), len(s.all), first.text(), names(s.all), s.period(zone))
 	}
+}
+
+// period says when the first of the findings began, and whether all are over.
+func (s *same) period(zone *time.Location) string {
+	first := slices.MinFunc(s.all, func(a, b Finding) int { return a.Since.Compare(b.Since) })
+	since := "since " + Day(first.Since, zone)
+	if slices.ContainsFunc(s.all, func(f Finding) bool { return f.Ended.IsZero() }) {
+		return since
+	}
+	return since + ", and over for now"
 }
 
 func names(all []Finding) string {

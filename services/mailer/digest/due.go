@@ -109,7 +109,7 @@ func (v *View) unsentAfter(last events.Digest) (unsent backlog) {
 			unsent.suppressed = append(unsent.suppressed, f)
 		case isOld:
 			unsent.late = append(unsent.late, f.ID())
-		case f.Ended.IsZero() || f.Kind == events.FindingPartial: // A warning that is over is no news; see IsNew.
+		case matters(f.Finding):
 			unsent.fresh = append(unsent.fresh, f)
 		}
 	}

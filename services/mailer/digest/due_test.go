@@ -378,3 +378,17 @@ func TestFlakyCheck(t *testing.T) {
 	shop.Ended = s.Now
 	s.gets(time.Minute, "Warning: shop.test/disk has ended")
 }
+
+// A shop that fails only under the day's load is well again at each digest.
+func TestRepeatedFailuresThatAreOverAreInTheDigest(t *testing.T) {
+	t.Parallel()
+	s := newStory(t, events.WarningsDaily)
+	f := s.warn("shop", 0)
+	f.Kind = events.FindingFlaky
+	f.Ended = f.Noted.Add(time.Minute)
+	s.latest[f.Check] = ""
+	s.reads(3*time.Hour, "shop")
+	if _, text := Write([]Finding{*f}, time.Time{}, s.Now, time.UTC, false); !strings.Contains(text, "over for now") {
+		t.Errorf("it seems to last:\n%s", text)
+	}
+}
