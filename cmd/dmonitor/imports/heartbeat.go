@@ -93,6 +93,9 @@ func (g *gatus) external(e *tree) {
 	period := c.duration(e.get("heartbeat", "interval"))
 	failures := g.fewestFailures(c, e)
 	missed := retrying(failures-1, period) // Each interval without a result is one failure.
+	if missed > time.Hour {
+		c.differs(`as in Gatus, a missed run is reported only %s later; to hear of it sooner, shorten "grace"`, confdir.Duration(missed))
+	}
 	if period == 0 {
 		period = beat.MaxPeriod
 		c.differs("Gatus didn't expect it at any time, so only failures count; write in expect how often its job runs")

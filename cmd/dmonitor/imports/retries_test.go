@@ -78,7 +78,7 @@ var retries = map[string]kept{
 	"an external endpoint": {
 		"gatus", gatusAlerts("failure-threshold: 5", "enabled: false") +
 			"external-endpoints: [{name: e, token: 0123456789abcdef0123, heartbeat: {interval: 1h}, alerts: [{type: email}]}]",
-		[]string{"failures: 5", "!for:", "!after:"},
+		[]string{"failures: 5", "reported only 4h later", "!for:", "!after:"},
 	},
 
 	"Kuma's retries":       {"kuma", kumaPing(`"maxretries": 2, "retryInterval": 20`), []string{"for: 40s\n"}},
