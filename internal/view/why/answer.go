@@ -138,6 +138,9 @@ func Explain(e Evidence) Answer {
 	switch {
 	case ended != nil:
 		a.Answer = ended.headline()
+		if e.Flaky {
+			a.Answer += "; but it fails again and again, which is a warning"
+		}
 	case last.State == Passed:
 		a.Notified = true
 		a.Answer = last.lead + ": " + m.whyNotified()

@@ -172,9 +172,11 @@ func (m *incident) seen() Gate {
 	if len(up) > 2 && len(none) == 0 {
 		who = fmt.Sprintf("all %d nodes", len(up))
 	}
-	g := Gate{State: Stopped, lead: "no node reported DOWN", Why: fmt.Sprintf("the latest result of %s is OK, %s ago", who, fineSpan(m.Now.Sub(last))), Votes: m.votes}
+	result := upStatus(m.cast(events.Up))
+	g := Gate{State: Stopped, lead: "no node reported DOWN", Votes: m.votes}
+	g.Why = fmt.Sprintf("the latest result of %s is %s, %s ago", who, result, fineSpan(m.Now.Sub(last)))
 	if !m.now() {
-		g.Why = fmt.Sprintf("around %s the result of %s was OK", m.clock(m.At), who)
+		g.Why = fmt.Sprintf("around %s the result of %s was %s", m.clock(m.At), who, result)
 	}
 	if len(none) > 0 {
 		g.Why += "; " + m.couldNotCheck(none)
@@ -183,6 +185,21 @@ func (m *incident) seen() Gate {
 		g.State = Unclear
 	}
 	return g
+}
+
+// upStatus names the status of some results that count as up.
+func upStatus(up []events.NodeVote) string {
+	has := func(s events.Status) bool {
+		return slices.ContainsFunc(up, func(v events.NodeVote) bool { return v.Status == s })
+	}
+	switch {
+	case !has(events.Warning):
+		return "OK"
+	case has(events.OK):
+		return "OK or WARNING"
+	default:
+		return "WARNING"
+	}
 }
 
 // nothingSeen returns the gate for a time without votes.

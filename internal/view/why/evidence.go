@@ -24,6 +24,7 @@ type Evidence struct {
 	Definition   *events.Definition // nil: the check isn't configured
 	board.Report                    // if the check is that of an alert
 	Warning      *events.Finding    // if the question is about that alert as a warning
+	Flaky        bool               // at that time, the check had the warning that it fails again and again
 	Suggestions  []string           // similar names, if the check isn't configured
 	Windows      []events.Window    // the host's maintenance windows
 	Recipients   []string           // of the check

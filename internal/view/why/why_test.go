@@ -91,6 +91,14 @@ var stopped = []scenario{
 		why.Seen, "no node reported DOWN: the latest result of all 3 nodes is OK, 12 s ago",
 	},
 	{
+		"a warning", calm(), func(e *why.Evidence) {
+			for i := range e.Results {
+				e.Results[i].Status = events.Warning
+			}
+		},
+		why.Seen, "no node reported DOWN: the latest result of all 3 nodes is WARNING, 12 s ago",
+	},
+	{
 		"up in the night", calm(), func(e *why.Evidence) { e.Now = at(7200) },
 		why.Seen, "no node reported DOWN: around 03:00:12 the result of all 3 nodes was OK",
 	},
