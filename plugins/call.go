@@ -55,7 +55,7 @@ type call struct {
 	aside     bool          // the run says nothing about the way to its host, so it has no evidence
 	course    course
 
-	failedOver atomic.Bool // the first resolver was silent in a lookup of this run
+	stalled atomic.Int64 // see resolverWait
 
 	limits *limits // nil: the check is from a file, and may do everything
 
@@ -178,10 +178,16 @@ func validHost(s string) error {
 	return nil
 }
 
-// elapsed returns the time since the start of the run, and its perfdata with the time limit. It ends the recording of the course.
+// resolverWait returns how long those lookups of the run took that had to get past a silent resolver. The host is not to blame for that.
+func (c *call) resolverWait() time.Duration { return time.Duration(c.stalled.Load()) }
+
+// responseTime returns the time since the start of the run, without resolverWait.
+func (c *call) responseTime() time.Duration { return time.Since(c.start) - c.resolverWait() }
+
+// elapsed returns the response time, and its perfdata with the time limit. It ends the recording of the course.
 func (c *call) elapsed() (time.Duration, string) {
 	c.course.stop()
-	d := cmp.Or(c.took, time.Since(c.start))
+	d := cmp.Or(c.took, c.responseTime())
 	return d, fmt.Sprintf("time=%.6fs;;;0;%.3f", d.Seconds(), c.budget.Seconds())
 }
 

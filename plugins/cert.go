@@ -49,7 +49,7 @@ func (k *certCheck) run(ctx context.Context) outcome {
 		return broken(err)
 	}
 	defer bound(ctx, conn)()
-	connected := time.Since(k.call.start)
+	connected := k.call.responseTime()
 	if start := starttlsOf(k.start); start.talk != nil {
 		lastLine, err := start.talk(conn)
 		if refusal, ok := errors.AsType[noTLSError](err); ok {

@@ -28,7 +28,7 @@
 //	names and connections (all plugins; search.go, dial.go)
 //	NXDOMAIN, or no address in either family          host           FAIL
 //	that in all search domains, SERVFAIL without one  host           FAIL
-//	the first resolver is silent, and another works   nobody         the other one decides (search_failover.go)
+//	the first resolver is silent, and another works   nobody         its address counts (search_failover.go)
 //	no answer for one family, addresses in the other  nobody         the addresses decide
 //	no answer or SERVFAIL, while the resolver works   host           FAIL (inquiry.go)
 //	the same without that proof, or REFUSED           not known      UNKNOWN

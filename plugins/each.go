@@ -112,7 +112,7 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		}
 		one.pinned, one.budget = addr, c.budget-one.start.Sub(c.start)
 		defer one.end()
-		v := verdictAt{outcome: check(ctx), addr: addr, took: time.Since(one.start)}
+		v := verdictAt{outcome: check(ctx), addr: addr, took: one.responseTime()}
 		v.evidence = one.course.evidence(v.outcome)
 		if _, answered := one.course.reach(); !answered {
 			if v.exit == exitFail && lacksIPv6(addr) {

@@ -42,6 +42,8 @@ type search struct {
 	noWay error   // why an address can't be reached from here
 	wrong []error // failed lookups; "not found" is no failure
 
+	doubtful bool // an answer is second-hand; with split DNS, only the first resolver knows the name
+
 	queries *queries     // nil if there is no query, like inquire
 	inquire func() error // begins the inquiry unless it has begun, and waits for its result
 }
@@ -50,7 +52,9 @@ type search struct {
 type found struct {
 	addrs []netip.Addr
 	err   error
-	late  bool // it came only after a resolver had stayed silent for the whole timeout of resolv.conf
+	late  bool // it came only after a resolver had stayed silent
+
+	secondHand bool // the first resolver gave no reply, and a later one was asked
 }
 
 // search starts the lookups for at most limit addresses. They may take half of the run's time, so that the host has the other
@@ -113,12 +117,12 @@ func readResolverConfig() string {
 	return string(text)
 }
 
-// took returns how long the name servers took, if the first address was tried at the given time.
+// took returns how long the name servers took, if the first address was tried at the given time. It leaves out resolverWait.
 func (s *search) took(until time.Time) time.Duration {
 	if s.began.IsZero() {
 		return 1
 	}
-	return max(until.Sub(s.began), 1)
+	return max(until.Sub(s.began)-time.Duration(s.queries.stalled.Load()), 1)
 }
 
 // only returns the address of a host that has just one, which needs no query. Then nothing has to happen at the same time, and
@@ -210,6 +214,7 @@ func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
 	if f.failed() {
 		s.wrong = append(s.wrong, f.err)
 	}
+	s.doubtful = s.doubtful || f.secondHand
 	s.open--
 	for _, a := range f.addrs {
 		a = a.Unmap()
@@ -267,11 +272,14 @@ func (s *search) nothing() error {
 		return s.noWay
 	case len(s.wrong) == 0 && (strings.Contains(s.host+".", "-.") || strings.Contains("."+s.host, ".-")):
 		return own("a name with a hyphen at an end of a part, as in %s, can't be looked up here; give its address", s.host)
-	case len(s.wrong) == 0:
+	case len(s.wrong) == 0 && !s.doubtful:
 		return s.notFound()
 	}
 	if err := s.inquire(); err != nil {
 		return err
+	}
+	if len(s.wrong) == 0 {
+		return own("the first resolver, %s, gave no answer about %s, and a later one doesn't know the name", s.queries.resolvers[0].Addr(), s.host)
 	}
 	err := s.wrong[0]
 	switch {
@@ -290,9 +298,6 @@ func (s *search) notFound() error {
 		or = "it has no " + s.call.family() + " address"
 	}
 	err := fmt.Errorf("host name %s not found: DNS has no such name, or %s", s.host, or)
-	if s.queries.silent.IsValid() {
-		err = fmt.Errorf("%w (the first resolver, %s, gave no answer)", err, s.queries.silent)
-	}
 	return nameError{err, s.queries.lacks()}
 }
 

@@ -2,6 +2,8 @@ package plugins
 
 import (
 	"context"
+	"errors"
+	"net"
 	"net/netip"
 	"strings"
 	"sync/atomic"
@@ -23,7 +25,8 @@ type queries struct {
 
 	exists, missing atomic.Bool // a name server has said so about the name
 	unneeded        atomic.Bool // the search is over, so no query is repeated
-	silent          netip.Addr  // the first resolver, if the answers are another one's; set when run returns
+
+	stalled atomic.Int64 // their part of the run's resolverWait
 }
 
 func (c *call) newQueries(ctx context.Context, host string, networks []string, onAddress func()) *queries {
@@ -41,22 +44,29 @@ func slowAfter(ctx context.Context) time.Duration {
 
 // allAddresses returns the addresses of a host in both families, whatever the run's options say. It returns nil if it finds none.
 func (c *call) allAddresses(ctx context.Context, host string, onAddress func()) (addrs []netip.Addr) {
-	q := c.newQueries(ctx, host, []string{"ip"}, onAddress)
-	q.names = []string{host} // For both families at once, package net adds the search domains correctly.
-	q.run(ctx, func(f found) { addrs = f.addrs })
+	q := c.newQueries(ctx, host, []string{"ip6", "ip4"}, onAddress)
+	q.run(ctx, func(f found) { addrs = append(addrs, f.addrs...) })
 	return addrs
 }
 
 // run delivers each answer, and returns after the last one.
 func (q *queries) run(ctx context.Context, deliver func(found)) {
 	f := failover{resolvers: len(q.resolvers), patience: q.slow, lookUp: q.lookUp}
-	if q.call.failedOver.Load() {
+	if q.call.resolverWait() > 0 {
 		f.patience /= impatience
 	}
-	if skipped := f.run(ctx, deliver); skipped > 0 {
-		q.call.failedOver.Store(true)
-		q.silent = q.resolvers[0].Addr()
-	}
+	began := time.Now()
+	var late, hasAddress bool
+	f.run(ctx, func(answer found) {
+		late = late || answer.late
+		endsWait := !hasAddress && len(answer.addrs) > 0
+		if endsWait && late {
+			q.stalled.Store(int64(time.Since(began)))
+			q.call.stalled.Add(q.stalled.Load())
+		}
+		hasAddress = hasAddress || endsWait
+		deliver(answer)
+	})
 }
 
 // lookUp tries the names until one has an address. It leaves out the first resolvers, as many as skipped says.
@@ -90,7 +100,11 @@ func (q *queries) ask(ctx context.Context, skipped int, network, name string) (f
 	}()
 	one := &addressQuery{queries: q, skipped: skipped, meant: q.means(name)}
 	f.addrs, f.err = one.resolver().LookupNetIP(ctx, network, name)
-	f.late = one.late.Load()
+	f.late = skipped > 0 || one.late.Load()
+	f.secondHand = one.askedLater.Load() && !one.firstReplied.Load()
+	if dns, ok := errors.AsType[*net.DNSError](f.err); ok {
+		dns.Server, _ = one.inOrder(dns.Server)
+	}
 	// systemd-resolved rejects a single word without asking anybody. Then the answers about the search domains decide.
 	bareWord := isSingleWord(name) && len(q.names) > 1
 	if bareWord && one.rejected.Load() {

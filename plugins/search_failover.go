@@ -95,22 +95,19 @@ func (f failover) publish(ctx context.Context, skipped int, events chan<- lookup
 // chooseLookup returns the first lookup that has a result, or the very first if none will have one. While patient, it passes over no
 // lookup that still runs.
 //
-// With split DNS only the first resolver knows a name. So a later "not found" counts only if those before have said nothing to the end.
+// With split DNS only the first resolver knows a name. So a later "not found" waits for the end of the lookups before it.
 func chooseLookup(lookups []progress, patient bool) (chosen int, decided bool) {
-	var running, heard bool // one of the lookups before
+	running := false // one of the lookups before
 	for i, l := range lookups {
 		switch {
 		case l.hasAddress():
 			return i, true
-		case l.denies() && heard:
-			return 0, !running
 		case l.denies():
 			return i, !running
 		case !l.ended && patient:
 			return 0, false
 		}
 		running = running || !l.ended
-		heard = heard || slices.ContainsFunc(l.answers, found.prompt)
 	}
 	return 0, !running
 }

@@ -40,7 +40,7 @@ func TestFailover(t *testing.T) {
 		{"two are silent", []lookup{silent, silent, finds}, 2, 2000},
 		{"the third is faster than the second", []lookup{silent, {{900, address}}, finds}, 1, 2000},
 		{"the second denies it", []lookup{silent, denies, finds}, 1, 5000},
-		{"the first works, and a query is lost", []lookup{{{10, denial}, {ms: never}}, denies}, 0, 5000},
+		{"the first works, and a query is lost", []lookup{{{10, denial}, {ms: never}}, denies}, 1, 5000},
 		{"package net gets past the first, too", []lookup{{{3000, lateDenial}, {ms: never}}, denies}, 1, 5000},
 		{"all are silent", []lookup{silent, silent}, 0, 5000},
 	} {

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,6 +28,12 @@ type addressQuery struct {
 	meant    bool        // the replies say whether the host's name exists
 	rejected atomic.Bool // a resolver has replied SERVFAIL or REFUSED
 	late     atomic.Bool // a resolver has not replied in its time
+
+	firstReplied atomic.Bool // the first resolver
+	askedLater   atomic.Bool // any other one
+
+	begin    sync.Once
+	rotation int // the place of the resolver with which package net has begun
 }
 
 func (a *addressQuery) resolver() resolver {
@@ -36,20 +43,33 @@ func (a *addressQuery) resolver() resolver {
 	}
 	dial := dialOf(system)
 	return &net.Resolver{PreferGo: system.PreferGo, Dial: func(ctx context.Context, network, server string) (net.Conn, error) {
-		if a.skips(server) {
+		server, place := a.inOrder(server)
+		if place < a.skipped {
 			return nil, errNoDNS
+		}
+		if place > 0 {
+			a.askedLater.Store(true)
 		}
 		conn, err := dial(ctx, network, server)
 		if udp, ok := conn.(*net.UDPConn); ok {
-			return &resolverConn{UDPConn: udp, query: a, ended: ctx.Err}, err
+			return &resolverConn{UDPConn: udp, query: a, isFirst: place == 0, ended: ctx.Err}, err
 		}
 		return conn, err
 	}}
 }
 
-func (a *addressQuery) skips(server string) bool {
-	addr, err := netip.ParseAddrPort(server)
-	return err == nil && slices.Contains(a.queries.resolvers[:a.skipped], addr)
+// inOrder returns the resolver to ask when package net wants a server, and its place in resolv.conf. That undoes "options rotate", with
+// which any query of any lookup could begin at a dead resolver.
+func (a *addressQuery) inOrder(server string) (instead string, place int) {
+	all := a.queries.resolvers
+	addr, _ := netip.ParseAddrPort(server) // The zero value is no resolver.
+	place = slices.Index(all, addr)
+	if place < 0 {
+		return server, a.skipped
+	}
+	a.begin.Do(func() { a.rotation = place })
+	place = (place - a.rotation + len(all)) % len(all)
+	return all[place].String(), place
 }
 
 // note stores what the code of a reply says.
@@ -79,6 +99,7 @@ func dialOf(r *net.Resolver) func(ctx context.Context, network, address string) 
 type resolverConn struct {
 	*net.UDPConn
 	query    *addressQuery
+	isFirst  bool         // in resolv.conf
 	ended    func() error // returns an error when the resolver's time is over, or nobody waits for it any more
 	deadline time.Time
 	message  []byte
@@ -104,6 +125,9 @@ func (r *resolverConn) Read(p []byte) (int, error) {
 	for wait := first; r.ended() == nil; wait = first / resendShare {
 		_ = r.SetReadDeadline(time.Now().Add(wait)) // fails only on a closed connection: the read says so
 		n, err := r.UDPConn.Read(p)
+		if err == nil && r.isFirst {
+			r.query.firstReplied.Store(true)
+		}
 		if !timedOut(err) {
 			r.query.note(p[:n])
 			return n, err

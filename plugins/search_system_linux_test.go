@@ -84,9 +84,11 @@ func TestSeveralResolvers(t *testing.T) {
 		{"silent and failing", []conduct{ignoring, failing, works}, exitOK, "answered"},
 		{"split DNS, with losses", []conduct{ignoring.first(12, works), denying}, exitOK, "answered"},
 		{"the first one denies it", []conduct{denying, works}, exitFail, "not found"},
-		{"the second one denies it", []conduct{ignoring, denying}, exitFail, "(the first resolver, 127.0.0.51, gave no answer)"},
+		{"the second one denies it", []conduct{ignoring, denying}, exitUnknown, "the first resolver, 127.0.0.51, gave no answer"},
+		{"closed and denying", []conduct{nil, denying}, exitUnknown, "the first resolver, 127.0.0.51, gave no answer"},
+		{"refusing and denying", []conduct{refusing, denying}, exitFail, "not found"},
 		{"SERVFAIL for the bare word", []conduct{failing.at("www.", denying)}, exitFail, "not found"},
-		{"REFUSED for the bare word", []conduct{ignoring, refusing.at("www.", denying), ignoring}, exitFail, "not found"},
+		{"REFUSED for the bare word", []conduct{refusing.at("www.", denying), ignoring}, exitFail, "not found"},
 		{"silence for the bare word", []conduct{ignoring.at("www.", denying)}, exitUnknown, "gave no answer"},
 		{"SERVFAIL for all names", []conduct{failing}, exitUnknown, "can't say"},
 		{"all are silent", []conduct{ignoring, ignoring, ignoring}, exitUnknown, "gave no answer"},
@@ -127,6 +129,34 @@ func TestSilentResolversEverywhere(t *testing.T) {
 		default:
 			try(name+" www:1", exitFail, "127.0.0.1: connection refused")
 		}
+	}
+}
+
+// The wait for a silent resolver is no part of the response time.
+func TestResolverWaitIsNotJudged(t *testing.T) {
+	t.Parallel()
+	if !isolated(t, threeResolvers) {
+		return
+	}
+	startResolvers(t, ignoring, finding)
+	web := newCounted(t, "127.0.0.1", func(http.ResponseWriter, *http.Request) {})
+	for _, line := range []string{"http www:%s -c 2", "tcp www:%s -c 2", "dmonitor-web --url=http://www:%s --assert=time_<_2s"} {
+		if p := expectEvidence(t, new(net.Resolver), fmt.Sprintf(line, web.port), "ok 127.0.0.1"); p.Name >= 2000 {
+			t.Errorf("%s: the name took %v ms", line, p.Name)
+		}
+	}
+}
+
+// With "options rotate", no query begins at the dead last resolver.
+func TestRotatingResolvers(t *testing.T) {
+	t.Parallel()
+	if !isolated(t, threeResolvers+"options rotate timeout:30\n") {
+		return
+	}
+	startResolvers(t, finding.in("shop.test.", denying), ignoring, ignoring)
+	port := serve(t, silent)
+	for range 3 {
+		expectOutput(t, "tcp www -p "+port, exitOK, "answered")
 	}
 }
 

@@ -35,7 +35,7 @@ func ssh(c *call) func(context.Context) outcome {
 			return broken(err)
 		}
 		defer bound(ctx, conn)()
-		connected := time.Since(c.start)
+		connected := c.responseTime()
 		other := false // something other than a version has come
 		hurry := func() {
 			other = true

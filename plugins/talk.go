@@ -46,7 +46,7 @@ func (c *call) dialTalk(ctx context.Context, port uint16) (*talk, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &talk{Conn: conn, connected: time.Since(c.start)}, nil
+	return &talk{Conn: conn, connected: c.responseTime()}, nil
 }
 
 // Read implements io.Reader.

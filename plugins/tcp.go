@@ -41,7 +41,7 @@ func tcp(c *call) func(context.Context) outcome {
 			return broken(err)
 		}
 		defer bound(ctx, conn)()
-		connected := time.Since(c.start)
+		connected := c.responseTime()
 		if *send != "" {
 			if _, err := io.WriteString(conn, unescape(*send)); err != nil {
 				return c.broke(ctx, conn, connected, "while it was spoken to", "", err)

@@ -14,7 +14,7 @@ import (
 // The closing frame follows the ping only after a pause, in which a pong would usually come. If both were sent at once, a server that ends every
 // WebSocket by itself would seem to answer.
 func (w *webSocket) awaitLife(ctx context.Context, conn *talk, s *socketTalk, upgradeTook time.Duration) outcome {
-	opened := time.Since(w.call.start)
+	opened := w.call.responseTime()
 	_ = s.write(opPing, nil) // If the connection is broken, reading says so.
 	waiting, giveUp := context.WithCancel(ctx)
 	defer giveUp()

@@ -49,6 +49,7 @@ type stepResult struct {
 // runStep sends the step's request, and judges the answer.
 func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	began := time.Now()
+	tookBefore := r.call.responseTime()
 	asking, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 	r.call.budget = max(end.Sub(began), 0) // Messages name it, and name servers get half of it.
@@ -87,7 +88,7 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 		}
 	}
 	s.answer.Now = time.Now()
-	s.answer.Took = s.answer.Now.Sub(began)
+	s.answer.Took = r.call.responseTime() - tookBefore
 	r.judge(ctx, s)
 	if s.failsByStatus() {
 		r.call.course.noteStatus(resp.StatusCode)
