@@ -69,14 +69,18 @@ func TestAlertsAreClosedThroughTheLink(t *testing.T) {
 	for i := 1; i < 4; i++ {
 		fire(i)
 	}
+	all := linkIn("3 of these alerts may never end by themselves") // They share a mail only while the first one is open.
 	closes(first, "", http.StatusOK, "Closed the alert")
-	all := linkIn("3 of these alerts may never end by themselves")
+	awaitLeft := func(n int) {
+		rig.Until(t, fmt.Sprint(n, " are left"), func() bool {
+			_, text := send(all, "application/x-www-form-urlencoded", "outage=none")
+			return strings.Contains(text, fmt.Sprintf("Close all %d alerts", n))
+		})
+	}
+	awaitLeft(3)
 	listed := closes(all, "0123456789abcdef", http.StatusGone, "Close all 3 alerts")
 	closes(all, regexp.MustCompile(`name="outage" value="(\w+)"`).FindStringSubmatch(listed)[1], http.StatusOK, "Closed the alert")
-	rig.Until(t, "two are left", func() bool {
-		_, text := send(all, "application/x-www-form-urlencoded", "outage=none")
-		return strings.Contains(text, "Close all 2 alerts")
-	})
+	awaitLeft(2)
 	closes(all, "", http.StatusOK, "Closed 2 alerts")
 	rig.Until(t, "all are closed in her name", func() bool {
 		out, _ := nodes[1].Run("outages", "--json")

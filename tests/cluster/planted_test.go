@@ -51,7 +51,7 @@ func (e *echoServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case e.broken.Load():
 		echo := []string{got, url.QueryEscape(got), base64.StdEncoding.EncodeToString([]byte("monitor:" + got))}
 		if r.URL.Path == "/" { // check_http prints only this of an answer
-			w.Header().Set("Location", "/login?"+echo[1])
+			w.Header().Set("Location", "/login/"+echo[1])
 			w.WriteHeader(http.StatusFound)
 		}
 		_ = json.NewEncoder(w).Encode(map[string]any{"status": strings.Join(echo, " "), "all": echo})
