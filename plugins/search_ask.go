@@ -58,7 +58,7 @@ func (q *queries) run(ctx context.Context, deliver func(found)) {
 	began := time.Now()
 	var late, hasAddress bool
 	f.run(ctx, func(answer found) {
-		late = late || answer.late
+		late = late || answer.late && answer.secondHand
 		endsWait := !hasAddress && len(answer.addrs) > 0
 		if endsWait && late {
 			q.stalled.Store(int64(time.Since(began)))

@@ -95,7 +95,7 @@ func (c *call) broke(ctx context.Context, conn net.Conn, connected time.Duration
 	case errors.Is(ctx.Err(), context.Canceled):
 		return unknown("interrupted %s", when)
 	case timedOut(err):
-		return fail("%s, but %s: no data for %s%s", where, when, fineSpan(c.budget-connected), received)
+		return fail("%s, but %s: no data for %s%s", where, when, fineSpan(c.budget-connected-c.resolverWait()), received)
 	case errors.Is(err, io.EOF):
 		return fail("%s, but %s: it closed the connection%s", where, when, received)
 	default:
