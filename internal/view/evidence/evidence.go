@@ -104,9 +104,6 @@ func (g *gathering) gather(ctx context.Context, cat events.Catalog) {
 
 // flaky finds out whether the check had the warning that it fails again and again. The warning changes no gate, so it may stay unread.
 func (g *gathering) flaky(ctx context.Context) {
-	if len(g.Rounds)+len(g.Outages) == 0 {
-		return
-	}
 	found, _ := g.bus.Findings(ctx)
 	for _, f := range found {
 		if f.Check == g.Check && f.Kind == events.FindingFlaky {
