@@ -80,10 +80,18 @@ type timeSpan time.Duration
 func newCall(p plugin, env func(string) string, names resolver) *call {
 	c := &call{plugin: p, env: env, names: names, start: time.Now(), flags: pflag.NewFlagSet(p.name, pflag.ContinueOnError)}
 	c.flags.SetOutput(io.Discard)
-	c.aliases = map[string]string{"hostname": "host", "use-ipv4": "ipv4", "use-ipv6": "ipv6"} // as in the plugins of Nagios
+	c.aliases = map[string]string{}
 	c.flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if ours, ok := c.aliases[name]; ok {
-			name = ours
+			return pflag.NormalizedName(ours)
+		}
+		switch name { // as in the plugins of Nagios
+		case "hostname":
+			return "host"
+		case "use-ipv4":
+			return "ipv4"
+		case "use-ipv6":
+			return "ipv6"
 		}
 		return pflag.NormalizedName(name)
 	})

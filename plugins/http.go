@@ -60,14 +60,18 @@ type httpCheck struct {
 func plainHTTP(c *call) func(context.Context) outcome { return newWeb(c, false).run }
 func overTLS(c *call) func(context.Context) outcome   { return newWeb(c, true).run }
 
+// httpAliases are other names of options. All runs share the map, so none may change it.
+var httpAliases = map[string]string{
+	"IP-address": "address", "ip": "address", "expect": "status", "follow": "onredirect",
+	"ereg": "regex", "eregi": "regexi", "authorization": "auth",
+	"login-file": "auth-file", // as the other plugins have it
+}
+
 func newWeb(c *call, overTLS bool) *httpCheck {
 	w := &httpCheck{call: c, tls: tlsUse{on: overTLS}, slow: slowness(c)}
 	c.rewrite = rewriteHTTP
 	c.target = func() string { return w.addr }
-	c.aliases["IP-address"], c.aliases["ip"] = "address", "address"
-	c.aliases["expect"], c.aliases["follow"] = "status", "onredirect"
-	c.aliases["ereg"], c.aliases["eregi"], c.aliases["authorization"] = "regex", "regexi", "auth"
-	c.aliases["login-file"] = "auth-file" // as the other plugins have it
+	c.aliases = httpAliases
 	f := c.flags
 	f.Uint16VarP(&w.port, "port", "p", 0, "TCP port (80, or 443 with TLS)")
 	f.StringVarP(&w.addr, "address", "I", "", "connect to this name or address, but request the page of HOST")

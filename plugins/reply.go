@@ -42,6 +42,9 @@ func (x *exchange) recordReply(req *http.Request, resp *http.Response) {
 }
 
 func isPrivateHeader(name string) bool {
+	if name == "User-Agent" { // Most requests have no other, and the search takes time.
+		return false
+	}
 	return !strings.Contains(publicHeaders, " "+strings.ToLower(name)+" ")
 }
 
