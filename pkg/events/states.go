@@ -44,6 +44,19 @@ type States struct {
 	Swaps    []Swap    `json:"swaps,omitempty"`  // Rotas are without them
 	Absences []Absence `json:"absences,omitempty"`
 	Inbound  []Inbound `json:"inbound,omitempty"`
+
+	Extents []Extent `json:"extents,omitempty"` // if the unusual checks are described
+}
+
+// Extent says how far a failure reaches, when a test is DOWN on several hosts of a group.
+type Extent struct {
+	Group    string   `json:"group"`
+	Test     string   `json:"test"`
+	Hosts    int      `json:"hosts"`              // in the group
+	Down     int      `json:"down"`               // hosts with an outage of the test
+	Answered int      `json:"answered,omitempty"` // other hosts on which the test was up after the failure began
+	Earlier  bool     `json:"earlier,omitempty"`  // some of those answers are over two minutes old
+	Fine     []string `json:"fine,omitempty"`     // other tests that were OK on all failed hosts after the failure began, sorted
 }
 
 // DescribedCheck is the definition of a check, and what is known about its state.
@@ -95,6 +108,7 @@ func (s *States) Add(part *States) {
 	s.Rotas, s.Conflicts, s.Dropped = append(s.Rotas, part.Rotas...), append(s.Conflicts, part.Conflicts...), append(s.Dropped, part.Dropped...)
 	s.FileConflicts, s.Inbound = append(s.FileConflicts, part.FileConflicts...), append(s.Inbound, part.Inbound...)
 	s.People, s.Swaps, s.Absences = append(s.People, part.People...), append(s.Swaps, part.Swaps...), append(s.Absences, part.Absences...)
+	s.Extents = append(s.Extents, part.Extents...)
 	for state, n := range part.Others {
 		if s.Others == nil {
 			s.Others = map[CheckState]int{}
