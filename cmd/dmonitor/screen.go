@@ -31,7 +31,7 @@ func (s *status) print(w io.Writer, now time.Time) {
 		}
 		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), lasted(o.Opened, now, now), moment(o.Opened), reporters, behind)
 		if o.Alert == nil {
-			fmt.Fprintf(w, "         %s\n", seen(o.Votes, events.Down))
+			s.printReason(w, o)
 		} else {
 			printAlert(w, "         ", firstLine(o.Alert.Description), o.Alert)
 			fmt.Fprintf(w, "         in commands: %s\n", o.Check)

@@ -47,9 +47,10 @@ type Status struct {
 	Copies       *copies.Count `json:"copies,omitempty"`        // nil: no node reports them
 	AddingCopies bool          `json:"adding_copies,omitempty"` // copies are missing, and nobody has to act yet
 
-	Members   Nodes                         `json:"-"`
-	MoreBlind int                           `json:"-"` // checks that are blind and not in Blind
-	Behind    map[events.Check]events.Check `json:"-"` // outages that follow from another one, which is the value
+	Members   Nodes                              `json:"-"`
+	MoreBlind int                                `json:"-"` // checks that are blind and not in Blind
+	Behind    map[events.Check]events.Check      `json:"-"` // outages that follow from another one, which is the value
+	Failing   map[events.Check][]events.NodeVote `json:"-"` // for each outage, the latest results of the nodes that report DOWN now
 
 	majorityLost bool            // Trouble may also mean that only this node is cut off from the leader
 	unread       error           // why Failed may be incomplete
@@ -93,7 +94,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Conflicts: list(f.Catalog.Conflicts), Overload: list(f.Overload), Troubles: list(f.Troubles), Problems: ProblemsOf(f.Health), Members: f.Members,
 		Recipients: len(f.Catalog.Recipients), Operators: len(f.Catalog.Operators()), OnCall: oncall.OnCall(f.Catalog, now),
 		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: []string{}, Behind: map[events.Check]events.Check{},
-		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members),
+		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members), Failing: map[events.Check][]events.NodeVote{},
 	}
 	for _, g := range o.Groups() {
 		for _, child := range g.Children {
@@ -102,6 +103,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 	}
 	for _, open := range o.Open {
 		s.Down = append(s.Down, f.Last[open.Check].Outage)
+		s.Failing[open.Check] = open.Failing
 	}
 	slices.SortFunc(s.Down, func(a, b events.Outage) int { return cmp.Or(a.Opened.Compare(b.Opened), a.Check.Compare(b.Check)) })
 	s.listDoubts(&o, b, f.Results, now)

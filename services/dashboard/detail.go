@@ -125,6 +125,7 @@ func (d *Dashboard) outage(r *http.Request) (apiOutage, error) {
 		if data.Closed.IsZero() {
 			data.Quiet, data.Together = b.Quiet(c, d.now()), b.Together(c.Host)
 			data.Where = b.WhereNow(&data.Span, d.now())
+			data.Failing = b.Failing(c, d.now())
 		}
 	})
 	data.Story = data.Span.Story(data.Closing)

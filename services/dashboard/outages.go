@@ -6,6 +6,7 @@ import (
 	"time"
 
 	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -27,19 +28,16 @@ func (outagesData) Title() string { return "Outages" }
 type pastOutage struct {
 	views.Outage
 	For time.Duration
+
+	failing []events.NodeVote // if it is open: the nodes that report DOWN now
 }
 
-// Output returns what a node said when the outage began.
+// Output returns what a node says now about an open outage, or else what it said when the outage began.
 func (o pastOutage) Output() string {
 	if o.Alert != nil {
 		return events.CleanText(o.Alert.Description, 240)
 	}
-	for _, v := range o.Votes {
-		if v.Vote == events.Down {
-			return v.Output
-		}
-	}
-	return ""
+	return board.Span{Votes: o.Votes, Failing: o.failing}.LatestOutput()
 }
 
 // Ballot returns the votes that opened the outage.
@@ -68,6 +66,13 @@ func (d *Dashboard) outages(r *http.Request) (any, error) {
 	data.Reading = !known
 	data.choose(all, d.now())
 	data.Lines, data.Pager = paged(r.URL, data.Lines)
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		for i, line := range data.Lines {
+			if line.State == views.OutageOpen {
+				data.Lines[i].failing = b.Failing(line.Check, d.now())
+			}
+		}
+	})
 	return data, nil
 }
 
@@ -79,7 +84,7 @@ func (data *outagesData) choose(all []views.Outage, at time.Time) {
 		if !matches(o.Check) || data.State != "" && open != (data.State == string(views.OutageOpen)) {
 			continue
 		}
-		line := pastOutage{o, o.Ended.Sub(o.Opened)}
+		line := pastOutage{Outage: o, For: o.Ended.Sub(o.Opened)}
 		if open {
 			line.For = at.Sub(o.Opened)
 		}

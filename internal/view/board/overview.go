@@ -104,6 +104,7 @@ func (b *Board) described(s *Span, now time.Time) (Span, bool) {
 	one, file := *s, b.catalog.Hosts[s.Host]
 	one.Quiet, one.Note, one.Runbook = b.quietWith(s.Report, s.Check, now), cmp.Or(def.Note, file.Note), file.Runbook
 	one.Where = b.WhereNow(s, now)
+	one.Failing = b.Failing(s.Check, now)
 	one.DeliveriesUnread = b.deliveriesUnread
 	return one, still
 }

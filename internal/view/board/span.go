@@ -35,6 +35,8 @@ type Span struct {
 	WaitsUntil    time.Time         `json:"waits_until,omitzero"` // nobody is notified before, because of `for`
 	Report
 
+	Failing []events.NodeVote `json:"-"` // of an open outage: the latest results of the nodes that report DOWN now
+
 	Together         int  `json:"-"` // how many outages of the host a button acknowledges; 0: there is no such button
 	WaitIgnored      bool `json:"-"` // it would wait, but there is no majority
 	DeliveriesUnread bool `json:"-"` // people may have been notified, although it lists nobody

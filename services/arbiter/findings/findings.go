@@ -22,8 +22,8 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -284,7 +284,7 @@ func noted(f events.Finding, output string, r Reports, now time.Time) events.Fin
 	f.Noted = now
 	f.Output = output
 	f.Votes = slices.Clone(r.Results)
-	f.Texts = append(slices.Clone(f.Texts), Reason(output, r.Host))
+	f.Texts = append(slices.Clone(f.Texts), cause.Gist(output, r.Host))
 	return f
 }
 
@@ -299,22 +299,7 @@ func (e *entry) news(kind events.FindingKind, r Reports) (output string, news bo
 		if first {
 			output, first = v.Output, false
 		}
-		news = news && !slices.Contains(e.stored.Texts, Reason(v.Output, r.Host))
+		news = news && !slices.Contains(e.stored.Texts, cause.Gist(v.Output, r.Host))
 	}
 	return output, news && !first
-}
-
-// Reason returns the words of a plugin's output that don't change at each check run: its first line without numbers and the host's name.
-func Reason(output, host string) string {
-	first, _, _ := strings.Cut(strings.TrimSpace(output), "\n")
-	first, _, _ = strings.Cut(first, "|")
-	first = strings.ToLower(strings.ReplaceAll(first, host, ""))
-	words := strings.FieldsFunc(first, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;:=()[]", r) })
-	words = slices.DeleteFunc(words, func(w string) bool {
-		return strings.ContainsFunc(w, unicode.IsDigit) || !strings.ContainsFunc(w, unicode.IsLetter)
-	})
-	for i, w := range words {
-		words[i] = strings.TrimSuffix(w, "s") // 2 days, 1 day
-	}
-	return events.Cut(strings.Join(words, " "), events.MaxReason)
 }

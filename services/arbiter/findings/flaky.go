@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -74,7 +75,7 @@ func (s *streak) describe(f events.Finding) events.Finding {
 		f.Output += "; last: " + s.latest.Output
 	}
 	f.Votes = []events.NodeVote{s.latest}
-	f.Texts = []string{Reason(f.Output, f.Host)}
+	f.Texts = []string{cause.Gist(f.Output, f.Host)}
 	return f
 }
 
