@@ -60,6 +60,7 @@ func parsePerson(data []byte, name, zone string, edited time.Time) (events.Perso
 		switch f.key {
 		case "role":
 			p.Role = oneWord(l, f, events.PersonRoles)
+			p.NamedViewer = p.Role == events.Viewer
 		case "hosts":
 			hostsAt = f.line
 			p.Hosts = l.names(f, events.MaxList, "the person may change every host", func(s string) error {

@@ -39,6 +39,7 @@ func (r Rota) meaning() Rota {
 }
 
 func (p Person) meaning() Person {
+	p.NamedViewer = false
 	p.Hosts, p.Edited, p.From = asSet(p.Hosts), time.Time{}, ""
 	p.Steps, p.Away, p.Zone = tidySteps(p.Steps), tidyAbsences(p.Away), ""
 	for i := range p.Steps {

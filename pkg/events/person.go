@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 )
 
-// PersonRole is what a person may do on the page and by the API. A role of a newer version is valid, and allows nothing.
+// PersonRole is what a person may do on the page, by the API and with credentials. A role of a newer version is valid, and allows nothing.
 type PersonRole string
 
 // The roles.
@@ -44,6 +46,10 @@ type Person struct {
 	Steps []PersonStep `json:"notify,omitempty"` // how she is notified, the earliest first
 	Away  []Absence    `json:"away,omitempty"`
 	Zone  string       `json:"zone,omitempty"` // in which her days and nights count; empty: UTC
+
+	// NamedViewer is set if the file says "role: viewer". A file without a role is a viewer's, too, but doesn't limit credentials that
+	// weren't made for it.
+	NamedViewer bool `json:"named_viewer,omitempty"`
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -89,6 +95,9 @@ func (p *Provider) Validate() error {
 type Logins struct {
 	People   []Person  `json:"people,omitempty"` // by name
 	Provider *Provider `json:"provider,omitempty"`
+
+	// Removed says by name when an apply removed a person's file while another source had a copy.
+	Removed map[string]time.Time `json:"removed,omitempty"`
 }
 
 // Empty reports whether there is neither a person nor a provider.
@@ -110,6 +119,11 @@ func (l Logins) validate() error {
 	for i := range l.People {
 		if err := l.People[i].Validate(); err != nil {
 			return fmt.Errorf("people: %w", err)
+		}
+	}
+	for name, at := range l.Removed {
+		if err := cmp.Or(ValidateCredential(CredentialOperator, name), validateTime("time", at)); err != nil {
+			return fmt.Errorf("removed: %w", err)
 		}
 	}
 	if l.Provider == nil {
@@ -141,6 +155,12 @@ func mergeLogins(sorted []Contribution) (all Logins) {
 		for _, p := range c.Logins.People {
 			p.From, p.Edited = c.Node, editTime(p.Edited, c.Time)
 			all.People = append(all.People, p)
+		}
+		for name, at := range c.Logins.Removed {
+			if all.Removed == nil {
+				all.Removed = map[string]time.Time{}
+			}
+			all.Removed[name] = moment.Later(all.Removed[name], at)
 		}
 		if c.Logins.Provider != nil {
 			p := *c.Logins.Provider

@@ -39,6 +39,8 @@ func (k TroubleKey) Remedy(role Role) string {
 		return "check what the reason names: the mail server, the channel's service, or the file in alert.d; then try: dmonitor notify --test"
 	case k.Kind == TroubleCertificate:
 		return "repair what the reason names, usually the name's DNS record or the ports 80 and 443; an edit of cluster.yaml starts the next attempt"
+	case k.Kind == TroubleSender:
+		return "give the sender its present key, which this prints as root: dmonitor inbound NAME"
 	case k.Kind == TroubleLink:
 		return "dmonitor runs on these nodes: check the network and the firewalls between them, for port 2929; stop no node meanwhile"
 	case k.Kind == TroubleCopy:

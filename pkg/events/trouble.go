@@ -28,12 +28,15 @@ const (
 	TroubleReach    TroubleKind = "reach"    // some recipients can't be notified
 	// TroubleCertificate: a certificate of https: auto can't be ordered or renewed. It is also the kind of the nodes' problems about that.
 	TroubleCertificate TroubleKind = "certificate"
-	TroubleLink        TroubleKind = "link" // some nodes run, but can't reach each other
-	TroubleCopy        TroubleKind = "copy" // a node's copy of a log stays behind, although the node reports no fault of its disk
+	TroubleLink        TroubleKind = "link"   // some nodes run, but can't reach each other
+	TroubleCopy        TroubleKind = "copy"   // a node's copy of a log stays behind, although the node reports no fault of its disk
+	TroubleSender      TroubleKind = "sender" // a sender of alerts keeps using its former key
 )
 
 // TroubleKinds lists every kind.
-var TroubleKinds = []TroubleKind{TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate, TroubleLink, TroubleCopy}
+var TroubleKinds = []TroubleKind{
+	TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate, TroubleLink, TroubleCopy, TroubleSender,
+}
 
 // hasNode reports whether a trouble of this kind is about one node.
 func (k TroubleKind) hasNode() bool { return k == TroubleNode || k == TroubleDisk }
@@ -164,8 +167,9 @@ func (t *Trouble) Validate() error {
 	if want := TroubleEventID(t.Trouble, t.Step); t.ID != want {
 		return fmt.Errorf("id %q: want %q", Excerpt(t.ID), want)
 	}
-	if t.Event == Grew && t.Kind != TroubleBlind && t.Kind != TroubleDisk && t.Kind != TroubleReach && t.Kind != TroubleCertificate {
-		return fmt.Errorf("event %s: only %s, %s, %s and %s grow", t.Event, TroubleBlind, TroubleDisk, TroubleReach, TroubleCertificate)
+	grows := slices.Contains([]TroubleKind{TroubleBlind, TroubleDisk, TroubleReach, TroubleCertificate, TroubleSender}, t.Kind)
+	if t.Event == Grew && !grows {
+		return fmt.Errorf("event %s: only %s, %s, %s, %s and %s grow", t.Event, TroubleBlind, TroubleDisk, TroubleReach, TroubleCertificate, TroubleSender)
 	}
 	if t.Time.IsZero() || t.Began.IsZero() {
 		return fmt.Errorf("time or began is missing")

@@ -20,7 +20,7 @@ func TestTroubleValidate(t *testing.T) {
 		`step 2 with event began: want step 1 for began, and only for that`:                  blind(func(m *events.Trouble) { m.Step = 2 }),
 		`step 1 with event ended: want step 1 for began, and only for that`:                  node(func(m *events.Trouble) { m.Step = 1 }),
 		`id "x": want "blind-all-1773489600000-1"`:                                           blind(func(m *events.Trouble) { m.ID = "x" }),
-		`event grew: only blind, disk, reach and certificate grow`:                           node(func(m *events.Trouble) { m.Event = events.Grew }),
+		`event grew: only blind, disk, reach, certificate and sender grow`:                   node(func(m *events.Trouble) { m.Event = events.Grew }),
 		`time or began is missing`:                                                           node(func(m *events.Trouble) { m.Began = events.Trouble{}.Began }),
 		`checks: 1 listed, total 0: want at most 200 listed, and not more than the total`:    blind(func(m *events.Trouble) { m.Total = 0 }),
 		`checks: 0 in blind began: want some if the trouble is blind and open, else none`:    blind(func(m *events.Trouble) { m.Checks, m.Total = nil, 0 }),
