@@ -93,6 +93,7 @@ type Waited struct {
 	Since    time.Time `json:"since"`             // when it was queued first, by the clock of the queue's leader
 	Server   string    `json:"server,omitempty"`  // the mail server of the last attempt
 	Failure  string    `json:"failure,omitempty"` // why the last attempt failed
+	Age      Millis    `json:"age_ms,omitempty"`  // for how long it had been tried by then, as the mailers have measured it
 }
 
 func (r *Waited) validate() error {
@@ -101,6 +102,7 @@ func (r *Waited) validate() error {
 	}
 	return cmp.Or(
 		validateTime("since", r.Since),
+		validateElapsed(r.Age),
 		validateText("server", r.Server, MaxReason),
 		validateText("failure", r.Failure, MaxReason),
 	)
@@ -109,5 +111,6 @@ func (r *Waited) validate() error {
 func (r *Waited) tidied() *Waited {
 	t := *r
 	t.Since, t.Server, t.Failure = stamp(r.Since), CleanText(r.Server, MaxReason), CleanText(r.Failure, MaxReason)
+	t.Age = measured(r.Age)
 	return &t
 }
