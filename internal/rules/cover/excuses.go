@@ -143,7 +143,8 @@ func (e *Excuses) maintained(host string, from, to time.Time) (all []beat.Excuse
 	return all
 }
 
-// cutOff returns the times in which all parents of a check were down, if its recipients were notified of that.
+// cutOff returns the times in which all parents of a check were down, if its recipients were notified of that. Each ends early if the
+// host answers.
 func (e *Excuses) cutOff(c events.Check, now time.Time) (all []beat.Excuse) {
 	parents := Parents(&e.catalog, c.Host, e.checksOf)
 	if len(parents) == 0 || !HaveRecipientsOf(&e.catalog, c, parents) {
@@ -160,6 +161,18 @@ func (e *Excuses) cutOff(c events.Check, now time.Time) (all []beat.Excuse) {
 			}
 		}
 		all = both
+	}
+	for i, x := range all {
+		if answer, found := FirstAnswer(Witnesses(&e.catalog, c.Host, e.checksOf), Down{From: x.From, Until: x.To}, e.downs); found {
+			all[i].To = answer.At
+		}
+	}
+	return all
+}
+
+func (e *Excuses) downs(c events.Check) (all []Down) {
+	for _, o := range e.outages[c] {
+		all = append(all, Down{From: o.From, Until: o.Until})
 	}
 	return all
 }

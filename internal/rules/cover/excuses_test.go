@@ -16,7 +16,8 @@ func TestFind(t *testing.T) {
 		return events.Catalog{
 			Hosts: map[string]events.HostFile{"db": h}, Recipients: []events.Recipient{{Address: "ops@example.com"}, {Address: "dba@example.com"}},
 			Checks: map[events.Check]events.Definition{
-				job: {Run: events.Run{Check: job}}, a: {Run: events.Run{Check: a}, Recipients: recipients}, b: {Run: events.Run{Check: b}, Recipients: recipients},
+				job: {Run: events.Run{Check: job, Plugin: events.BeatPlugin}},
+				a:   {Run: events.Run{Check: a}, Recipients: recipients}, b: {Run: events.Run{Check: b}, Recipients: recipients},
 			},
 		}
 	}

@@ -75,10 +75,10 @@ func TestAlertsAndParents(t *testing.T) {
 	w.down("gw/ping")
 	w.wait(5 * minute)
 	w.down(w.alert(disk))
-	w.wait(5 * minute)
+	w.wait(4 * minute)
 	w.up("gw/ping")
-	w.wait(minute)
-	w.want(ann, "DOWN gw/load-1", "DOWN www/ssh", "UP www/ssh", "DOWN gw/ping", "UP gw/ping", "12m0s STILL DOWN "+disk)
+	w.wait(10 * minute)
+	w.want(ann, "DOWN gw/load-1", "DOWN www/ssh", "UP www/ssh", "DOWN gw/ping", "UP gw/ping", "17m0s STILL DOWN "+disk)
 }
 
 func TestAlertFlaps(t *testing.T) {

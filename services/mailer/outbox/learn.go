@@ -105,6 +105,8 @@ func (s *State) learnEvent(e Event, live bool) (x *story, isNew bool) {
 		s.book.Outage(s.redated(x, e))
 		s.placeStory(x)
 		s.wakeChildren(t.check)
+	} else if x == t.last() {
+		s.book.Trouble(e.Trouble)
 	}
 	return x, true
 }

@@ -19,11 +19,13 @@ type Book struct {
 	catalog        events.Catalog
 	configured     map[string][]events.Check // by host: a cache of ChecksOf
 	parents        map[string][]events.Check // by host: a cache of parentsOf
+	witnesses      map[string][]events.Check // by host: a cache of witnessesOf
 	sameRecipients map[events.Check]bool     // a cache of mayCover: whether each recipient is one of a parent's, too
 	silences       map[string]events.Silence
 	added          map[events.Check]time.Time          // when a check was added to the configuration
 	checks         map[events.Check]map[string]*outage // by id
 	hosts          map[string][]events.Check           // the checks with outages, by host
+	blind          blindness
 }
 
 // outage is one outage of a check.
@@ -54,6 +56,7 @@ func New(node string, flaps int) *Book {
 	return &Book{
 		by: node, flaps: flaps, parents: map[string][]events.Check{}, sameRecipients: map[events.Check]bool{}, silences: map[string]events.Silence{},
 		added: map[events.Check]time.Time{}, checks: map[events.Check]map[string]*outage{}, hosts: map[string][]events.Check{},
+		witnesses: map[string][]events.Check{},
 	}
 }
 
@@ -68,6 +71,7 @@ func (b *Book) Catalog(c events.Catalog, now time.Time) {
 	b.catalog = c
 	b.configured = nil
 	clear(b.parents)
+	clear(b.witnesses)
 	clear(b.sameRecipients)
 }
 

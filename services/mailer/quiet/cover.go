@@ -2,12 +2,9 @@ package quiet
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -60,7 +57,7 @@ func (b *Book) planned(catalog *events.Catalog, c events.Check, at time.Time) (C
 }
 
 // cover returns what covers an outage of a check at a given time. withheld says that it was covered before: then parents that
-// are up again still cover it until it has been checked once more.
+// are up again still cover it for a while.
 func (b *Book) cover(c events.Check, x *outage, at time.Time, withheld bool) (Cover, bool) {
 	if cov, ok := b.coverButFor(c, x, at, withheld); ok {
 		return cov, true
@@ -87,55 +84,6 @@ func (b *Book) coverAlone(c events.Check, x *outage, at time.Time) (Cover, bool)
 		}
 	}
 	return Cover{}, false
-}
-
-func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool) (Cover, bool) {
-	parents := b.mayCover(c)
-	if len(parents) == 0 {
-		return Cover{}, false
-	}
-	var until time.Time
-	if slices.ContainsFunc(parents, func(p events.Check) bool { return b.flapping(p) != nil }) {
-		// Otherwise a parent that is up only for moments might cover a dead child for ever.
-		if until = x.opened.Add(SteadyAfter); !at.Before(until) {
-			return Cover{}, false
-		}
-	}
-	def, _ := b.catalog.Definition(c)
-	next := def.Interval.Duration() + def.Timeout.Duration() // until it has surely been checked
-	back, down := b.backSince(parents)
-	if down {
-		if since := b.downSince(parents); x.opened.After(since.Add(next + ParentTimeout)) {
-			return Cover{}, false // It was up without them.
-		}
-		if b.waitsLonger(parents, c, at) {
-			return Cover{}, false
-		}
-		if slices.ContainsFunc(parents, func(p events.Check) bool { return b.stillWaits(p, at) }) { // Nobody may ever hear of it.
-			until = moment.Sooner(until, b.excusedUntil(c, x).Add(next+ParentTimeout))
-			if !at.Before(until) {
-				return Cover{}, false
-			}
-		}
-		are := "is"
-		if len(parents) > 1 {
-			are = "are all"
-		}
-		return Cover{events.ByParent, until, fmt.Sprintf("%s is behind %s, which %s down", c.Host, names(parents), are)}, true
-	}
-	if _, runs := b.catalog.Checks[c]; !withheld || back.IsZero() || !runs { // No node can check an alert once more.
-		return Cover{}, false
-	}
-	from := moment.Earlier(back, b.excusedUntil(c, x))
-	if x.opened.Before(back) {
-		next += cover.NextTurn(def.Run, from)
-	}
-	until = moment.Sooner(until, from.Add(next))
-	if !at.Before(until) {
-		return Cover{}, false
-	}
-	why := fmt.Sprintf("%s is behind %s, which recovered at %s; %s is checked once more first", c.Host, names(parents), stamp(back), c)
-	return Cover{events.ByParent, until, why}, true
 }
 
 // nextWhenSteady says when people are notified again about a check that is flapping.

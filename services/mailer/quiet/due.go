@@ -19,7 +19,8 @@ func (b *Book) Due(c events.Check, now time.Time) (d Decision, next time.Time) {
 	case x.closed.IsZero() && x.acknowledged():
 		return b.dueAcknowledged(c, x, now)
 	case x.closed.IsZero():
-		return b.dueDown(c, x, now)
+		d, next = b.dueDown(c, x, now)
+		return d, moment.Sooner(next, b.mayAnswerAt(c, now))
 	default:
 		return b.dueUp(c, x, now)
 	}
@@ -117,7 +118,7 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		return b.endWait(c, x, now), time.Time{}
 	case nobodyKnows:
 		code = remarkcode.First
-		why = "nobody was notified before: " + x.withheld.Reason // Older mailers read these words.
+		why = "nobody was notified before: " + x.withheld.Reason + b.butItAnswers(c, x, now) // Older mailers read these words.
 	}
 	d = b.notify(c, x, events.Reminded, why, now)
 	d.Remark.Code = code
@@ -136,7 +137,7 @@ func (b *Book) dueCovered(c events.Check, x *outage, cov Cover, flappedWith *out
 		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), time.Time{}
 	}
 	nobodyKnows := x.informed().IsZero()
-	if nobodyKnows && (otherCover(x, cov, now) || b.isMoved(c, x, cov)) {
+	if nobodyKnows && (otherCover(x, cov, now) || b.isMoved(c, x, cov) || b.beginsToWaitAgain(c, x, cov)) {
 		if pauseEnds := x.nextCoverAt(); now.Before(pauseEnds) {
 			return Decision{}, moment.Sooner(pauseEnds, cov.Until)
 		}

@@ -48,7 +48,7 @@ func (b *Book) backSince(parents []events.Check) (back time.Time, down bool) {
 	return back, down
 }
 
-// downSince returns when the last of some checks went down. All of them are down.
+// downSince returns when the last of some checks went down. Each of them has an outage.
 func (b *Book) downSince(parents []events.Check) (since time.Time) {
 	for _, c := range parents {
 		since = moment.Later(since, b.last(c).opened)

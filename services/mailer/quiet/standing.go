@@ -93,8 +93,8 @@ func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 			consider(s.Until)
 		}
 	}
-	if back, down := b.backSince(b.mayCover(c)); !down && x.withheld.Cause == events.ByParent {
-		consider(moment.Earlier(back, b.excusedUntil(c, x)))
+	if x.withheld.Cause == events.ByParent {
+		consider(b.freedByParents(c, x, now))
 	}
 	return from
 }

@@ -1,0 +1,121 @@
+package outbox
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const postgres = "www/postgres"
+
+// afterPowerCut returns a world in which a parent and both checks of www have failed at noon. Somebody has acknowledged the parent's check.
+func afterPowerCut(t *testing.T, parent, parentsCheck string) *world {
+	w := newWorld(t, 3, to(ann), after(5*minute, boss))
+	w.checks(postgres)
+	w.edit(func(c *events.Contribution) { c.Hosts = []events.HostFile{{Host: "www", Parents: []string{parent}}} })
+	w.down(parentsCheck, www, postgres)
+	w.wait(minute)
+	w.acknowledge(parentsCheck)
+	w.wait(22 * minute)
+	return w
+}
+
+func TestHostThatAnswersIsNotCutOff(t *testing.T) {
+	for name, meanwhile := range map[string]func(*world){
+		"nothing else happens":  func(*world) {},
+		"the mailers restart":   (*world).restartAll,
+		"the router recovers":   func(w *world) { w.up(gateway) },
+		"the other check fails": func(w *world) { w.silence(www, 0, day); w.down(www) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := afterPowerCut(t, "gw", gateway)
+			w.up(www)
+			w.wait(11 * minute)
+			w.want(ann, "DOWN gw/ping", "33m0s STILL DOWN "+postgres)
+			why := w.lastMail().Items[0].Remark.Reason
+			w.expect(strings.Contains(why, "but www/ssh has had no outage for 10 min"), "%s", why)
+			meanwhile(w)
+			w.wait(hour)
+			w.want(boss, "38m0s DOWN "+postgres)
+		})
+	}
+}
+
+func TestDependencyCoversAHostThatAnswers(t *testing.T) {
+	w := afterPowerCut(t, db, db)
+	w.up(www)
+	w.wait(hour)
+	w.want(ann, "DOWN db/ssh")
+}
+
+func TestCheckThatDoesNotRunIsNoAnswer(t *testing.T) {
+	for name, stop := range map[string]func(*world){
+		"it is blind": func(w *world) {
+			w.checks(postgres)
+			e := w.trouble(events.Began, 1)
+			e.Trouble.TroubleKey = events.TroubleKey{Kind: events.TroubleBlind}
+			e.Trouble.Checks = []events.BlindCheck{{Check: check(postgres)}}
+			w.commit(e)
+		},
+		"it is new": func(w *world) {
+			w.wait(hour)
+			w.checks(postgres)
+			w.wait(minute)
+			w.silence(postgres, 0, day)
+			w.down(postgres)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 2, events.Recipient{Address: ann})
+			w.behindGateway()
+			w.down(gateway, www)
+			stop(w)
+			w.wait(hour)
+			w.want(ann, "DOWN gw/ping")
+		})
+	}
+}
+
+func TestOutageWaitsAfterItsParentHasRecovered(t *testing.T) {
+	alert := func(w *world) string { w.down(www); w.after(hour, func() { w.up(www) }); return w.alert(disk) }
+	withFor := func(w *world) string { w.setFor(6*minute, www); return www }
+	for name, c := range map[string]struct {
+		child    func(*world) string
+		outlasts time.Duration
+		remark   string
+	}{
+		"an alert resolves":      {alert, 5*minute + 50*second, "gets 6 min to resolve"},
+		"an alert stays":         {alert, hour, "gets 6 min to resolve"},
+		"a check recovers later": {withFor, 5*minute + 50*second, "another 6 min (for)"},
+		"a check stays down":     {withFor, hour, "another 6 min (for)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 3, to(ann), after(5*minute, boss))
+			w.behindGateway()
+			w.down(gateway)
+			w.wait(0)
+			w.acknowledge(gateway)
+			child := c.child(w)
+			w.down(child)
+			w.wait(hour)
+			w.up(gateway)
+			w.wait(minute)
+			says := func(r events.Remark) bool {
+				return strings.Contains(r.Reason, c.remark) && r.Until.Equal(noon.Add(66*minute))
+			}
+			w.expect(slices.ContainsFunc(w.remarks, says), "no remark explains the wait: %v", w.remarks)
+			w.wait(c.outlasts - minute)
+			w.up(child)
+			w.wait(hour)
+			if c.outlasts < 6*minute {
+				w.want(ann, "DOWN gw/ping", "UP gw/ping")
+				return
+			}
+			w.want(ann, "DOWN gw/ping", "UP gw/ping", "1h6m0s STILL DOWN "+child, "UP "+child)
+			w.want(boss, "1h11m0s DOWN "+child, "UP "+child)
+		})
+	}
+}

@@ -1,0 +1,102 @@
+package quiet
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// A host that answers isn't cut off, whatever the checks of its parents say. Package cover has the rule.
+
+// blindness is the latest time in which too few nodes could run some checks. They had no outage then, but their hosts haven't answered.
+type blindness struct {
+	during cover.Down
+	checks map[events.Check]bool
+}
+
+// Trouble adds the latest event about a problem of dmonitor itself. Only blind checks matter.
+func (b *Book) Trouble(t *events.Trouble) {
+	if t.Kind != events.TroubleBlind {
+		return
+	}
+	if t.Event == events.Ended {
+		b.blind.during.Until = moment.Sooner(b.blind.during.Until, t.Time)
+		return
+	}
+	b.blind = blindness{during: cover.Down{From: t.Began}, checks: map[events.Check]bool{}}
+	for _, c := range t.Checks {
+		b.blind.checks[c.Check] = true
+	}
+}
+
+// notUp returns when a check was down, blind, or not configured yet.
+func (b *Book) notUp(c events.Check) (all []cover.Down) {
+	last := b.last(c)
+	for _, x := range b.checks[c] {
+		if x == last || !x.closed.IsZero() {
+			all = append(all, x.span())
+		}
+	}
+	if b.blind.checks[c] {
+		all = append(all, b.blind.during)
+	}
+	if added, isNew := b.added[c]; isNew {
+		all = append(all, cover.Down{Until: added})
+	}
+	return all
+}
+
+func (b *Book) witnessesOf(host string) []events.Check {
+	all, known := b.witnesses[host]
+	if !known {
+		all = cover.Witnesses(&b.catalog, host, b.ChecksOf)
+		b.witnesses[host] = all
+	}
+	return all
+}
+
+// firstAnswer returns when a check's host has answered, or will have, during the latest outage of its parents.
+func (b *Book) firstAnswer(c events.Check) (cover.Answer, bool) {
+	parents := b.mayCover(c)
+	back, down := b.backSince(parents)
+	wereNeverDown := !down && back.IsZero()
+	if len(parents) == 0 || wereNeverDown {
+		return cover.Answer{}, false
+	}
+	return cover.FirstAnswer(b.witnessesOf(c.Host), cover.Down{From: b.downSince(parents), Until: back}, b.notUp)
+}
+
+// answeredBy is firstAnswer for an answer that has come by a given time.
+func (b *Book) answeredBy(c events.Check, at time.Time) (cover.Answer, bool) {
+	answer, found := b.firstAnswer(c)
+	return answer, found && !at.Before(answer.At)
+}
+
+// mayAnswerAt returns when to look again whether a check's host has answered; zero: there is no need to. A check that recovers needs
+// cover.AnswersAfter, so its event doesn't have to wake the host's other checks.
+func (b *Book) mayAnswerAt(c events.Check, now time.Time) time.Time {
+	parents := b.mayCover(c)
+	if _, down := b.backSince(parents); len(parents) == 0 || !down {
+		return time.Time{}
+	}
+	switch answer, found := b.firstAnswer(c); {
+	case !found:
+		return now.Add(cover.AnswersAfter)
+	case answer.At.After(now):
+		return answer.At
+	default:
+		return time.Time{}
+	}
+}
+
+// butItAnswers says, after a semicolon, why the parents no longer cover an outage; nothing if its host hasn't answered.
+func (b *Book) butItAnswers(c events.Check, x *outage, now time.Time) string {
+	answer, answered := b.answeredBy(c, now)
+	if !answered || x.withheld.Cause != events.ByParent {
+		return ""
+	}
+	return fmt.Sprintf("; but %s has had no outage for %s, so the host isn't cut off", answer.Check, inMinutes(cover.AnswersAfter))
+}
