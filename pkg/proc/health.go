@@ -124,8 +124,9 @@ func isListed(p events.Problem) bool {
 // trustworthy returns nil if people may take dmonitor's silence to mean that all is well: this process is ready, and no process knows of
 // an outage that has reached nobody. It asks the others, because this one may have no arbiter, or one that has only just started.
 func (p *Process) trustworthy(ctx context.Context) error {
-	if err := p.health.check(ctx); err != nil {
-		return err
+	unready := p.health.check(ctx)
+	if _, spared := errors.AsType[sparingError](unready); unready != nil && !spared {
+		return unready
 	}
 	if err := unheardAmong(p.Problems.List()); err != nil {
 		return err
@@ -189,13 +190,21 @@ func (p *Process) well(ctx context.Context, parts []Part, ready <-chan struct{})
 // urgent returns the reported problems that make the process unready, nil if there are none.
 func (p *Process) urgent() error {
 	var errs []error
+	allSpare := true
 	for _, found := range p.Problems.List() {
 		if failsReady(found) {
 			errs = append(errs, errors.New(found.Text))
+			allSpare = allSpare && problem.Code(found.Code).Row().SparesHeartbeat
 		}
+	}
+	if len(errs) > 0 && allSpare {
+		return sparingError{errors.Join(errs...)}
 	}
 	return errors.Join(errs...)
 }
+
+// sparingError says that a process is unready only because of problems that spare the outgoing heartbeat.
+type sparingError struct{ error }
 
 // answerHealth answers requests on the bus for this process's problems, until ctx ends.
 func (p *Process) answerHealth(ctx context.Context, lacks []string) error {

@@ -12,8 +12,8 @@ import (
 )
 
 // Problems is the list of this process's current problems. Every part reports to it, and every view reads the same list: an
-// urgent problem stops the heartbeat, and fails /readyz unless it is events.ProblemUnheard; all of them appear in `dmonitor status`, on
-// the page and in the metric dmonitor_problems. It is safe for concurrent use.
+// urgent problem stops the heartbeat unless only a chat fails, and fails /readyz unless it is events.ProblemUnheard; all of them appear in
+// `dmonitor status`, on the page and in the metric dmonitor_problems. It is safe for concurrent use.
 type Problems struct {
 	mu  sync.Mutex
 	all map[string]events.Problem // by the key of the part that reported it
@@ -24,7 +24,7 @@ type Problems struct {
 func newProblems(r prometheus.Registerer) *Problems {
 	p := &Problems{all: map[string]events.Problem{}}
 	r.MustRegister(&problemsCollector{p, prometheus.NewDesc("dmonitor_problems",
-		"Problems of this process itself, by kind; urgent ones also stop the outgoing heartbeat.", []string{"kind", "urgent"}, nil)})
+		"Problems of this process itself, by kind; most urgent ones also stop the outgoing heartbeat.", []string{"kind", "urgent"}, nil)})
 	return p
 }
 

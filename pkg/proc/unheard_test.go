@@ -7,6 +7,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -54,4 +55,14 @@ func TestUnheardStopsTheHeartbeat(t *testing.T) {
 	}
 	finder.Problems.Resolve("unheard")
 	beats(true)
+
+	// A chat that fails is the other way round, but hides neither an unheard outage nor another channel.
+	finder.Problems.Report("chat", problem.New(problem.ChatFails, events.Problem{Urgent: true, Text: "archived"}))
+	readyIs(t, "http://"+pages, http.StatusServiceUnavailable, "not ready: archived\n")
+	beats(true)
+	finder.Problems.Report("unheard", events.Problem{Kind: events.ProblemUnheard, Urgent: true, Text: "nobody has heard that www/http is down"})
+	beats(false)
+	finder.Problems.Resolve("unheard")
+	finder.Problems.Report("call", problem.New(problem.ChannelFails, events.Problem{Urgent: true, Text: "refused"}))
+	testkit.Eventually(t, "the heartbeat stops", func() bool { return finder.trustworthy(t.Context()) != nil })
 }

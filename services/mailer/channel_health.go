@@ -87,11 +87,15 @@ func (c *channelSender) pause(recipient string, now time.Time) time.Duration {
 // watch reports until ctx ends which recipients can't be notified. It also finds that out before there is anything to send.
 func (c *channelSender) watch(ctx context.Context) {
 	reported := map[string]events.Problem{}
+	chats := failingChats{}
 	tick := proc.NewTicker(channelWatch)
 	defer tick.Stop()
 	for {
 		c.logs.refresh(ctx)
 		found := c.problems(c.m.now())
+		if catalog := c.m.catalog.Load(); catalog != nil {
+			chats.spareHeartbeat(found, *catalog, func(chat string) bool { return c.m.operatorKnows(ctx, *catalog, chat) }, c.m.now())
+		}
 		for key, p := range found {
 			if reported[key] != p {
 				if _, known := reported[key]; !known {
@@ -127,11 +131,13 @@ func (c *channelSender) problems(now time.Time) map[string]events.Problem {
 			if p.Urgent {
 				p.Recipient = r
 			}
-			out["notify "+strings.ToLower(r)] = p
+			out[problemKey(r)] = p
 		}
 	}
 	return out
 }
+
+func problemKey(recipient string) string { return "notify " + strings.ToLower(recipient) }
 
 // lastFailure returns what has gone wrong with a recipient lately; nil if nothing has.
 func (c *channelSender) lastFailure(recipient string, now time.Time) *channelState {

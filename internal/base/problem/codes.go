@@ -131,6 +131,7 @@ const (
 	ChannelInvalid     Code = "channel-invalid"
 	ChannelFails       Code = "channel-fails"
 	ChannelGivenUp     Code = "channel-given-up"
+	ChatFails          Code = "chat-fails"
 	CallLimitReached   Code = "call-limit-reached"
 	AnswersUnread      Code = "answers-unread"
 	ButtonsMissing     Code = "buttons-missing"

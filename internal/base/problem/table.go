@@ -12,6 +12,8 @@ type Row struct {
 	Grouped bool
 	// GroupedWith is the code with which another service reports the same subject and cause; empty: none does.
 	GroupedWith Code
+	// SparesHeartbeat is set if the outgoing heartbeat goes on although the problem is urgent.
+	SparesHeartbeat bool
 }
 
 // Anchor is that of a heading in docs/operations/runbook.md.
@@ -119,6 +121,7 @@ var table = map[Code]Row{
 	ChannelInvalid:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	ChannelFails:       {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	ChannelGivenUp:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
+	ChatFails:          {Kind: KindChannel, Runbook: notifications, Grouped: true, GroupedWith: ChannelLacksSecret, SparesHeartbeat: true},
 	CallLimitReached:   {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	AnswersUnread:      {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	ButtonsMissing:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
