@@ -20,6 +20,7 @@ func TestCluster(t *testing.T) {
 	t.Run("bad edit", func(t *testing.T) { r.T = t; r.badEdit() })
 	t.Run("another node's check", func(t *testing.T) { r.T = t; r.another() })
 	t.Run("another check of the host", func(t *testing.T) { r.T = t; r.siblings() })
+	t.Run("the other hosts of a group", func(t *testing.T) { r.T = t; r.extent() })
 	t.Run("a new check with a long interval", func(t *testing.T) { r.T = t; r.firstRun() })
 	t.Run("conflict", func(t *testing.T) { r.T = t; r.conflict() })
 	t.Run("removal", func(t *testing.T) { r.T = t; r.removal() })

@@ -59,6 +59,7 @@ type Scheduler struct {
 	names       nodeNames
 	dropped     chan struct{} // closed when the bus has nothing under this node's former names any more
 	leading     atomic.Bool   // this node holds the lease
+	groups      atomic.Pointer[events.Groups]
 	versions    store.Versions
 	formats     *feature.Watch
 	merged      chan struct{}        // the merged configuration has changed
@@ -220,6 +221,7 @@ func (s *Scheduler) follow(ctx context.Context) error {
 		s.contrib.handleCatalog(cat)
 		replaceLatest(s.merged, struct{}{})
 		cat = s.withoutFormer(ctx, cat)
+		s.groups.Store(new(cat.Groups))
 		s.state.setChecks(cat.Definitions())
 		replaceLatest(s.rotas, &cat)
 		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Msg("using the merged configuration of all nodes")

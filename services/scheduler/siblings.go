@@ -9,17 +9,22 @@ import (
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
-// runSiblings subscribes to committed events. While this node is the scheduler, it publishes jobs for the host's other checks at once.
+// runSiblings subscribes to committed events. While this node is the scheduler, it publishes jobs at once: for the host's other checks,
+// and for the other hosts of a group that fails.
 func (s *Scheduler) runSiblings(ctx context.Context) (*bus.Subscription, error) {
 	var siblings plan.Siblings
+	var extent plan.Extent
 	sampled := s.sampledLog()
 	return bus.Subscribe(s.o.Bus, events.AllOutages, func(o events.Outage) {
 		if !s.leading.Load() {
 			return
 		}
 		jobs := siblings.Jobs(s.state.plan().Plan, &o, time.Now())
+		if groups := s.groups.Load(); groups != nil {
+			jobs = append(jobs, extent.Jobs(s.state.plan().Plan, *groups, &o, time.Now())...)
+		}
 		if len(jobs) > 0 {
-			s.log.Debug().Str("host", o.Host).Int("jobs", len(jobs)).Msgf("%s was %s; running the host's other checks now", o.Check, o.Event)
+			s.log.Debug().Str("host", o.Host).Int("jobs", len(jobs)).Msgf("%s was %s; running related checks now", o.Check, o.Event)
 		}
 		publishAll(ctx, s.o.Bus, jobs, &sampled)
 	})

@@ -44,15 +44,14 @@ func (s *Siblings) Jobs(p *Plan, o *events.Outage, now time.Time) (jobs []events
 	if at, ran := s.last[why]; ran && now.Sub(at).Abs() < siblingsPause {
 		return nil
 	}
-	for i := p.firstOf(o.Host); i < len(p.checks) && p.checks[i].Host == o.Host && s.spent < siblingsMost; i++ {
+	first, _ := p.find(events.Check{Host: o.Host})
+	for i := first; i < len(p.checks) && p.checks[i].Host == o.Host && s.spent < siblingsMost; i++ {
 		d := &p.checks[i]
-		if d.Check == o.Check || d.Interval.Duration() <= siblingsLonger {
+		if d.Check == o.Check || runsSoon(d) {
 			continue
 		}
 		s.spent++
-		for _, n := range d.Chosen(p.nodes, nil) {
-			jobs = append(jobs, p.job(d, p.nodes[n].Node, now.Truncate(time.Millisecond).UTC()))
-		}
+		jobs = append(jobs, p.jobsNow(d, now)...)
 	}
 	if len(jobs) > 0 {
 		s.last[why] = now
@@ -71,8 +70,18 @@ func (s *Siblings) recent(now time.Time) map[sibling]time.Time {
 	return out
 }
 
-// firstOf returns the index of a host's first check.
-func (p *Plan) firstOf(host string) int {
-	i, _ := slices.BinarySearchFunc(p.checks, events.Check{Host: host}, func(d events.Definition, c events.Check) int { return d.Check.Compare(c) })
-	return i
+// runsSoon reports whether a check's interval is so short that it needs no extra run.
+func runsSoon(d *events.Definition) bool { return d.Interval.Duration() <= siblingsLonger }
+
+// jobsNow returns an extra job for each node that runs a check.
+func (p *Plan) jobsNow(d *events.Definition, now time.Time) (jobs []events.Job) {
+	for _, n := range d.Chosen(p.nodes, nil) {
+		jobs = append(jobs, p.job(d, p.nodes[n].Node, now.Truncate(time.Millisecond).UTC()))
+	}
+	return jobs
+}
+
+// find returns the index of a check, or that of the next one if the plan lacks it.
+func (p *Plan) find(c events.Check) (i int, found bool) {
+	return slices.BinarySearchFunc(p.checks, c, func(d events.Definition, c events.Check) int { return d.Check.Compare(c) })
 }
