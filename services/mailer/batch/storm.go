@@ -10,7 +10,7 @@ import (
 // Pauses are the times between the messages of a storm.
 type Pauses struct {
 	First, Longest time.Duration // each pause is twice as long as the one before
-	Calm           time.Duration // the storm is over when nothing has come during a pause, and for so long after it
+	Calm           time.Duration // messages that are further apart than First and this don't add up to a storm
 }
 
 // DefaultPauses are those of every mailer outside tests.
@@ -28,26 +28,26 @@ const (
 type Storm struct {
 	about   []string      // the first hosts or alerts
 	pause   time.Duration // the present one; 0: it is no storm yet
-	until   time.Time     // when that ends; zero: no message has begun
-	held    bool          // something waits until then
+	until   time.Time     // when that ends, or First after the last message; zero: no message has begun
+	held    []string      // the first two hosts or alerts that wait until then
 	names   []string      // of the alerts so far, while new ones count
 	skipped int           // alerts that went at once for their names
 }
 
-// advance lets time pass. A pause in which something has waited ends with a message, so the next pause begins at once.
+// advance lets time pass. A pause that has gathered several hosts or alerts ends with their message, and a longer one begins at once. Any
+// other pause has saved nothing, and ends the storm.
 func (s *Storm) advance(p Pauses, now time.Time) {
-	if s.held && !now.Before(s.until) {
-		s.held = false
-		s.beginPause(p, s.until)
+	if len(s.held) > 1 && !now.Before(s.until) {
+		s.held = nil
+		s.pause = min(2*s.pause, p.Longest)
+		s.until = s.until.Add(s.pause)
 	}
-	if !s.until.IsZero() && now.Sub(s.until) > p.Calm {
+	if s.until.IsZero() || now.Before(s.until) {
+		return
+	}
+	if s.pause > 0 || now.Sub(s.until) > p.Calm {
 		*s = Storm{}
 	}
-}
-
-func (s *Storm) beginPause(p Pauses, from time.Time) {
-	s.pause = min(2*s.pause, p.Longest)
-	s.until = from.Add(max(s.pause, p.First))
 }
 
 // Over reports whether the storm can be forgotten.
@@ -63,8 +63,10 @@ func (s *Storm) Note(p Pauses, about, name string, now time.Time) (isNew bool) {
 	if len(s.about) <= Trickle && !slices.Contains(s.about, about) {
 		s.about = append(s.about, about)
 	}
-	if len(s.about) > Trickle {
-		s.pause = max(s.pause, p.First)
+	followsClosely := now.Before(s.until)
+	if s.pause == 0 && len(s.about) > Trickle && followsClosely {
+		s.pause = p.First
+		s.until = now.Add(p.First)
 	}
 	if s.pause == 0 || !s.learn(name) { // Before it is a storm, a name stays new until its message begins.
 		return false
@@ -86,8 +88,8 @@ func (s *Storm) learn(name string) bool {
 func (s *Storm) Sent(p Pauses, about, name string, now time.Time) {
 	s.Note(p, about, name, now)
 	s.learn(name)
-	if !now.Before(s.until) {
-		s.beginPause(p, now)
+	if s.pause == 0 {
+		s.until = now.Add(p.First)
 	}
 }
 
@@ -100,15 +102,18 @@ func (s *Storm) Until(p Pauses, now time.Time) time.Time {
 	return s.until
 }
 
-// Held records that a notice waits until a moment, here or elsewhere. The earliest such moment ends the pause.
-func (s *Storm) Held(p Pauses, until, now time.Time) {
+// Held records that a notice about a host or an alert waits until a moment, here or elsewhere. The earliest such moment ends the pause.
+func (s *Storm) Held(p Pauses, about string, until, now time.Time) {
 	s.advance(p, now)
 	if !until.After(now) {
 		return
 	}
-	if s.held {
+	if len(s.held) > 0 {
 		until = moment.Earlier(until, s.until)
 	}
-	s.until, s.held = until, true
+	if len(s.held) < 2 && !slices.Contains(s.held, about) {
+		s.held = append(s.held, about)
+	}
+	s.until = until
 	s.pause = min(max(s.pause, p.First, until.Sub(now)), p.Longest)
 }

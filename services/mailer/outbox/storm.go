@@ -87,6 +87,9 @@ func (s *State) holdForStorm(p *parcel) bool {
 		}
 	}
 	until := storm.Until(s.Timing.Storm, s.now)
+	if until.IsZero() && s.isThirdOfGroup(p.rows[0]) {
+		until = s.now.Add(s.Timing.Storm.First)
+	}
 	if p.leads || until.IsZero() {
 		return false
 	}
@@ -95,12 +98,44 @@ func (s *State) holdForStorm(p *parcel) bool {
 			until = moment.Earlier(until, moment.Later(r.pause.until, s.now.Add(s.Timing.Storm.First)))
 		}
 	}
-	storm.Held(s.Timing.Storm, until, s.now)
 	for _, r := range p.rows {
+		about, _ := s.subjectOf(r)
+		storm.Held(s.Timing.Storm, about, until, s.now)
 		r.hand.attempt--
 		s.postpone(r, events.Waiting{For: events.ForTime, Due: until, Storm: true}, "")
 	}
 	return true
+}
+
+// isThirdOfGroup reports whether a row begins the outage of a host, just after its recipient has got those of two others in the same group.
+// The second outage makes the group's other hosts run at once. So their notices reach all mailers together, and each mailer would send
+// a message before it hears of the storm. But all have heard the outages in the same order.
+func (s *State) isThirdOfGroup(r *row) bool {
+	if r.role() != begins || !r.pause.until.IsZero() || s.catalog == nil {
+		return false
+	}
+	groups := s.catalog.Hosts[r.story.topic.check.Host].Groups
+	if len(groups) == 0 {
+		return false
+	}
+	earlier := 0
+	var latest time.Time
+	for _, t := range s.topics {
+		hasHost := func(group string) bool { return s.catalog.Groups.Has(group, t.check.Host) }
+		if t.check.Test == r.story.topic.check.Test && slices.ContainsFunc(groups, hasHost) && s.precedes(t.last(), r) {
+			earlier++
+			latest = moment.Later(latest, t.last().heard)
+		}
+	}
+	return earlier >= 2 && s.now.Sub(latest) <= s.Timing.Storm.First
+}
+
+// precedes reports whether an open outage was committed before that of a row, and has a notice for the same recipient.
+func (s *State) precedes(x *story, r *row) bool {
+	if x == nil || x.over() || x.seq >= r.story.seq {
+		return false
+	}
+	return s.rows[x.noticeID(1, r.to)] != nil
 }
 
 // paused is what a row's last record for a storm has said.
@@ -131,7 +166,8 @@ func (s *State) waitInStorm(r *row, due time.Time, by string) (groupKey, time.Ti
 	k := s.stormOf(r)
 	due = moment.Rebased(moment.Sooner(due, s.now.Add(s.Timing.Storm.Longest)), s.now)
 	r.pause = paused{until: due, by: by}
-	s.storm(k).Held(s.Timing.Storm, due, s.now)
+	about, _ := s.subjectOf(r)
+	s.storm(k).Held(s.Timing.Storm, about, due, s.now)
 	return k, due
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
@@ -71,6 +72,80 @@ func TestAFewOutagesAreNoStorm(t *testing.T) {
 		}
 	}
 	w.expect(w.arrivals(ann, began) == "0s 2s 4s 6s 8s 10s", "messages at %s", w.arrivals(ann, began))
+}
+
+// After a storm, one host fails every 50 s. The first of them waits for the last pause, and no other.
+func TestATrickleEndsAStorm(t *testing.T) {
+	w := newWorld(t, 3)
+	names := w.many(74, "h%d/ssh")
+	w.stream(w.down, names[:70], 1)
+	w.wait(30 * second)
+	began := w.now
+	for _, name := range names[70:] {
+		w.down(name)
+		w.wait(50 * second)
+	}
+	w.expect(w.arrivals(ann, began) == "38s 50s 1m40s 2m30s", "messages at %s", w.arrivals(ann, began))
+}
+
+func TestATrickleBecomesNoStorm(t *testing.T) {
+	w := newWorld(t, 2)
+	for _, name := range w.many(12, "h%d/ssh") {
+		w.down(name)
+		w.expect(w.lastMail().says() == "DOWN "+name, "%s waits", name)
+		w.wait(6 * second)
+	}
+}
+
+// The first pause gathers two of these, wherever it begins.
+func TestASlowStreamIsAStorm(t *testing.T) {
+	for _, apart := range []time.Duration{2 * second, 3 * second, 4 * second} {
+		t.Run(apart.String(), func(t *testing.T) {
+			w := newWorld(t, 2)
+			names := w.many(30, "h%d/ssh")
+			for _, name := range names {
+				w.down(name)
+				w.wait(apart)
+			}
+			w.wait(minute)
+			n := w.wantEach(ann, names, "DOWN")
+			w.expect(n <= 8, "%d messages at %s", n, w.arrivals(ann, noon))
+		})
+	}
+}
+
+// group returns the checks of a group of hosts.
+func (w *world) group(hosts int) []string {
+	w.edit(func(c *events.Contribution) {
+		for i := range hosts {
+			c.Hosts = append(c.Hosts, events.HostFile{Host: fmt.Sprint("api", i+1), Groups: []string{"api"}})
+		}
+	})
+	return w.many(hosts, "api%d/http")
+}
+
+// The first two hosts fail at their interval, and the others run at once then.
+func TestAGroupIsThreeMessages(t *testing.T) {
+	w := newWorld(t, 3)
+	names := w.group(15)
+	began := w.now
+	w.down(names[0])
+	w.wait(20 * second)
+	w.down(names[1])
+	w.wait(2 * second)
+	w.stream(w.down, names[2:], 5)
+	w.wait(minute)
+	n := w.wantEach(ann, names, "DOWN")
+	w.expect(n == 3 && w.arrivals(ann, began) == "0s 20s 27s", "%d messages at %s", n, w.arrivals(ann, began))
+}
+
+func TestHostsOfAGroupThatFailApartDoNotWait(t *testing.T) {
+	w := newWorld(t, 2)
+	for _, name := range w.group(5) {
+		w.down(name)
+		w.expect(w.lastMail().says() == "DOWN "+name, "%s waits", name)
+		w.wait(20 * second)
+	}
 }
 
 func TestACheckWaitsForNoStormOfAlerts(t *testing.T) {
@@ -232,7 +307,7 @@ func TestNoticeGetsNoSecondPause(t *testing.T) {
 	r.hand = &hand{parcel: p, tasks: []Task{{}}}
 	r.pause.until = noon.Add(-second)
 	storm := o.storm(o.stormOf(r))
-	storm.Held(o.Timing.Storm, noon.Add(minute), noon)
+	storm.Held(o.Timing.Storm, "db", noon.Add(minute), noon)
 	o.holdForStorm(p)
 	if got := storm.Until(o.Timing.Storm, noon).Sub(noon); got != o.Timing.Storm.First {
 		t.Errorf("it waits for %v more", got)
