@@ -14,6 +14,7 @@ var purePackages = []string{
 	"pkg/beat",
 	"pkg/oncall",
 	"internal/base/moment",
+	"internal/base/pause",
 	"internal/base/problem",
 	"internal/base/remarkcode",
 	"internal/base/rotatext",

@@ -69,7 +69,7 @@ func (j *judge) stepsKeepTheirTime() {
 		}
 		onTime := func(o owned) bool {
 			return slices.ContainsFunc(j.teams, func(t *team) bool {
-				first, _ := t.reaches(o.who, x.decided.Add(-unsure), l.began.Add(unsure))
+				first, _ := t.reaches(o.who, x.decided.Add(-unsure-j.mostHeadStart(x, l.began)), l.began.Add(unsure))
 				return !first.Add(o.wait).After(l.began.Add(unsure))
 			})
 		}

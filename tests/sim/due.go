@@ -159,7 +159,7 @@ func (j *judge) waited(x *story, delay time.Duration, at, free time.Time) bool {
 	if m := j.firstAttempt(x, func(m *message) bool { return m.recorded.Before(never) }); m != nil && j.free(x, m.began, at) {
 		counts = earlier(counts, m.replied)
 	}
-	return at.After(counts.Add(delay))
+	return at.After(counts.Add(delay - j.leastHeadStart(x, at)))
 }
 
 // editions returns those by which any mailer may go from one moment until another.

@@ -56,6 +56,7 @@ type story struct {
 	since     time.Time // when it began, as its arbiters say
 	ended     time.Time // likewise; of an end that couldn't be committed, if there is one
 	loggedEnd time.Time // when the end that is in the log was decided
+	removed   bool      // that end is the removal of its check
 	decided   time.Time
 	known     [2]time.Time // from when mailers could know of its beginning and its end, with or without the log
 	answered  spans        // when it was acknowledged
@@ -70,6 +71,7 @@ func newJudge(w *World) *judge {
 		}
 		if ends {
 			x.until, x.loggedEnd = e.at, x.ended
+			x.removed = e.message.Outage != nil && e.message.Outage.Event == events.Removed
 		}
 	}
 	for _, u := range w.log.announced {
@@ -151,7 +153,7 @@ func (j *judge) verdict() {
 		j.nothingInvented, j.lastIsTrue, j.openIsClosed, j.withheldIsSent, j.checksBeforeWaking, j.wordsAreCurrent, j.escalationCounts,
 		j.stepsKeepTheirTime, j.onCallHears, j.fallbackIsOther, j.missedCallsGoOn, j.roundsAreRepeated, j.mergingKeeps,
 		j.nothingLostOrDoubled, j.needlessCorrections, j.nobodyIsFlooded, j.stormsAreFewMessages, j.nobodyHearsTooSoon,
-		j.waitsEndWithTheMajority,
+		j.waitsEndWithTheMajority, j.stayingDownIsNews,
 	} {
 		promise()
 	}

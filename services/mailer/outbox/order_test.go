@@ -198,14 +198,14 @@ func TestReferenceOfFirstMessage(t *testing.T) {
 func TestFlappingLeavesIncidents(t *testing.T) {
 	w := newWorld(t, 2, to(pager))
 	w.remind(hour)
-	for i := range 20 {
-		if w.flap(www, 1, 5*minute); i == 12 {
+	for i := range 25 {
+		if w.flap(www, 1, 4*minute); i == 12 {
 			w.a.restart()
 		}
 		w.expect(len(w.incidents()) <= 1, "after %d outages: %q", i+1, w.incidents())
 	}
 	w.want(pager, "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", "UP www/ssh",
-		"30m0s FLAPPING www/ssh", "FLAPPING www/ssh", "FLAPPING www/ssh")
+		"24m0s FLAPPING www/ssh", "FLAPPING www/ssh", "FLAPPING www/ssh")
 	w.wait(hour)
 	w.expect(len(w.incidents()) == 0, "at the end: %q", w.incidents())
 }
@@ -226,7 +226,7 @@ func TestFlappingEndsInAnOutage(t *testing.T) {
 func TestIncidentsOfOlderMailers(t *testing.T) {
 	w := newWorld(t, 1, to(pager))
 	w.remind(hour)
-	w.flap(www, 17, 5*minute)
+	w.flap(www, 21, 4*minute)
 	for _, m := range w.inbox {
 		m.Items[0].Incident = ""
 	}

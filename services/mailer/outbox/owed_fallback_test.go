@@ -240,6 +240,6 @@ func TestMissedFlappingGoesOn(t *testing.T) {
 	w.wait(10 * second)
 	w.want("call/bob")
 	w.down(www)
-	w.wait(5 * minute)
+	w.wait(4 * minute)
 	w.want("call/bob", "FLAPPING www/ssh")
 }

@@ -59,9 +59,10 @@ func (o *owing) lasting() {
 	}
 	recipients := x.recipients(o.catalog)
 	start := st.From
-	if !st.Flapping { // Otherwise there is no first notification to wait for.
+	if !st.Flapping && !st.Flapped { // Otherwise there is no first notification to wait for.
 		start = o.escalationStart(x, recipients, st.From)
 	}
+	start = start.Add(-o.book.HeadStart(o.t.check, o.now))
 	tried := o.attemptsSince(x, st.Flapping, st.Resumed)
 	people, relief := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
 	if st.Resumed.After(start) {
@@ -160,7 +161,8 @@ func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []
 		// Otherwise its reminders would stop unexplained.
 	case heard != nil:
 		gap := min(time.Minute, cmp.Or(o.book.Remind(o.t.check)/2, time.Minute))
-		if word == nil || st.First || o.onItsWay(heard) || !moment.Later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
+		saysTheSame := st.First && heard.role() != flaps
+		if word == nil || saysTheSame || o.onItsWay(heard) || !moment.Later(heard.at, heard.story.began).Add(gap).Before(word.Time) || !p.timed && !recent {
 			return
 		}
 	case st.Flapping, !p.timed && recent, p.timed && st.First && o.wasDue(p.to, recipients, start, word.Time):

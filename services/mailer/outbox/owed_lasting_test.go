@@ -15,7 +15,7 @@ func TestEscalationCountsFromItsOwnOutage(t *testing.T) {
 	w.wait(10 * second)
 	slow.end()
 	w.wait(10 * minute)
-	w.want(bob, "7m10s DOWN www/ssh")
+	w.want(bob, "6m10s DOWN www/ssh") // The first outage has used up a minute.
 }
 
 func TestEditOfACheckNotifiesNobodyOfAnOldOutage(t *testing.T) {

@@ -164,11 +164,11 @@ func TestFlappingHidesRealOutage(t *testing.T) {
 	w := newWorld(t, 2, to(bob), after(5*minute, ann))
 	w.flap(www, 4, minute)
 	w.down(www)
-	w.wait(10 * minute)
-	w.want(ann, "13m0s FLAPPING www/ssh")
+	w.wait(4 * minute)
+	w.want(ann, "9m0s FLAPPING www/ssh")
 	w.up(www)
 	w.wait(hour)
-	w.want(ann, "FLAPPING www/ssh", "48m0s STEADY www/ssh")
+	w.want(ann, "FLAPPING www/ssh", "42m0s STEADY www/ssh")
 }
 
 // One of the mailers sends each reminder, until somebody has acknowledged the outage.

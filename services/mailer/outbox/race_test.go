@@ -246,13 +246,13 @@ func TestIncidentOpenedAfterALateEnd(t *testing.T) {
 // Whoever has got DOWN without a majority gets FLAPPING if that is decided afterwards, because no reminders follow.
 func TestFlappingAfterDownByTurn(t *testing.T) {
 	w := newWorld(t, 1, to(ann), after(30*second, boss))
-	w.flap(www, 3, 20*second)
+	w.flap(www, 3, 5*second)
 	e := w.uncommitted(www, events.Opened)
 	w.wait(40 * second)
 	w.noMajority = false
 	w.commit(e)
 	w.remark(www, events.Flapping) // Its mailer has missed the turn.
-	w.wait(5 * minute)
+	w.wait(4 * minute)
 	w.want(boss, "DOWN www/ssh", "FLAPPING www/ssh")
 }
 
@@ -600,12 +600,12 @@ func TestEndIsRecordedFirst(t *testing.T) {
 
 // Whoever has got a plain DOWN while a check flaps gets FLAPPING, also if that began with an earlier outage: no reminders follow.
 func TestFlappingAfterALaterDown(t *testing.T) {
-	w := newWorld(t, 1, to(ann), after(30*second, boss))
+	w := newWorld(t, 1, to(ann), after(70*second, boss))
 	w.flap(www, 4, 10*second)
 	e := w.decide(www, events.Opened)
 	w.sentElsewhere(e, w.now, boss)
 	w.commit(e)
-	w.wait(5 * minute)
+	w.wait(4 * minute)
 	w.want(boss, "FLAPPING www/ssh")
 }
 

@@ -79,7 +79,7 @@ func (b *Book) coverAlone(c events.Check, x *outage, at time.Time) (Cover, bool)
 		return cov, true
 	}
 	if f := b.flapping(c); f != nil && !x.opened.Before(f.opened) {
-		if until := b.steadyAt(c, f); at.Before(until) {
+		if until := b.flappingEnds(c, x, f); at.Before(until) {
 			return Cover{events.ByFlapping, until, fmt.Sprintf("flapping since %s; %s", stamp(f.flapped), nextWhenSteady)}, true
 		}
 	}
@@ -87,7 +87,7 @@ func (b *Book) coverAlone(c events.Check, x *outage, at time.Time) (Cover, bool)
 }
 
 // nextWhenSteady says when people are notified again about a check that is flapping.
-var nextWhenSteady = "next notification after " + inMinutes(SteadyAfter) + " without a change"
+var nextWhenSteady = "next notification after " + inMinutes(SteadyAfter) + " without a change, or if it stays DOWN"
 
 // maxNames bounds the parents that a sentence names.
 const maxNames = 4

@@ -52,6 +52,9 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 
 // beginsToFlap reports whether an outage is one too many, and says so in a sentence.
 func (b *Book) beginsToFlap(c events.Check, x *outage) (why string, flaps bool) {
+	if b.flaps > 0 && b.flapsOn(c, x) {
+		return "the outages continue; " + nextWhenSteady, true
+	}
 	n, since := b.outagesOf(c, x)
 	if b.flaps == 0 || n < b.flaps {
 		return "", false

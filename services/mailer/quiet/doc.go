@@ -12,7 +12,7 @@
 //   - The end of an outage is noted as suppressed only if nobody was notified of the outage, or the check is flapping. In doubt, for
 //     example if a mailer died between the notices and the remark, it isn't. A removal never is.
 //   - Flapping covers a check only after a notification that it flaps, and only for those who got one (Standing). All outages until
-//     the check is steady are one Episode.
+//     the check is steady are one Episode. An outage that lasts 5 minutes ends it with a reminder, at most once in 30 minutes.
 //   - Parents cover a check only while all of them are known to be down, only if it failed together with them, and only if each
 //     of its recipients is notified of one of them. A parent that isn't checked is never down, and a host in a circle of
 //     parents has none. A parent that waits covers no check with a shorter `for`. Parents that keep failing while nobody hears
@@ -20,7 +20,8 @@
 //   - While a check is down people get reminders at the interval in its definition, but not under a cover. If it keeps
 //     flapping, the reminders say so.
 //   - An acknowledgement with an end is undone then, by an ordinary remark. One reminder follows, also if the check has none.
-//   - Standing says whether people who become due later may be woken, and from when on their delays count.
+//   - Standing says whether people who become due later may be woken, and from when on their delays count. If the check keeps
+//     crashing, HeadStart shortens those delays.
 //
 // A cover may begin after somebody has got the usual notice of an outage. The caller reports each such notice with Notified, and the
 // outage then counts as known.

@@ -68,7 +68,7 @@ func TestReasons(t *testing.T) {
 		"www is behind gw/ping, which is down",
 		"ann has silenced db until 2026-03-01 13:00 UTC: new firewall",
 		"nobody was notified before: ann has silenced db until 2026-03-01 13:00 UTC: new firewall",
-		"4 outages within 3 min; next notification after 30 min without a change",
+		"4 outages within 3 min; next notification after 30 min without a change, or if it stays DOWN",
 	}
 	for i, s := range want {
 		if i >= len(got) || got[i] != s {

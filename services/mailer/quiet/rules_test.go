@@ -246,16 +246,16 @@ func TestRules(t *testing.T) {
 		{"with the fourth outage within an hour, people are notified of the flapping, and later that it has ended", www, func(w *world) {
 			for range 6 {
 				w.down("www/ssh")
-				w.wait(5 * minute)
+				w.wait(4 * minute)
 				w.up("www/ssh")
-				w.wait(5 * minute)
+				w.wait(6 * minute)
 			}
 			w.wait(5 * time.Hour)
 			w.down("www/ssh")
 		}, []string{
-			"12:00 OPENED www/ssh", "12:05 CLOSED www/ssh", "12:10 OPENED www/ssh", "12:15 CLOSED www/ssh", "12:20 OPENED www/ssh", "12:25 CLOSED www/ssh",
-			"12:30 FLAPPING www/ssh", "12:35 (closed www/ssh: flapping)", "12:40 (opened www/ssh: flapping)", "12:45 (closed www/ssh: flapping)",
-			"12:50 (opened www/ssh: flapping)", "12:55 (closed www/ssh: flapping)", "13:25 STEADY www/ssh", "18:00 OPENED www/ssh",
+			"12:00 OPENED www/ssh", "12:04 CLOSED www/ssh", "12:10 OPENED www/ssh", "12:14 CLOSED www/ssh", "12:20 OPENED www/ssh", "12:24 CLOSED www/ssh",
+			"12:30 FLAPPING www/ssh", "12:34 (closed www/ssh: flapping)", "12:40 (opened www/ssh: flapping)", "12:44 (closed www/ssh: flapping)",
+			"12:50 (opened www/ssh: flapping)", "12:54 (closed www/ssh: flapping)", "13:24 STEADY www/ssh", "18:00 OPENED www/ssh",
 		}},
 		{"if a check stays down after flapping, people get a reminder", www, func(w *world) {
 			for range 4 {
@@ -270,19 +270,19 @@ func TestRules(t *testing.T) {
 			w.wait(5 * time.Hour)
 		}, []string{
 			"12:00 OPENED www/ssh", "12:01 CLOSED www/ssh", "12:02 OPENED www/ssh", "12:03 CLOSED www/ssh", "12:04 OPENED www/ssh", "12:05 CLOSED www/ssh",
-			"12:06 FLAPPING www/ssh", "12:07 (closed www/ssh: flapping)", "12:08 (opened www/ssh: flapping)", "12:38 REMINDED www/ssh",
-			"16:38 REMINDED www/ssh", "17:08 CLOSED www/ssh",
+			"12:06 FLAPPING www/ssh", "12:07 (closed www/ssh: flapping)", "12:08 (opened www/ssh: flapping)", "12:13 REMINDED www/ssh",
+			"16:13 REMINDED www/ssh", "17:08 CLOSED www/ssh",
 		}},
 		{"a check that flaps for hours causes as many reminders as one that stays down", www, func(w *world) {
 			for range 37 {
 				w.down("www/ssh")
-				w.wait(10 * minute)
+				w.wait(4 * minute)
 				w.up("www/ssh")
-				w.wait(5 * minute)
+				w.wait(11 * minute)
 			}
 			w.told = slices.DeleteFunc(w.told, func(s string) bool { return strings.Contains(s, "(") })
 		}, []string{
-			"12:00 OPENED www/ssh", "12:10 CLOSED www/ssh", "12:15 OPENED www/ssh", "12:25 CLOSED www/ssh", "12:30 OPENED www/ssh", "12:40 CLOSED www/ssh",
+			"12:00 OPENED www/ssh", "12:04 CLOSED www/ssh", "12:15 OPENED www/ssh", "12:19 CLOSED www/ssh", "12:30 OPENED www/ssh", "12:34 CLOSED www/ssh",
 			"12:45 FLAPPING www/ssh", "16:45 FLAPPING www/ssh", "20:45 FLAPPING www/ssh",
 		}},
 		{"a parent that goes down and up doesn't cover a dead child for ever", family, func(w *world) {

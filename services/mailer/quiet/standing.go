@@ -22,6 +22,7 @@ type Standing struct {
 	Word       *events.Remark // the latest reminder, or notification that the check is flapping; nil: there is none
 	First      bool           // Word was the first notification of the outage
 	Flapping   bool           // Word says that the check is flapping, and it still is
+	Flapped    bool           // it began while the check was flapping, so it had no first notification of its own
 	Suppressed bool           // its usual notice was suppressed, but somebody has got it all the same, or it has waited long enough
 
 	Acknowledged *events.Remark // nil: it isn't
@@ -35,6 +36,7 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 		return st
 	}
 	st.From = b.freeSince(c, x, now)
+	st.Flapped = x.withheld.Cause == events.ByFlapping
 	if x.acknowledged() {
 		st.Acknowledged = x.acknowledge
 		if x.acknowledge.Ends.IsZero() {
@@ -113,7 +115,7 @@ func (b *Book) IsAcknowledged(c events.Check, outage string) bool {
 }
 
 // Episode is a time in which a check flaps. It is one problem, however many outages it has. It ends when the check has been up for
-// SteadyAfter, or with an outage that lasts so long.
+// SteadyAfter, or with an outage that stays down (stays_down.go).
 type Episode struct {
 	Flapped []string       // the outages with which people were notified that it is flapping, in order
 	Latest  string         // its latest outage so far

@@ -190,7 +190,16 @@ func (w *world) hear(d Decision, event, outage string) {
 	if !down {
 		return
 	}
-	if at, ok := w.heard[outage]; ok && w.now.Sub(at) < SteadyAfter {
+	least := SteadyAfter
+	saysFlapping := func(entry any) bool {
+		r, _ := entry.(events.Remark)
+		return r.Outage == outage && r.Kind == events.Flapping
+	}
+	isFirstReminder := d.Remark != nil && d.Remark.Kind == events.Reminded && d.Remark.Step == 1
+	if isFirstReminder && slices.ContainsFunc(w.log, saysFlapping) {
+		least = 5 * time.Minute
+	}
+	if at, ok := w.heard[outage]; ok && w.now.Sub(at) < least {
 		w.t.Errorf("%v: people were notified %v ago that %s is down", w.now, w.now.Sub(at), d.Check)
 	}
 	w.heard[outage] = w.now

@@ -1,0 +1,114 @@
+package outbox
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// crash makes www fail for 40 s of each minute.
+func (w *world) crash(minutes int) {
+	for range minutes {
+		w.down(www)
+		w.wait(40 * time.Second)
+		w.up(www)
+		w.wait(20 * time.Second)
+	}
+}
+
+// The first outage begins at 1m0s.
+func TestCrashLoopReachesStepsAndTheRota(t *testing.T) {
+	rota := to("rota/ops")
+	rota.Next = events.Millis(7 * minute)
+	w := newCrew(t, rota, after(9*minute, boss))
+	w.crash(6)
+	w.a.restart()
+	w.b.restart()
+	w.c.restart()
+	w.crash(10)
+	w.wait(hour)
+	w.want("call/ann", "8m20s FLAPPING www/ssh", "STEADY www/ssh")
+	w.want("ntfy/bob", "11m20s FLAPPING www/ssh", "STEADY www/ssh")
+	w.want(boss, "14m20s FLAPPING www/ssh", "STEADY www/ssh")
+	w.want("call/bob")
+}
+
+func TestDelaysAddUpBeforeTheCheckFlaps(t *testing.T) {
+	w := newWorld(t, 3, to(ann), after(minute, boss))
+	w.crash(2)
+	w.want(boss, "1m20s DOWN www/ssh", "UP www/ssh")
+}
+
+func TestRestartsThatWakeNobodyElse(t *testing.T) {
+	for name, happens := range map[string]func(*world){
+		"together below the delay": func(w *world) { w.crash(7) },
+		"five minutes up": func(w *world) {
+			w.crash(7)
+			w.wait(5 * minute)
+			w.crash(7)
+		},
+		"after a silence": func(w *world) {
+			w.silence("*", 0, 20*minute)
+			w.crash(25)
+		},
+		"after a silence that began during the outage": func(w *world) {
+			w.down(www)
+			w.silence("*", minute, 20*minute)
+			w.wait(19 * minute)
+			w.up(www)
+			w.wait(2 * minute)
+			w.crash(3)
+		},
+		"acknowledged in a pause": func(w *world) {
+			w.crash(2)
+			w.acknowledge(www)
+			w.a.restart()
+			w.crash(60)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1, to(ann), after(5*minute, boss))
+			happens(w)
+			w.wait(hour)
+			w.want(boss)
+		})
+	}
+}
+
+func TestOutageThatLastsAfterFlapping(t *testing.T) {
+	w := newWorld(t, 3, to(ann), after(10*minute, boss))
+	w.crash(4)
+	w.wait(16 * minute)
+	w.down(www)
+	w.wait(12 * minute)
+	w.up(www)
+	w.wait(hour)
+	w.want(ann, afterFlapping("25m0s STILL DOWN www/ssh", "32m0s UP www/ssh")...)
+	w.want(boss, "30m0s DOWN www/ssh", "UP www/ssh")
+}
+
+func TestLongFlapsAreNewsOnceInHalfAnHour(t *testing.T) {
+	w := newWorld(t, 3)
+	w.crash(4)
+	w.flap(www, 8, 6*minute)
+	w.want(ann, afterFlapping(
+		"9m0s STILL DOWN www/ssh", "UP www/ssh", "FLAPPING www/ssh",
+		"45m0s STILL DOWN www/ssh", "UP www/ssh", "FLAPPING www/ssh",
+		"1h21m0s STILL DOWN www/ssh", "UP www/ssh", "FLAPPING www/ssh",
+	)...)
+}
+
+// afterFlapping returns the messages about four outages, and further ones.
+func afterFlapping(further ...string) []string {
+	const down, up = "DOWN www/ssh", "UP www/ssh"
+	return append([]string{down, up, down, up, down, up, "FLAPPING www/ssh"}, further...)
+}
+
+func TestWhoeverBecameDueWhileItFlappedHearsThatItStaysDown(t *testing.T) {
+	w := newWorld(t, 2, to(ann), after(3*minute, boss))
+	w.crash(4)
+	w.down(www)
+	w.wait(hour)
+	w.want(boss, "4m20s FLAPPING www/ssh", "9m0s STILL DOWN www/ssh")
+}
