@@ -58,10 +58,6 @@ func (s *State) keepDueDates() {
 	slices.SortFunc(groups, func(a, b *group) int { return cmp.Compare(a.key.notice, b.key.notice) })
 	for _, g := range groups {
 		s.plan(g, g.hours.due, "")
-		if r := s.rows[g.key.notice]; r != nil && r.group == g {
-			r.since = g.hours.due // It is given up a day after it is due.
-			s.planLastAttempt(g, r)
-		}
 	}
 }
 
@@ -76,7 +72,6 @@ func (s *State) redateStory(x *story) {
 func (s *State) redateRow(r *row) {
 	r.seen, r.began, r.rang = s.past(r.seen), s.past(r.began), s.past(r.rang)
 	r.since, r.tried = s.past(r.since), s.past(r.tried)
-	r.offered = s.past(r.offered)
 	before := r.at
 	r.at = r.date.At(s.now)
 	switch d := r.doubt; {
@@ -194,34 +189,14 @@ func sameDate(a, b time.Time) bool { return !a.IsZero() && a.Sub(b).Abs() < time
 // cameAfter reports whether the sender of a row knew of an earlier row's message when it began. That order needs no clock.
 func (r *row) cameAfter(earlier *row) bool { return sameDate(r.after, earlier.date.Given) }
 
-// asWritten returns a record with the times of this mailer's clock, if its writer's clock was ahead. The writer may have copied Since
-// from the record before, so that time stays if it can be right. Otherwise a notice would age each time that it passes between two clocks.
+// asWritten returns a record with the times of this mailer's clock, if its writer's clock was ahead.
 func (s *State) asWritten(w events.Waiting) events.Waiting {
 	waited := *w.Notice.Waited
 	w.Notice.Waited = &waited
 	if ahead := w.Tried.Sub(s.now); ahead > skew {
 		w.Tried = s.now
 		w.Due = w.Due.Add(-ahead)
-		if moment.Ahead(waited.Since, s.now) {
-			waited.Since = waited.Since.Add(-ahead)
-		}
 	}
-	if w.Notice.Bulletin == nil || waited.Attempts > 0 { // Otherwise it may wait for its recipient's hours.
-		waited.Since = moment.Past(waited.Since, s.now)
-	}
+	waited.Since = moment.Past(waited.Since, s.now)
 	return w
-}
-
-// triedSince returns from when on the attempts of a notice in hand count, if it was first queued at some time. The last attempt comes when
-// GiveUp is reached. So a notice that seems much older has met a wrong clock, or no mailer was running: it gets its day now.
-func (s *State) triedSince(r *row, queued time.Time, attempts int) time.Time {
-	if r.offered.Sub(queued) > fresh { // A smaller difference is no sign of a wrong clock: this mailer may have been frozen.
-		queued = r.offered
-	}
-	tooOld := s.now.Sub(queued) > s.Timing.GiveUp+s.Timing.GiveUp/4
-	hadItsAttempts := time.Duration(attempts)*s.Timing.Server >= s.Timing.GiveUp
-	if tooOld && !hadItsAttempts {
-		return s.now
-	}
-	return s.past(queued) // It stays as long ago if the clock is set during the attempt.
 }

@@ -12,6 +12,7 @@
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
 //	for.go      watches the bus while an outage waits because of `for`, and asks for turns if the majority is lost
+//	age.go      measures for how long a notice has been tried, and says when it gets its last attempt
 //	removed.go  ends the retries early for a channel without its file, and says what it is owed if the file comes back
 //	doubt.go    marks a message that may have arrived after a later one, and says which correction is owed
 //	clock.go    puts the times of other clocks, and of this one before it was set, on this mailer's clock
@@ -46,8 +47,7 @@
 //     Turns, retries and corrections have no pauses.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
-// times that it has written. A mailer that hasn't heard a notice being queued believes an age of up to 30 hours. So if two clocks are
-// six hours apart, it may try that notice for 18 hours only; if they are a day apart, its first failure may be the last.
+// times that it has written. No clock makes a mailer give up a notice.
 //
 // # Limits
 //

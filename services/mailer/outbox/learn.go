@@ -156,12 +156,7 @@ func roundOf(n *events.Notice) int {
 }
 
 func (q Queued) apply(s *State) {
-	r := s.rowOfNotice(&q.Notice)
-	hasWaited := r.round > 0 || roundOf(&q.Notice) > 0
-	if r.offered.IsZero() && !hasWaited {
-		r.offered = s.now
-	}
-	s.inQueue(r, roundOf(&q.Notice))
+	s.inQueue(s.rowOfNotice(&q.Notice), roundOf(&q.Notice))
 }
 
 // inQueue records that a notice of this round is in the queue, unless the row knows better.

@@ -131,7 +131,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 			w := f.Record.Notice.Waited
 			h.notice = f.Record.Notice
 			h.attempt = w.Attempts + 1
-			h.since = s.triedSince(r, s.asWritten(*f.Record).Notice.Waited.Since, w.Attempts)
+			h.since = s.past(w.Since)
 			s.restoreRemark(r, events.Flapping)
 			p.claims++
 			s.claim(r, f.Seq, func(got Result) {

@@ -17,7 +17,8 @@ const offers = 5
 type hand struct {
 	notice  events.Notice // of a record that isn't claimed yet: zero
 	attempt int
-	since   time.Time // when it was first queued
+	since   time.Time     // when it was first queued
+	age     time.Duration // when its attempt failed
 	taken   time.Time
 	handed  time.Time // its last task
 	began   time.Time // its message
@@ -78,9 +79,13 @@ func (t Task) apply(s *State) {
 		h.attempt = 1 // Before that, it may only have been offered.
 	}
 	if w := t.Waited; w != nil {
-		h.attempt, h.since = w.Attempts+h.attempt, w.Since
+		h.attempt += w.Attempts
+		h.since = w.Since
+		s.learnAge(r, w)
+	} else if s.now.Sub(t.Queued) > fresh { // Nobody has tried it since then, so the time until the fallback begins now.
+		h.since = s.now
 	}
-	h.since = s.triedSince(r, h.since, h.attempt)
+	h.since = s.past(h.since)
 	s.take(r, h)
 	if t.Attempt > 1 || r.story.over() {
 		s.restoreRemark(r, events.Flapping)

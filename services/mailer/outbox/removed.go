@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -72,11 +71,6 @@ func (s *State) removedAt(r *row) time.Time {
 func (s *State) isRemoved(r *row) bool {
 	at := s.removedAt(r)
 	return !at.IsZero() && !at.After(s.now)
-}
-
-// lastAttemptAt returns when a row that waits is tried for the last time.
-func (s *State) lastAttemptAt(r *row) time.Time {
-	return moment.Sooner(r.since.Add(s.Timing.GiveUp), s.removedAt(r))
 }
 
 // wasGivenUpAsRemoved reports whether a notice was given up because its recipient had no file.

@@ -34,23 +34,23 @@ func TestDecide(t *testing.T) {
 		"too old":                   {Failure{}, 24 * hour, 0},
 		"no such address":           {Failure{Fault: BadAddress, Text: "550"}, 0, 0},
 	} {
-		if why, again := DefaultTiming.decide(&c.f, false, 20, c.age, c.age); again != c.again || (why != "") != (again == 0) {
+		if why, again := DefaultTiming.decide(&c.f, false, 20, c.age, 24*hour, c.age); again != c.again || (why != "") != (again == 0) {
 			t.Errorf("%s: %q, again in %v", name, why, again)
 		}
 	}
 }
 
-// A notice is tried for a day. Then it is given up and recorded, and younger ones are sent when the server is back.
+// A notice is tried for a day. Then it is given up and recorded, and younger ones are sent when the server takes them.
 func TestDownForADay(t *testing.T) {
 	w := newWorld(t, 1)
-	away := w.serverAway()
+	away := w.putOff(ann)
 	w.down(www)
 	w.wait(12 * hour)
 	w.down(db)
 	w.wait(12*hour + second)
 	w.expect(len(w.deliveries) == 1 && w.deliveries[0].Outcome == events.Failed, "deliveries: %+v", w.deliveries)
 	away.end()
-	w.wait(2 * minute)
+	w.wait(16 * minute)
 	w.up(www)
 	w.wait(minute)
 	w.want(ann, "DOWN db/ssh", "WAS DOWN www/ssh")

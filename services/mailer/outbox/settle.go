@@ -95,8 +95,8 @@ func (s *State) notSent(threads []thread, over []bool, f *Failure) {
 	for _, r := range slices.Concat(threads...) {
 		h := r.hand
 		h.tried = f.Fault != Withdrawn
-		h.since = s.triedSince(r, h.since, h.attempt) // Its task may have overtaken the news that it was queued.
-		giveUp, again := s.Timing.decide(f, isChannel(r.to), h.attempt, s.now.Sub(h.since), s.failingFor(r))
+		h.age = s.ageAfter(r, f)
+		giveUp, again := s.Timing.decide(f, isChannel(r.to), h.attempt, h.age, s.ageLimit(r), s.failingFor(r))
 		why := delivery.Answer{Text: giveUp}
 		inVain := f.InVain
 		if s.isRemoved(r) {
@@ -141,12 +141,12 @@ func (s *State) failingFor(r *row) time.Duration {
 }
 
 // decide returns why a notice of this age is given up after a failed attempt, or else the time until the next one. The last attempt comes
-// when GiveUp is reached. failing is what failingFor returns.
-func (t Timing) decide(f *Failure, channel bool, attempt int, age, failing time.Duration) (giveUp string, again time.Duration) {
+// when the age reaches its limit. failing is what failingFor returns.
+func (t Timing) decide(f *Failure, channel bool, attempt int, age, limit, failing time.Duration) (giveUp string, again time.Duration) {
 	switch {
 	case f.Fault == BadAddress:
 		return f.Text, 0
-	case age >= t.GiveUp:
+	case age >= limit:
 		return fmt.Sprintf("given up after %s: %s", age.Round(time.Minute), f.Text), 0
 	}
 	// Attempts together with other notices may have been many, and newer notices for the recipient wait for this one's next attempt.
@@ -157,7 +157,7 @@ func (t Timing) decide(f *Failure, channel bool, attempt int, age, failing time.
 	if channel || f.Waits == events.ForServer { // Nothing but an attempt finds out that it works again.
 		again = min(again, t.Server)
 	}
-	return "", min(max(again, f.After), t.GiveUp-age)
+	return "", min(max(again, f.After), limit-age)
 }
 
 // postpone stores a row in hand as a record that waits. w says for what, and until when.
@@ -169,9 +169,10 @@ func (s *State) postpone(r *row, w events.Waiting, failure string) {
 		return
 	}
 	s.settled(h, func() {
-		waited := events.Waited{Round: max(h.round, roundOf(&h.notice)) + 1, Attempts: h.attempt, Since: h.since}
+		waited := events.Waited{Round: max(h.round, roundOf(&h.notice)) + 1, Attempts: h.attempt, Since: h.since, Age: events.Millis(h.age)}
 		if before := h.notice.Waited; failure == "" && before != nil {
 			waited.Server, waited.Failure = before.Server, before.Failure
+			waited.Age = before.Age
 		} else {
 			waited.Failure = events.CleanText(failure, maxAnswer)
 			if !isChannel(r.to) {

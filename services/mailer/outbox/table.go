@@ -169,7 +169,7 @@ type row struct {
 	element  *list.Element
 	waits    groupKey  // the group of its last record that was no claim
 	since    time.Time // when it was first queued
-	offered  time.Time // when this mailer heard that happen; zero: it didn't
+	age      age
 	tried    time.Time // its first failed attempt that is known, or when its undelivered SMS was sent
 	fileless time.Time // since when this mailer knows that it fails and its recipient has no file; zero: it has one, or needs none
 	rang     time.Time // when its call first rang, if this mailer has placed it

@@ -14,7 +14,8 @@ type Timing struct {
 	First, Longest time.Duration // delay before the second attempt, doubling up to Longest
 	Server         time.Duration // the longest delay while a server is away: the attempts find out when it works again
 	Again          time.Duration // how soon a recipient is tried again because mails for others are accepted
-	GiveUp         time.Duration // how long a notice is tried, counted from when it was first queued
+	GiveUp         time.Duration // how long a notice is tried; see age.go
+	Extended       time.Duration // how long a mail is tried if none can be sent by then
 	Removed        time.Duration // how long it is tried while its channel has no file
 	Unreached      time.Duration // if somebody can't be reached for so long, others are notified instead
 	Round          time.Duration // if everybody has missed an outage, the fallback begins again after so long
@@ -39,7 +40,7 @@ type Timing struct {
 // DefaultTiming is the timing of every mailer outside tests.
 var DefaultTiming = Timing{
 	First: 5 * time.Second, Longest: 15 * time.Minute, Server: time.Minute, Again: 30 * time.Second, GiveUp: 24 * time.Hour,
-	Removed: time.Minute, Unreached: 5 * time.Minute, Round: reach.RoundPause,
+	Extended: 7 * 24 * time.Hour, Removed: time.Minute, Unreached: 5 * time.Minute, Round: reach.RoundPause,
 	TakeOver: 15 * time.Second, Claim: 20 * time.Second, Overtake: 30 * time.Second,
 	Election: 12 * time.Second, Courtesy: 2 * time.Second, Stuck: events.UncommittedAfter, Stale: 20 * time.Second, Ask: time.Second,
 	Reread: 30 * time.Second, Look: 5 * time.Second, Present: 2 * events.PresenceInterval,

@@ -119,6 +119,10 @@ func (s *State) wait(r *row, record *events.Waiting) {
 		r.tried = moment.Sooner(r.tried, here(cmp.Or(w.Tried, waited.Since), s.now))
 		s.noteFile(r)
 	}
+	s.learnAge(r, waited)
+	if w.For != events.ForTime { // The attempts of the others in its group count for it, too.
+		r.age.atLeast(0, s.now)
+	}
 	tried := moment.Sooner(w.Tried, s.now)
 	switch {
 	case !w.Tried.IsZero() && !r.claimed:
