@@ -81,11 +81,14 @@ func (q *Quiet) addSilences(all []Silence) {
 	}
 }
 
-// addAcknowledgements also adds which outages wait. Without a majority, nothing waits.
+// addAcknowledgements also adds which outages wait, and drops those from Behind whose hosts answer. Without a majority, nothing waits.
 func (s *Status) addAcknowledgements(ctx context.Context, b *bus.Bus) {
 	about, err := remarksSince(ctx, b, s.Down)
 	s.noteUnread("acknowledgements", err)
 	for _, o := range s.Down {
+		if cover.Released(about[o.Outage]) {
+			delete(s.Behind, o.Check)
+		}
 		if by := events.AcknowledgedBy(o.Outage, about[o.Outage]); by != nil {
 			s.Acknowledged = append(s.Acknowledged, *by)
 		} else if r := cover.Waiting(o.Outage, about[o.Outage]); r != nil && !s.majorityLost {

@@ -14,6 +14,7 @@ type host struct {
 	def       events.Definition
 	waits     []time.Duration // each `for` that it has in the story; nil: that isn't edited
 	parent    *host
+	answers   bool // its parent is named as a host, and another check of its own host stays up
 	down      bool
 	causes    int                  // why it is down: by itself, with its whole host, behind its parent
 	downs     spans                // when it was

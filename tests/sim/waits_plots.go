@@ -15,6 +15,8 @@ func (w *World) planWaitPlot(seed uint64) {
 		w.planHandOver()
 	case 4:
 		w.planEditsOfFor()
+	case 6:
+		w.planAnswer()
 	case 8:
 		w.planBlipAndLoss()
 	}
@@ -46,6 +48,16 @@ func (w *World) planBlips() {
 	for at := w.upTo(time.Minute); at < faulty-time.Minute; at += 80 * time.Second {
 		w.failFor(gateway, start.Add(at), 12*time.Second)
 	}
+}
+
+// planAnswer lets a gateway's check and a service behind it fail for good, while that service's host answers.
+func (w *World) planAnswer() {
+	gateway := w.addWaiting("gateway", 0, nil)
+	child := w.addWaiting("behind", 0, gateway)
+	child.answers = true
+	w.hostFiles[len(w.hostFiles)-1].Parents = []string{gateway.check.Host}
+	w.addCheck(events.Check{Host: child.check.Host, Test: "http"}, 0)
+	w.at(start.Add(w.between(10*time.Second, time.Minute)), func() { w.fail(gateway, 1) })
 }
 
 // planHandOver takes the majority away during a wait, just after a turn of the rota may have ended.

@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// hostAnswersAfter is how long a gateway covers a host that answers.
+const hostAnswersAfter = 10 * time.Minute
+
 // isBlip reports whether an outage was surely too short, and nobody has heard of it or silenced it.
 func (j *judge) isBlip(x *story) bool {
 	tooShort := x.shortestWait() > 0 && x.until.Before(j.dueSoonest(x))
@@ -17,13 +20,17 @@ func (j *judge) isBlip(x *story) bool {
 // behind returns when an outage of its parent may have covered a check. A blip covers only the beginning of the check's outages, or what
 // directly follows another cover of that parent.
 func (j *judge) behind(h *host, parent *story) (s spans) {
-	whole := parent.widened(forParents+unsure, h.def.Interval.Duration()+timeout+unsure)
+	wait := (&story{host: h}).wait() // After the recovery, the check waits again.
+	whole := parent.widened(forParents+unsure, max(h.def.Interval.Duration()+timeout, wait)+unsure)
+	if h.answers {
+		whole.until = earlier(whole.until, later(parent.since, parent.from).Add(hostAnswersAfter+unsure))
+	}
 	if !j.isBlip(parent) {
 		return spans{whole}
 	}
 	j.count(waitsBlips)
 	add := func(from, excused time.Time) {
-		part := span{later(from, whole.from), earlier(excused.Add(checkedIn(h)+unsure), whole.until)}
+		part := span{later(from, whole.from), earlier(excused.Add(max(checkedIn(h), wait)+unsure), whole.until)}
 		if !part.until.Before(part.from) {
 			s = append(s, part)
 		}

@@ -156,7 +156,9 @@ func TestExcusesFollowTheConfiguration(t *testing.T) {
 		{"that check is removed", "db/sync gw/ssh", "", true},
 		{"the job becomes a parent", "db/sync gw/ssh", "db", false},
 	} {
-		e.Catalog(network(step.checks, map[string]string{"db": "gw", "www": step.wwwBehind}), hour(0))
+		c := network(step.checks, map[string]string{"db": "gw", "www": step.wwwBehind})
+		c.Checks[job] = events.Definition{Run: events.Run{Plugin: events.BeatPlugin}}
+		e.Catalog(c, hour(0))
 		if until := excusedUntil(e); until.IsZero() == step.excused {
 			t.Errorf("%s: the job is excused until %v", step.rule, until)
 		}

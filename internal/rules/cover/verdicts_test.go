@@ -20,7 +20,8 @@ func story(t *testing.T, host events.HostFile, do func(e *Excuses, now time.Time
 		t.Fatal(err)
 	}
 	e, a, b := NewExcuses(), beat.NewBook("a", false), beat.NewBook("b", false)
-	e.Catalog(events.Catalog{Hosts: map[string]events.HostFile{"db": host}, Checks: map[events.Check]events.Definition{job: {}, gateway: {}}}, hour(0))
+	checks := map[events.Check]events.Definition{job: {Run: events.Run{Plugin: events.BeatPlugin}}, gateway: {}}
+	e.Catalog(events.Catalog{Hosts: map[string]events.HostFile{"db": host}, Checks: checks}, hour(0))
 	for _, book := range []*beat.Book{a, b} {
 		book.SetExcuses(e.Find)
 		book.Configure([]beat.Configured{{Check: job, Spec: spec}}, hour(0))

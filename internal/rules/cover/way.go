@@ -77,10 +77,10 @@ func answersAt(upSince time.Time, notUp []Down) (at time.Time, answers bool) {
 	return upSince.Add(AnswersAfter), true
 }
 
-// Released reports whether the mailers have suppressed an outage because of its parents, and have then notified people although those have
-// been down since a given time. The remarks are that outage's. Views go by this, since they don't have the past of the host's other checks.
-func Released(remarks []events.Remark, parentsDown time.Time) bool {
+// Released reports whether the mailers have suppressed an outage because of its parents, and have then notified people all the same.
+// The remarks are that outage's. Views go by this, since they don't have the past of the host's other checks.
+func Released(remarks []events.Remark) bool {
 	byParent := func(r events.Remark) bool { return r.Cause == events.ByParent }
-	notifies := func(r events.Remark) bool { return r.Kind == events.Reminded && r.Time.After(parentsDown) }
+	notifies := func(r events.Remark) bool { return r.Kind == events.Reminded }
 	return slices.ContainsFunc(remarks, byParent) && slices.ContainsFunc(remarks, notifies)
 }

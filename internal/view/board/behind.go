@@ -6,18 +6,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const (
-	// pingTest decides whether a host is down, if the host has it.
-	pingTest = "ping"
-	// together is how far apart an outage and its parent's may be declared, in addition to the time until the check runs again.
-	together = time.Minute
-)
+// together is how far apart an outage and its parent's may be declared, in addition to the time until the check runs again.
+const together = time.Minute
 
 // behind returns the outages that follow from other ones, which are the values: a host can't be reached while all checks of its parents
-// are DOWN. As for the mailers, this applies only if the outages began at about the same time.
+// are DOWN. As for the mailers, this applies only if the outages began at about the same time, and until the host answers.
 func (b *Board) behind() map[events.Check][]events.Check {
 	open, spans := map[events.Check]time.Time{}, map[events.Check]*Span{}
 	for _, s := range b.spans {
@@ -40,26 +38,25 @@ func (b *Board) behind() map[events.Check][]events.Check {
 			parents[c.Host] = all
 		}
 		def, _ := b.definition(spans[c])
-		if apart := def.Interval.Duration() + def.Timeout.Duration() + together; len(all) > 0 && allOpen(all, open, opened, apart) {
+		since, down := allOpenSince(all, open)
+		failedTogether := down && opened.Sub(since).Abs() <= def.Interval.Duration()+def.Timeout.Duration()+together
+		if failedTogether && !cover.Released(spans[c].Remarks) {
 			out[c] = all
 		}
 	}
 	return out
 }
 
-// allOpen reports whether all parents are down, and the last of them went down at about the same time as their child.
-func allOpen(parents []events.Check, open map[events.Check]time.Time, child time.Time, apart time.Duration) bool {
-	var last time.Time
+// allOpenSince returns when the last of some parents went down, and reports whether all of them are down.
+func allOpenSince(parents []events.Check, open map[events.Check]time.Time) (since time.Time, down bool) {
 	for _, p := range parents {
-		at, down := open[p]
-		if !down {
-			return false
+		at, isOpen := open[p]
+		if !isOpen {
+			return time.Time{}, false
 		}
-		if at.After(last) {
-			last = at
-		}
+		since = moment.Later(since, at)
 	}
-	return child.Sub(last).Abs() <= apart
+	return since, len(parents) > 0
 }
 
 func (b *Board) testsByHost() map[string][]events.Check {
@@ -70,45 +67,11 @@ func (b *Board) testsByHost() map[string][]events.Check {
 	return all
 }
 
-// parents lists the checks that decide whether a host can be reached. It returns none if the host has no parents, a parent without
-// checks, or a parent that is itself reached through the host.
-func (b *Board) parents(host string, tests map[string][]events.Check) (all []events.Check) {
-	for _, p := range b.catalog.Hosts[host].Parents {
-		name, test, one := strings.Cut(p, "/")
-		if b.leadsTo(name, host) {
-			return nil
-		}
-		if !one && slices.Contains(tests[name], events.Check{Host: name, Test: pingTest}) {
-			test, one = pingTest, true
-		}
-		found := slices.DeleteFunc(slices.Clone(tests[name]), func(c events.Check) bool { return one && c.Test != test })
-		if len(found) == 0 {
-			return nil
-		}
-		all = append(all, found...)
-	}
+// parents is cover.Parents, sorted and each once.
+func (b *Board) parents(host string, tests map[string][]events.Check) []events.Check {
+	all := cover.Parents(&b.catalog, host, func(parent string) []events.Check { return tests[parent] })
 	slices.SortFunc(all, events.Check.Compare)
 	return slices.Compact(all)
-}
-
-// leadsTo reports whether a host is reached through another one, with any number of hosts in between.
-func (b *Board) leadsTo(host, by string) bool {
-	seen, next := map[string]bool{}, []string{host}
-	for len(next) > 0 {
-		h := next[len(next)-1]
-		next = next[:len(next)-1]
-		if h == by {
-			return true
-		}
-		if !seen[h] {
-			seen[h] = true
-			for _, p := range b.catalog.Hosts[h].Parents {
-				name, _, _ := strings.Cut(p, "/")
-				next = append(next, name)
-			}
-		}
-	}
-	return false
 }
 
 // hostsOf lists the hosts of sorted checks, each once.

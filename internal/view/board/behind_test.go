@@ -85,3 +85,25 @@ func TestBehindInMatrix(t *testing.T) {
 		t.Errorf("the rows are %+v", rows)
 	}
 }
+
+// When a host answers, the mailers notify people of its outage after all. From then on that outage stands alone.
+func TestOutageThatIsNotifiedIsNotBehindItsParent(t *testing.T) {
+	t.Parallel()
+	gw, db := events.Check{Host: "gw", Test: "ping"}, events.Check{Host: "db", Test: "postgres"}
+	b := board.New()
+	b.Catalog(events.Merge([]events.Contribution{{
+		Node: "fra", Hosts: []events.HostFile{{Host: "db", Parents: []string{"gw"}, Edited: noon}},
+		Checks: []events.Definition{{Run: events.Run{Check: gw}}, {Run: events.Run{Check: db}}},
+	}}))
+	child := opened(db, "db", noon.Add(-time.Hour))
+	b.Outage(opened(gw, "gw", child.Opened))
+	b.Outage(child)
+	for i, r := range []events.Remark{{ID: "1", Kind: events.Suppressed, Cause: events.ByParent}, {ID: "2", Kind: events.Reminded}} {
+		r.Outage = child.Outage
+		r.Time = noon
+		b.Remark(r)
+		if groups := b.Overview(noon).Groups(); len(groups) != i+1 {
+			t.Errorf("%s: %d groups", r.Kind, len(groups))
+		}
+	}
+}

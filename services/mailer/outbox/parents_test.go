@@ -85,12 +85,11 @@ func TestOutageWaitsAfterItsParentHasRecovered(t *testing.T) {
 	for name, c := range map[string]struct {
 		child    func(*world) string
 		outlasts time.Duration
-		remark   string
 	}{
-		"an alert resolves":      {alert, 5*minute + 50*second, "gets 6 min to resolve"},
-		"an alert stays":         {alert, hour, "gets 6 min to resolve"},
-		"a check recovers later": {withFor, 5*minute + 50*second, "another 6 min (for)"},
-		"a check stays down":     {withFor, hour, "another 6 min (for)"},
+		"an alert resolves":      {alert, 5*minute + 50*second},
+		"an alert stays":         {alert, hour},
+		"a check recovers later": {withFor, 5*minute + 50*second},
+		"a check stays down":     {withFor, hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 3, to(ann), after(5*minute, boss))
@@ -104,7 +103,7 @@ func TestOutageWaitsAfterItsParentHasRecovered(t *testing.T) {
 			w.up(gateway)
 			w.wait(minute)
 			says := func(r events.Remark) bool {
-				return strings.Contains(r.Reason, c.remark) && r.Until.Equal(noon.Add(66*minute))
+				return r.Cause == events.ByParent && r.Until.Equal(noon.Add(66*minute))
 			}
 			w.expect(slices.ContainsFunc(w.remarks, says), "no remark explains the wait: %v", w.remarks)
 			w.wait(c.outlasts - minute)
@@ -118,4 +117,19 @@ func TestOutageWaitsAfterItsParentHasRecovered(t *testing.T) {
 			w.want(boss, "1h11m0s DOWN "+child, "UP "+child)
 		})
 	}
+}
+
+func TestBlipDoesNotCutTheWaitAfterARecoveryShort(t *testing.T) {
+	w := newWorld(t, 2)
+	w.behindGateway()
+	w.setFor(10*minute, gateway, www)
+	w.down(gateway, www)
+	w.wait(minute)
+	w.up(gateway)
+	w.wait(8 * minute)
+	w.flap(gateway, 1, 10*second)
+	w.wait(5 * minute)
+	w.flap(gateway, 1, 10*second)
+	w.wait(hour)
+	w.want(ann, "20m0s STILL DOWN www/ssh")
 }

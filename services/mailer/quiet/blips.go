@@ -11,8 +11,8 @@ import (
 // Suppose a gateway with `for: 2m` is down for 10 s every four minutes, and a host behind it, which is checked every five, dies. Nobody hears
 // of the gateway, and it never flaps. If each of its recoveries granted the host one more run, nobody would ever hear of the host either.
 
-// excusedUntil returns until when the outages of a check's parents explain its own. From then on it gets one more run. Outages of the
-// parents that nobody has heard of explain no more than the check's own `for`.
+// excusedUntil returns until when the outages of a check's parents explain its own. From then on it gets one more run, and its `for`.
+// Outages of the parents that nobody has heard of explain no more than the check's own `for`.
 func (b *Book) excusedUntil(c events.Check, x *outage) time.Time {
 	until := x.opened.Add(b.forOf(c))
 	for _, parent := range b.mayCover(c) {

@@ -44,7 +44,7 @@ func (b *Book) whileParentsAreDown(c events.Check, x *outage, parents []events.C
 	}
 	var until time.Time
 	if slices.ContainsFunc(parents, func(p events.Check) bool { return b.stillWaits(p, at) }) { // Nobody may ever hear of it.
-		until = b.excusedUntil(c, x).Add(noticedWithin)
+		until = b.excusedUntil(c, x).Add(max(noticedWithin, b.forOf(c)))
 	}
 	are := "is"
 	if len(parents) > 1 {
