@@ -28,7 +28,8 @@
 //     than a minute apart, the second DOWN may wait for the majority.
 //   - Escalations about one host that are due more than 2 s apart may have a message each.
 //   - Each mailer combines what it holds. So in a storm n mailers may send n mails where one would send one.
-//   - Notifications and ends that are a day late are given up.
+//   - A notification is given up when it has been tried for a day; a mail after a week, if the server takes none. Outages that ended over a
+//     day ago get no new notifications.
 //
 // # Round trips
 //

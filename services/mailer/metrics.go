@@ -39,7 +39,7 @@ func makeMetrics(auto promauto.Factory) metrics {
 	}
 	return metrics{
 		sent:         count("dmonitor_notices_sent_total", "Notifications that this mailer's mail server has taken."),
-		failed:       count("dmonitor_notices_failed_total", "Notifications that this mailer has given up: refused for good, or tried for a day."),
+		failed:       count("dmonitor_notices_failed_total", "Notifications that this mailer has given up: refused for good, or tried for a day or more."),
 		uncommitted:  count("dmonitor_notices_uncommitted_total", "Notifications that this mailer has sent without a majority."),
 		calls:        count("dmonitor_calls_total", "Phone calls that this mailer has placed."),
 		callsRefused: count("dmonitor_calls_refused_total", "Phone calls that this mailer has not placed, because the limit for an hour was reached."),

@@ -12,7 +12,7 @@ import (
 // what becomes of the notification (package mailer, settle.go):
 //
 //	reply                          fault      what happens
-//	4xx, no reply, no connection   Temporary  another attempt after 5 s, then after twice as long each time, at most 15 min; given up after 24 h
+//	4xx, no reply, no connection   Temporary  another attempt after 5 s, then after twice as long each time, at most 15 min; for a day or more
 //	5xx for sender, login, quota;  Settings   the same, and dmonitor status reports the problem at once
 //	a certificate that doesn't fit
 //	5xx for the text               Content    a shorter mail at once, then one with only host, test and state; if that fails, as for Settings

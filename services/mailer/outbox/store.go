@@ -224,7 +224,7 @@ func (s *State) store(t *topic, wants []want) {
 		var do Action = Queue{n}
 		record := events.Waiting{Notice: n, For: events.ForTime, By: s.Node}
 		if b := t.offer; b != nil && b.Due.After(s.now) {
-			record.Due, record.Notice.Waited = b.Due, &events.Waited{Round: 1, Since: b.Due} // It is given up a day after it is due.
+			record.Due, record.Notice.Waited = b.Due, &events.Waited{Round: 1, Since: b.Due}
 			do = Store{Waiting: record}
 		}
 		s.move(r, owed)

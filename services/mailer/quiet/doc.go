@@ -16,7 +16,8 @@
 //   - Parents cover a check only while all of them are known to be down, only if it failed together with them, and only if each
 //     of its recipients is notified of one of them. A parent that isn't checked is never down, and a host in a circle of
 //     parents has none. A parent that waits covers no check with a shorter `for`. Parents that keep failing while nobody hears
-//     of them don't keep covering a check (blips.go).
+//     of them don't keep covering a check (blips.go). Those that stand for the way to a host stop covering when it has answered for 10
+//     minutes (parents_answer.go). After their recovery a check waits its `for` again, and an alert gets 6 minutes to resolve.
 //   - While a check is down people get reminders at the interval in its definition, but not under a cover. If it keeps
 //     flapping, the reminders say so.
 //   - An acknowledgement with an end is undone then, by an ordinary remark. One reminder follows, also if the check has none.
@@ -32,7 +33,7 @@
 // people are notified when both that time and the wait are over. Without a majority, `for` is ignored.
 //
 // Suppose a parent keeps failing, each time too briefly for its `for`. That delays the host's notification by at most the host's own `for`
-// and one more run. Short outages of a silenced parent delay it by up to 30 minutes.
+// and one more run, or by twice that `for`. Short outages of a silenced parent delay it by up to 30 minutes.
 //
 // A reminder that is due under a cover comes when the cover ends.
 //
