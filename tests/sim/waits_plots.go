@@ -52,6 +52,9 @@ func (w *World) planBlips() {
 
 // planAnswer lets a gateway's check and a service behind it fail for good, while that service's host answers.
 func (w *World) planAnswer() {
+	if w.real { // With real arbiters, each outage has to end.
+		return
+	}
 	gateway := w.addWaiting("gateway", 0, nil)
 	child := w.addWaiting("behind", 0, gateway)
 	child.answers = true
