@@ -230,7 +230,7 @@ channels:
     description: This includes remarks that the log refuses. Subscribe to dmonitor.stored.remarks instead.
     parameters: &remarkParameters
       kind:
-        enum: [acknowledged, unacknowledged, suppressed, reminded, flapping, steady]
+        enum: [acknowledged, unacknowledged, suppressed, reminded, flapping, steady, commented]
         description: What was done. New values may be added; ignore those that you don't know.
       test: *testParameter
       host: *hostParameter
@@ -523,7 +523,7 @@ components:
     RemarkKind:
       type: string
       description: What happened to the notifications of an outage.
-      enum: [acknowledged, unacknowledged, suppressed, reminded, flapping, steady]
+      enum: [acknowledged, unacknowledged, suppressed, reminded, flapping, steady, commented]
     Cause:
       type: string
       description: Why people are not notified.
@@ -1398,7 +1398,7 @@ components:
         host: {$ref: '#/components/schemas/Host'}
         test: {$ref: '#/components/schemas/Test'}
         kind: {$ref: '#/components/schemas/RemarkKind'}
-        step: {type: integer, minimum: 1, description: '1 for the first remark of its kind about this outage, one more with each.'}
+        step: {type: integer, minimum: 1, description: '1 for the first remark of its kind about this outage, one more with each. The steps of comments are in no order.'}
         event: {$ref: '#/components/schemas/Event', description: 'For the kind suppressed: the event that people were not notified of.'}
         cause: {$ref: '#/components/schemas/Cause', description: 'For the kind suppressed: the reason.'}
         until: {type: string, format: date-time, description: 'For the kind suppressed: when the reason ends, if that is known.'}

@@ -87,6 +87,7 @@ type commands struct {
 
 	Ack     ackCmd     `cmd:"" group:"oncall" help:"Acknowledge outages: no more reminders."`
 	Unack   unackCmd   `cmd:"" group:"oncall" help:"Undo an acknowledgement: reminders again."`
+	Comment commentCmd `cmd:"" group:"oncall" help:"Comment on an outage, also after its end."`
 	OnCall  onCallCmd  `cmd:"" group:"oncall" name:"oncall" help:"Show who is on call; swap turns, and set absences."`
 	Whom    whomCmd    `cmd:"" group:"oncall" help:"Show who would be notified of an outage, and when."`
 	Notify  notifyCmd  `cmd:"" group:"oncall" help:"Add a recipient, or send a test notification from every node."`

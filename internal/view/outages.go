@@ -42,6 +42,7 @@ type Outage struct {
 	Where        *events.Where     `json:"where,omitempty"`        // of its first event, until AddDiagnoses replaces it
 	WhereUnread  bool              `json:"where_unread,omitempty"` // a later diagnosis may exist, but can't be read
 	Traces       []events.Trace    `json:"traces,omitempty"`       // only from FindOutage
+	Comments     []Comment         `json:"comments,omitempty"`     // only of a single outage
 	board.Report
 }
 
@@ -83,6 +84,19 @@ func Outages(ctx context.Context, b *bus.Bus, f OutageFilter) ([]Outage, error) 
 	all := slices.DeleteFunc(OutagesIn(log), func(o Outage) bool { return f.State == OutageEnded && o.State == OutageOpen })
 	slices.SortFunc(all, func(a, b Outage) int { return cmp.Or(b.Opened.Compare(a.Opened), cmp.Compare(a.ID, b.ID)) })
 	return all, addAcknowledgements(ctx, b, all)
+}
+
+// OutagesOf lists all outages of one check, the oldest first, without their acknowledgements.
+func OutagesOf(ctx context.Context, b *bus.Bus, c events.Check) ([]Outage, error) {
+	var log []bus.Committed
+	err := b.OutagesOf(ctx, c, time.Time{}, func(o bus.Committed) error {
+		log = append(log, o)
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the outages: %w", err)
+	}
+	return OutagesIn(log), nil
 }
 
 // OutagesIn pairs the beginnings and ends of outages, in the order of the log.

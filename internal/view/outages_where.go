@@ -111,19 +111,15 @@ func FindOutage(ctx context.Context, b *bus.Bus, id string) (Outage, error) {
 	if err != nil {
 		return Outage{}, err
 	}
-	var log []bus.Committed
-	if err := b.OutagesOf(ctx, found.Check, time.Time{}, func(o bus.Committed) error {
-		if o.Outage.Outage == id {
-			log = append(log, o)
-		}
-		return nil
-	}); err != nil {
-		return Outage{}, fmt.Errorf("read the outages: %w", err)
+	all, err := OutagesOf(ctx, b, found.Check)
+	if err != nil {
+		return Outage{}, err
 	}
-	if len(log) == 0 { // It has just expired.
+	i := slices.IndexFunc(all, func(o Outage) bool { return o.ID == id })
+	if i < 0 { // It has just expired.
 		return Outage{}, ErrNoOutage
 	}
-	return withTraces(ctx, b, OutagesIn(log)[0]), nil
+	return withTraces(ctx, b, all[i]), nil
 }
 
 func withTraces(ctx context.Context, b *bus.Bus, o Outage) Outage {

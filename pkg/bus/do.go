@@ -25,11 +25,11 @@ var ErrOldMember = errors.New("the node that answered has an older version, whic
 
 // Done is the result of an order.
 type Done struct {
-	Remark  *events.Remark  // of OrderAcknowledge, OrderRemind and OrderUnacknowledge
+	Remark  *events.Remark  // of OrderAcknowledge, OrderRemind, OrderUnacknowledge and OrderComment
 	Silence *events.Silence // of OrderSilence, OrderPlan and OrderLift, after the change
 }
 
-// Do carries out an order of an operator: it acknowledges an outage or undoes that, creates or removes a silence, or runs a check
+// Do carries out an order of an operator: it acknowledges an outage or undoes that, comments on one, creates or removes a silence, or runs a check
 // now. It returns ErrNotFound if the outage, acknowledgement, silence or check does not exist, and ErrShare if the operator has written too much.
 //
 // The nodes that the order names run the check. Do calls answer with each result (unless answer is nil), and returns when all
@@ -56,6 +56,8 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 	switch o.Kind {
 	case events.OrderAcknowledge, events.OrderRemind, events.OrderUnacknowledge:
 		return b.acknowledge(ctx, o, "", remarkcode.Plain, now)
+	case events.OrderComment:
+		return b.comment(ctx, o, now)
 	case events.OrderSilence, events.OrderPlan:
 		from := cmp.Or(o.From, now)
 		s := events.Silence{

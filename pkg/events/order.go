@@ -18,10 +18,11 @@ const (
 	OrderPlan          OrderKind = "plan"          // the same from the time From on; a kind of its own, because older members ignore From
 	OrderLift          OrderKind = "lift"          // remove the silence with the id Silence
 	OrderTry           OrderKind = "try"           // run Check now, on Nodes
+	OrderComment       OrderKind = "comment"       // store Because as a comment on Outage, or on the latest outage of Check
 )
 
 // OrderKinds lists every kind.
-var OrderKinds = []OrderKind{OrderAcknowledge, OrderUnacknowledge, OrderSilence, OrderPlan, OrderLift, OrderTry, OrderRemind}
+var OrderKinds = []OrderKind{OrderAcknowledge, OrderUnacknowledge, OrderSilence, OrderPlan, OrderLift, OrderTry, OrderRemind, OrderComment}
 
 func (k OrderKind) validate() error { return oneOf("order", k, OrderKinds) }
 
@@ -37,6 +38,7 @@ type Order struct {
 	Because string    `json:"because,omitempty"`
 	Silence string    `json:"silence,omitempty"` // id of a silence
 	Nodes   []string  `json:"nodes,omitempty"`
+	Outage  string    `json:"outage,omitempty"` // id of an outage of Check; only of OrderComment
 }
 
 // Subject returns the subject on which the order is published.
@@ -58,6 +60,8 @@ func (o *Order) Validate() error {
 		return cmp.Or(ValidatePattern(o.Pattern), validateTime("from", o.From))
 	case OrderLift:
 		return validateWord("silence", o.Silence, MaxTestLen, true)
+	case OrderComment:
+		return o.validateComment()
 	case OrderRemind:
 		if o.For.Duration() < time.Minute || o.For.Duration() > MaxSilence { // Nobody is reminded within a minute of a notification.
 			return fmt.Errorf("acknowledge for %v: want 1 minute to %d days", o.For, MaxSilence/(24*time.Hour))
@@ -69,6 +73,16 @@ func (o *Order) Validate() error {
 		}
 		return cmp.Or(o.Check.Validate(), validateNodes(o.Nodes))
 	}
+}
+
+func (o *Order) validateComment() error {
+	if o.Check == nil || o.Because == "" {
+		return fmt.Errorf("%s: want a check and a text", o.Kind)
+	}
+	if o.Outage == "" {
+		return o.Check.Validate()
+	}
+	return cmp.Or(o.Check.Validate(), validateID("outage", o.Outage))
 }
 
 func (o *Order) tidy() {

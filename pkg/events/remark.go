@@ -18,10 +18,11 @@ const (
 	Reminded       RemarkKind = "reminded"       // people are reminded that it is still down, or notified late of an outage that was suppressed
 	Flapping       RemarkKind = "flapping"       // it goes down and up: people are notified once, then not until it is steady
 	Steady         RemarkKind = "steady"         // it stopped flapping and is up
+	Commented      RemarkKind = "commented"      // a person wrote Reason, perhaps after the end; it changes nothing, and its Step is in no order
 )
 
 // RemarkKinds lists every kind.
-var RemarkKinds = []RemarkKind{Acknowledged, Unacknowledged, Suppressed, Reminded, Flapping, Steady}
+var RemarkKinds = []RemarkKind{Acknowledged, Unacknowledged, Suppressed, Reminded, Flapping, Steady, Commented}
 
 func (k RemarkKind) validate() error {
 	if err := oneOf("kind of remark", k, RemarkKinds); err != nil {

@@ -44,7 +44,9 @@ func root(r *http.Request) string {
 
 // relative makes the addresses in a rendered page relative. It can't change any text by mistake, because quotes in text are escaped.
 func relative(page, root string) string {
-	return strings.NewReplacer(` href="/`, ` href="`+root, ` src="/`, ` src="`+root, ` action="/`, ` action="`+root).Replace(page)
+	return strings.NewReplacer(
+		` href="/`, ` href="`+root, ` src="/`, ` src="`+root, ` action="/`, ` action="`+root, ` formaction="/`, ` formaction="`+root,
+	).Replace(page)
 }
 
 // redirect sends the browser to another address of this page, which begins with a slash.

@@ -60,6 +60,7 @@ func (d *Dashboard) table() []route {
 		{get, "/status", strangers, page(d, "status", d.status)},
 
 		{post, "/do/{order}", operators, personal(d.do)},
+		{post, "/do/comment", operators, personal(d.comment)},
 		{post, "/do/alert", operators, personal(d.raise)},
 		{post, "/do/resolve", operators, personal(d.closeAlert)},
 		{post, "/do/notify", operators, personal(d.sendTrial)},

@@ -103,6 +103,8 @@ func stepSign(kind string) sign {
 		return sign{Icon: "bell"}
 	case string(events.Acknowledged):
 		return sign{Icon: "tick"}
+	case string(events.Commented):
+		return sign{Icon: "edit"}
 	case string(events.Suppressed):
 		return signOf("silenced")
 	default:

@@ -200,6 +200,7 @@ func (s *apiStory) outage(t *testing.T) {
 	s.Up(t)
 	rig.Until(t, "the outage has ended", func() bool { return len(outages("ended")) == 1 })
 	id := outages("ended")[0].Id
+	replied(s.bob.AddCommentWithResponse(ctx, id, api.CommentRequest{Text: "the disk was full"}))(t, 201)
 	if got := replied(s.bob.GetOutageWithResponse(ctx, id))(t, 200).JSON200; got.Id != id || got.Where == nil || got.Where.Kind != "port" {
 		t.Errorf("the outage %s: %+v", id, got)
 	}

@@ -133,7 +133,9 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 	}
 	catalog := c.In(b.catalog, c.Check)
 	resumed := reach.Resumed(catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c.Check, reach.Undoing(c.Outage, c.Remarks))
-	isOther := func(r events.Remark) bool { return r.Kind != events.Reminded && r.Cause != events.ByFor }
+	isOther := func(r events.Remark) bool {
+		return r.Kind != events.Reminded && r.Kind != events.Commented && r.Cause != events.ByFor
+	}
 	if resumed.IsZero() && slices.ContainsFunc(c.Remarks, isOther) {
 		return // Other remarks may move the escalation.
 	}

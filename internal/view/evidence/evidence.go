@@ -329,7 +329,7 @@ func (g *gathering) deliveries(ctx context.Context) error {
 		ids[o.Outage], last = true, o.Time
 	}
 	for _, r := range g.Remarks {
-		if ids[r.Outage] && r.Time.After(last) {
+		if ids[r.Outage] && r.Kind != events.Commented && r.Time.After(last) {
 			last = r.Time
 		}
 	}

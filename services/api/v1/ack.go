@@ -24,7 +24,11 @@ func (s *Server) ackRoutes() []route {
 			return s.acknowledge(ctx, c, kind)
 		}}
 	}
-	return []route{post("/ack", events.OrderAcknowledge), post("/unack", events.OrderUnacknowledge)}
+	return []route{
+		post("/ack", events.OrderAcknowledge),
+		post("/unack", events.OrderUnacknowledge),
+		{method: http.MethodPost, path: "/outages/{id}/comments", role: access.Operator, handle: s.comment},
+	}
 }
 
 // ackRequest is the body of a request to acknowledge outages, or to undo that.

@@ -90,6 +90,10 @@ func (s *Server) getOutage(ctx context.Context, c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
+	o.Comments, err = view.Comments(ctx, s.o.Bus, o.Check, o.ID)
+	if err != nil {
+		return reply{}, err
+	}
 	return replyJSON(http.StatusOK, o)
 }
 

@@ -103,6 +103,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	var all sync.WaitGroup // Lists wait for nodes, so they wait together.
 	defer all.Wait()
 	s := newStage(t)
+	s.open("db1/ssh", time.Now())
 	s.must(s.bus.PutSilence(t.Context(), events.Silence{ID: "k7q2m4xa", Pattern: "db1", From: time.Now(), Until: time.Now().Add(time.Hour), By: "ann"}))
 	go func() { // A check can be tried only on a node that is up.
 		for tick := time.Tick(200 * time.Millisecond); t.Context().Err() == nil; <-tick {

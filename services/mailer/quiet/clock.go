@@ -12,6 +12,9 @@ import (
 
 // RemarkAt is Remark for a remark whose time may be from a wrong clock.
 func (b *Book) RemarkAt(r events.Remark, date moment.Date, now time.Time) bool {
+	if r.Kind == events.Commented { // It changes nothing, and its outage may be long forgotten.
+		return false
+	}
 	if !b.Remark(redated(r, date.At(now))) {
 		return false
 	}

@@ -37,7 +37,41 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/AckResult"}
         default: {$ref: "#/components/responses/Error"}
+  /outages/{id}/comments:
+    post:
+      operationId: addComment
+      summary: Comment on an outage, which may have ended.
+      description: A comment notifies nobody, and changes no acknowledgement.
+      x-role: operator
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}, example: db1-ssh}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/CommentRequest"}
+            example: {text: the backup had filled the disk}
+      responses:
+        "201":
+          description: The comment.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Comment"}
+        default: {$ref: "#/components/responses/Error"}
 schemas:
+  CommentRequest:
+    type: object
+    required: [text]
+    additionalProperties: false
+    properties:
+      text: {type: string, minLength: 1, maxLength: 1024}
+  Comment:
+    type: object
+    required: [time, by, text]
+    properties:
+      time: {type: string, format: date-time}
+      by: {type: string}
+      text: {type: string}
   AckRequest:
     type: object
     required: [pattern]

@@ -245,6 +245,7 @@ schemas:
       waits_until: {type: string, format: date-time, description: "Nobody is notified of the outage before this time, because of `for`. Missing if it doesn't wait."}
       where: {$ref: "#/components/schemas/Where"}
       where_unread: {type: boolean, description: "Later diagnoses can't be read, so `where` is only what was known at the beginning."}
+      comments: {type: array, description: "Only of a single outage, the oldest first.", items: {$ref: "#/components/schemas/Comment"}}
       traces: {type: array, description: "Only of a single outage, not in the list.", items: {$ref: "#/components/schemas/Trace"}}
       reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
       alert: {$ref: "#/components/schemas/Alert"}
