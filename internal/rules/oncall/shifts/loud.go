@@ -41,7 +41,8 @@ type Loud struct {
 // outage is what the logs say about one. From is zero if they no longer have its events.
 type outage struct {
 	past.Outage
-	sender string
+	sender       string
+	acknowledged bool // before its end
 }
 
 func (o *outage) add(e *events.Outage) {
@@ -55,7 +56,8 @@ func (o *outage) add(e *events.Outage) {
 func (t *Tally) loudest() []Loud {
 	reached := t.reachedAnybody()
 	byCheck := map[events.Check][]outage{}
-	for _, o := range t.outages {
+	for id, o := range t.outages {
+		o.acknowledged = slices.ContainsFunc(t.acknowledged[id], o.Until.After)
 		byCheck[o.Check] = append(byCheck[o.Check], o)
 	}
 	var all []Loud
@@ -107,10 +109,10 @@ func loud(check events.Check, outages []outage, reached map[string]bool) Loud {
 	return l
 }
 
-// isShort counts an outage also if somebody has acknowledged it: people do that so that nobody else is woken. An alert that a person has
-// closed counts as removed.
+// isShort leaves out an acknowledged outage. Ann may have repaired it, and then `for` would only have woken her later. An alert that a person
+// has closed counts as removed.
 func (o *outage) isShort() bool {
-	endedByItself := !o.Until.IsZero() && !o.Removed
+	endedByItself := !o.Until.IsZero() && !o.Removed && !o.acknowledged
 	return endedByItself && o.Until.Sub(o.From) < shortBelow
 }
 

@@ -94,13 +94,15 @@ func TestWhatDidNotEndByItself(t *testing.T) {
 	n := newNights(t)
 	id := n.outage("acknowledged", at("10-01 12:00"), time.Minute, events.Closed, "ntfy/ann")
 	n.AddRemark(&events.Remark{Kind: events.Acknowledged, Outage: id, By: "ann", Time: at("10-01 12:00")})
+	id = n.outage("afterwards", at("10-01 12:00"), time.Minute, events.Closed, "ntfy/ann")
+	n.AddRemark(&events.Remark{Kind: events.Acknowledged, Outage: id, By: "ann", Time: at("10-01 12:02")})
 	n.outage("open", at("10-01 12:00"), 0, events.Opened, "ntfy/ann")
 	n.outage("removed", at("10-01 12:00"), time.Minute, events.Removed, "ntfy/ann")
 	n.AddDelivery(&events.Delivery{
 		Outcome: events.Sent, Outage: "gone", Event: events.Opened, Check: events.Check{Host: "pruned"}, Recipient: "ntfy/ann", Time: at("10-01 12:00"),
 	})
 	const long = ": 1, 0 by night, 0 short, 0s spares 0"
-	n.want(t, "acknowledged: 1, 0 by night, 1 short, 2m0s spares 1; open"+long+"; pruned"+long+"; removed"+long)
+	n.want(t, "acknowledged"+long+"; afterwards: 1, 0 by night, 1 short, 2m0s spares 1; open"+long+"; pruned"+long+"; removed"+long)
 }
 
 func TestWhichChecksAreNamed(t *testing.T) {
