@@ -35,7 +35,8 @@ type months struct {
 func newMonths(m *Mailer) *months {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(m.node)) // It never fails.
-	return &months{m: m, turn: time.Duration(h.Sum32()) % monthSpread, stored: map[string]bool{}, after: map[string]time.Time{}, sent: map[string]bool{}}
+	turn := time.Duration(h.Sum32()) * time.Millisecond % monthSpread
+	return &months{m: m, turn: turn, stored: map[string]bool{}, after: map[string]time.Time{}, sent: map[string]bool{}}
 }
 
 // run is a bulletinSource.

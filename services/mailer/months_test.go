@@ -131,7 +131,9 @@ func TestAMonthWaitsForTheFiguresFromBeforeAPause(t *testing.T) {
 
 func TestMailersBeginAMonthAtDifferentTimes(t *testing.T) {
 	t.Parallel()
-	if fra := newMonths(&Mailer{node: "fra"}); fra.turn == newMonths(&Mailer{node: "nyc"}).turn {
-		t.Errorf("both begin after %v", fra.turn)
+	fra := newMonths(&Mailer{node: "fra"}).turn
+	nyc := newMonths(&Mailer{node: "nyc"}).turn
+	if (fra-nyc).Abs() < 10*time.Second || max(fra, nyc) >= monthSpread {
+		t.Errorf("they begin after %v and %v", fra, nyc)
 	}
 }
