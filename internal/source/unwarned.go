@@ -8,12 +8,12 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // UnwarnedSenders returns a flaw for each list of recipients in inbound.d whose warnings reach nobody: neither they nor an operator take
 // any. If one of these recipients says "warnings: off", that is on purpose.
 func UnwarnedSenders(c events.Catalog) (flaws confdir.Problems) {
-	operatorTakes := func(r events.Recipient) bool { return r.Operator && reach.TakesWarnings(r) }
 	if slices.ContainsFunc(c.Recipients, operatorTakes) {
 		return nil
 	}
@@ -32,6 +32,32 @@ func UnwarnedSenders(c events.Catalog) (flaws confdir.Problems) {
 	}
 	return flaws
 }
+
+// UnwarnedChecks returns one flaw for all checks whose warnings reach nobody, unless their recipients or the operators say "warnings: off".
+// OrphanedChecks reports those that have no recipients at all.
+func UnwarnedChecks(c events.Catalog) confdir.Problems {
+	if slices.ContainsFunc(c.Recipients, operatorTakes) || reach.AllRefuseWarnings(oncall.OperatorSettings(c)) {
+		return nil
+	}
+	var all []events.Check
+	for check := range c.Checks {
+		if len(c.RecipientSettings(check)) > 0 && reach.LeftToOperators(c, check, reach.TakesWarnings) {
+			all = append(all, check)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	first := slices.MinFunc(all, events.Check.Compare)
+	message := "nobody is notified of its warnings, because neither its recipients nor an operator take any"
+	if len(all) > 1 {
+		message += " (the same for " + events.Count(len(all)-1, "more check") + ")"
+	}
+	remedy := reach.WarningRemedy(reach.Recipients(c, first)[0].Address) + `, or "warnings: off" if nobody wants them`
+	return confdir.Problems{{File: confdir.FileOf(c.Checks[first]), Message: message, Remedy: remedy}}
+}
+
+func operatorTakes(r events.Recipient) bool { return r.Operator && reach.TakesWarnings(r) }
 
 // warningRoutes returns the rules that may route a warning to somebody. The recipients at the top of the file are a rule without a line.
 func warningRoutes(in events.Inbound) (routes []events.AlertRule) {
@@ -57,7 +83,7 @@ func unwarned(c events.Catalog, named []string) []string {
 	alert := events.Check{Test: "any alert"}
 	c.Alerts = map[events.Check]events.Reported{alert: {Alert: events.Alert{Recipients: named}}}
 	refuses := func(to string) bool { return c.Recipient(to).Warnings == events.WarningsOff }
-	if slices.ContainsFunc(named, refuses) || !reach.LeftToOperators(c, alert) {
+	if slices.ContainsFunc(named, refuses) || !reach.LeftToOperators(c, alert, reach.TakesWarnings) {
 		return nil
 	}
 	return named

@@ -43,3 +43,25 @@ func TestUnwarnedSenders(t *testing.T) {
 		}
 	}
 }
+
+func TestUnwarnedChecks(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ ops, web, want string }{
+		"the operator takes them": {"", "", ""},
+		"the operator refuses":    {"warnings: off", "", ""},
+		"the team takes them":     {"hosts: off", "warnings: daily", ""},
+		"the team refuses":        {"hosts: off", "warnings: off", ""},
+		"there is no operator":    {"hosts: off", "", "hosts.d/shop/https: nobody is notified of its warnings"},
+	} {
+		s, problems := confdir.Read(fstest.MapFS{
+			"hosts.d/shop/https":      {},
+			"hosts.d/shop/ssh":        {},
+			"alert.d/ops@example.com": {Data: []byte(tc.ops)},
+			"alert.d/web@example.com": {Data: []byte("hosts: shop\n" + tc.web)},
+		}, confdir.Defaults{})
+		got := UnwarnedChecks(s.Catalog("fra"))
+		if len(problems) > 0 || len(got) != min(len(tc.want), 1) || !strings.Contains(fmt.Sprint(got), tc.want) {
+			t.Errorf("%s: %v %v", name, problems, got)
+		}
+	}
+}

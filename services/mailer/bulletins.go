@@ -24,6 +24,7 @@ func (m *Mailer) bulletinSources() map[string]bulletinSource {
 		"notifications of warnings": m.notifyOfWarnings,
 		"monthly reports":           newMonths(m).run,
 		"reminders of turns":        m.remindOfTurns,
+		"hand-overs":                m.handOver,
 		"notifications of swaps":    m.notifyOfSwaps,
 		"notifications of edits":    newEditWatch(m).run,
 		"notifications of lists":    m.notifyOfLists,

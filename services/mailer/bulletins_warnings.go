@@ -32,11 +32,13 @@ type warned struct {
 	all      map[string]events.Finding // by events.FindingName
 	complete chan struct{}             // closed when it has those from before the start
 
-	// Only notifyOfWarnings uses these, so they need no lock.
+	// Only the sources of bulletins use these, so they need no lock.
 	queued  map[string]time.Time // by recipient in lower case: Until of the last record whose bulletin is queued
 	log     digest.Log
 	logRead time.Time
 	short   shortOutages
+	opened  map[string]*events.Outage // by id: the events that opened the acknowledged outages
+	onCall  digest.OnCall             // who has been notified of those
 }
 
 func (w *warned) put(f events.Finding) {
@@ -135,6 +137,10 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	if err != nil {
 		return time.Time{}, err
 	}
+	forgotten, err := m.readForgotten(ctx, now, &c)
+	if err != nil {
+		return time.Time{}, err
+	}
 	own, err := m.ownWarnings(ctx, now, &c)
 	if err != nil {
 		return time.Time{}, err
@@ -145,19 +151,25 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	}
 	own = append(own, conflicts...)
 	next = moment.Sooner(next, now.Add(ownWarningsEvery))
-	c.Alerts = alertsAmong(slices.Concat(short, all))
-	left := leftToOperators(c)
+	warningPile := digest.NewPile(c, all, reach.TakesWarnings)
+	shortPile := digest.NewPile(c, short, reach.TakesDigest)
+	forgottenPile := digest.NewPile(c, forgotten, reach.ReadsWarnings)
+	failing := m.latestFailures(ctx)
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
 	for _, r := range recipients {
 		v := digest.View{
-			Mode: reach.WarningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now, Latest: latest,
+			Mode: reach.WarningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now,
+			Latest: latest, Failing: failing,
 		}
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone
 		}
-		v.Findings = forRecipient(all, c, r, left)
-		v.Short = forRecipient(short, c, r, left)
+		v.Findings = warningPile.For(r)
+		v.Short = shortPile.For(r)
+		if reach.ReadsWarnings(r) { // An incident manager still has the outage's own incident.
+			v.Findings = append(v.Findings, forgottenPile.For(r)...)
+		}
 		notify := m.notifyPerson
 		if reach.ManagesIncidents(r.Address) {
 			notify = m.notifyManager
@@ -176,17 +188,7 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	return next, errors.Join(errs...)
 }
 
-// forRecipient returns a copy of some findings that says which of them a recipient doesn't want. left is the result of leftToOperators.
-func forRecipient(all []digest.Finding, c events.Catalog, r events.Recipient, left map[events.Check]bool) []digest.Finding {
-	all = slices.Clone(all)
-	for i := range all {
-		f := &all[i]
-		f.Unwanted = !reach.GetsWarningsOf(c, r, f.Check) && (!r.Operator || !left[f.Check])
-	}
-	return all
-}
-
-// ownWarningsEvery is how often a mailer looks for warnings about dmonitor itself. They come weeks ahead.
+// ownWarningsEvery is how often a mailer looks for warnings about dmonitor itself, and for forgotten outages. Neither is urgent.
 const ownWarningsEvery = time.Hour
 
 // ownWarnings returns the warnings about dmonitor itself, which only operators get.
@@ -213,25 +215,6 @@ func (m *Mailer) lastingConflicts(ctx context.Context, now time.Time, c events.C
 	}
 	all, next = conflicts.Lasting(now)
 	return all, next, err
-}
-
-func alertsAmong(all []digest.Finding) map[events.Check]events.Reported {
-	alerts := map[events.Check]events.Reported{}
-	for i := range all {
-		if f := &all[i]; f.Alert != nil {
-			alerts[f.Check] = events.Reported{Alert: *f.Alert, By: f.ReportedBy}
-		}
-	}
-	return alerts
-}
-
-// leftToOperators returns the alerts in a catalog whose warnings no recipient takes. Their senders think that somebody gets them.
-func leftToOperators(c events.Catalog) map[events.Check]bool {
-	left := map[events.Check]bool{}
-	for check := range c.Alerts {
-		left[check] = reach.LeftToOperators(c, check)
-	}
-	return left
 }
 
 // readWarnings returns all findings, with what suppresses them.

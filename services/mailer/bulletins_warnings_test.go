@@ -12,7 +12,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -236,25 +235,6 @@ func TestIncidentsOfWarnings(t *testing.T) {
 	defer mu.Unlock()
 	if len(queued) != 3 {
 		t.Errorf("queued %+v", queued)
-	}
-}
-
-// A check or a sender with recipients: none has no reader for its warnings either, not even an operator who wants everything.
-func TestNoneGetsNoWarnings(t *testing.T) {
-	t.Parallel()
-	check, alert := events.Check{Host: "lab", Test: "https"}, events.Check{Host: "lab", Test: "alert"}
-	ops := events.Recipient{Address: "ops@example.com", Operator: true, Warnings: events.WarningsNow}
-	c := events.Catalog{
-		Recipients: []events.Recipient{ops},
-		Checks:     map[events.Check]events.Definition{check: {NoRecipients: true}},
-		Inbound:    map[string]events.Inbound{"lab": {Name: "lab", NoRecipients: true}},
-		Alerts:     map[events.Check]events.Reported{alert: {By: "lab"}},
-	}
-	if reach.GetsWarningsOf(c, ops, check) || reach.GetsWarningsOf(c, ops, alert) {
-		t.Error("alert.d decides about the warnings")
-	}
-	if leftToOperators(c)[alert] {
-		t.Error("the sender's warnings go to the operators")
 	}
 }
 

@@ -42,7 +42,7 @@ func notesOnFlaws(ask Ask, s confdir.Snapshot, m *mergedFolder, e *proc.Env, ins
 	catalog.Secrets = namedSecrets(s, m, e, installed).Catalog.Secrets
 	flaws := slices.Concat(
 		source.OrphanedChecks(catalog), source.OrphanedSenders(catalog), confdir.Flaws(catalog, names, sites), confdir.FlawsOnCall(catalog, time.Now()),
-		source.UnwarnedSenders(catalog), source.LongWaits(catalog),
+		source.UnwarnedSenders(catalog), source.UnwarnedChecks(catalog), source.LongWaits(catalog),
 	)
 	for _, p := range flaws {
 		if strings.HasPrefix(p.File, confdir.SecretsDir) && slices.ContainsFunc(catalog.FileConflicts, func(c events.FileConflict) bool { return c.File == p.File }) {

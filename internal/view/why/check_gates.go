@@ -181,6 +181,10 @@ func (m *incident) seen() Gate {
 	if len(none) > 0 {
 		g.Why += "; " + m.couldNotCheck(none)
 	}
+	warns := m.Flaky || slices.ContainsFunc(m.votes, func(v events.NodeVote) bool { return v.Status == events.Warning })
+	if warns && m.now() {
+		g.more = append(g.more, m.whoTakesWarnings())
+	}
 	if able, agree, _ := m.ability(); able < agree { // Too few sites could have reported DOWN.
 		g.State = Unclear
 	}

@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,6 +33,19 @@ func (m *incident) reportedWarning() Gate {
 
 func (m *incident) warned() []events.Recipient {
 	return reach.Warned(m.Catalog, m.Check, m.Warning.Noted)
+}
+
+// whoTakesWarnings says who gets a warning of a check that nodes run. Which message had an earlier one isn't stored.
+func (m *incident) whoTakesWarnings() string {
+	var to []string
+	for _, r := range reach.Warned(m.Catalog, m.Check, m.Now) {
+		to = append(to, r.Address+" "+reach.WarnedWhen(r, m.Now, m.until))
+	}
+	text := "its warnings go to " + cmp.Or(strings.Join(to, ", and to "), "nobody")
+	if detour := reach.WarningDetour(m.Catalog, m.Check, m.Now); detour != "" {
+		text += ": " + detour
+	}
+	return text
 }
 
 // rewired reports whether a file was edited during or after the warning that may have changed who gets it.

@@ -45,6 +45,8 @@ type Finding struct {
 	DownSince    time.Time // when that began; zero: it isn't known
 	Unwanted     bool      // the recipient isn't notified of the check
 
+	Acknowledgement *events.Remark // if the finding is an open outage; see Acknowledged
+
 	Remedy string        // what to do, if the finding is about dmonitor itself
 	Left   time.Duration // until one of dmonitor's own credentials expires; 0 or less: nothing will
 }
@@ -200,7 +202,11 @@ func days(text string) int {
 // same is findings with the same cause: one line of the digest.
 type same struct{ all []Finding }
 
-// group joins findings with the same reason, and if something expires, at the same time: a certificate on many hosts is one line.
+// whatExpires finds the words of a plugin's output that tell one certificate or domain from another: its name and its end.
+var whatExpires = regexp.MustCompile(`(certificate of|domain) \S+|expires in \d+ \w+( \([\d-]+\))?`)
+
+// group joins findings with the same reason. If something expires, its name and its end must be the same, too: one site's certificate on
+// many hosts is one line.
 func group(all []Finding) (groups []*same) {
 	by := map[string]*same{}
 	for _, f := range all {
@@ -208,7 +214,7 @@ func group(all []Finding) (groups []*same) {
 		if len(f.Texts) > 0 {
 			reason = f.Texts[len(f.Texts)-1]
 		}
-		key := f.Alert.TitleOr(f.Test) + "\n" + reason + "\n" + expiry.FindString(f.text())
+		key := f.Alert.TitleOr(f.Test) + "\n" + reason + "\n" + strings.Join(whatExpires.FindAllString(f.text(), -1), " ")
 		if by[key] == nil {
 			by[key] = &same{}
 			groups = append(groups, by[key])

@@ -118,3 +118,20 @@ func TestWarningsThatDifferOnlyInNumbersShareALine(t *testing.T) {
 		t.Errorf("%d lines", len(lines))
 	}
 }
+
+func TestOnlyTheSameCertificateSharesALine(t *testing.T) {
+	t.Parallel()
+	due := func(output string) Finding {
+		return Finding{Finding: events.Finding{Output: output, Texts: []string{"certificate of expire in day"}}}
+	}
+	shop := due("certificate of shop expires in 9 days (2027-01-10); 200 in 12 ms")
+	for other, want := range map[string]int{
+		"certificate of shop expires in 9 days (2027-01-10); 200 in 15 ms": 1,
+		"certificate of blog expires in 9 days (2027-01-10); 200 in 12 ms": 2,
+		"certificate of shop expires in 9 days (2027-01-11); 200 in 12 ms": 2,
+	} {
+		if got := len(group([]Finding{shop, due(other)})); got != want {
+			t.Errorf("with %q: %d lines, want %d", other, got, want)
+		}
+	}
+}

@@ -36,6 +36,8 @@ type View struct {
 	// Latest returns the text of a warning among the latest results of each check, or an empty one if they have no warning. A check without
 	// results is missing. It is only called if the answer matters, because reading the results takes long.
 	Latest func() map[events.Check]string
+	// Failing likewise returns the latest output of each check whose outage is among the findings.
+	Failing func() map[events.Check]string
 }
 
 // calm reports whether the nodes no longer report a warning. Its finding ends only half an hour later.
@@ -167,7 +169,7 @@ func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
 	if d.Until.IsZero() || v.Now.Sub(written(d)).Abs() > tooLate {
 		return b, false
 	}
-	var all []Finding
+	var all, forgotten []Finding
 	suppressed, late := set(d.Suppressed), set(d.Late)
 	for _, f := range v.Findings {
 		id := f.ID()
@@ -175,13 +177,21 @@ func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
 			f.Noted = d.Until
 		}
 		isWanted := !f.Unwanted && !suppressed[id] && !f.isOutageNow()
-		if isWanted && (f.CoveredUntil.IsZero() || IsNew(f.Finding, d.From, d.Until)) {
+		isNew := IsNew(f.Finding, d.From, d.Until)
+		switch {
+		case !isWanted:
+		case f.Kind == kindAcknowledged:
+			if isNew {
+				forgotten = append(forgotten, f)
+			}
+		case isNew, f.CoveredUntil.IsZero():
 			all = append(all, v.withText(f))
 		}
 	}
 	b = events.Bulletin{Key: fmt.Sprint(joinedPrefix, d.Until.UnixMilli()), Kind: v.kind(), Time: written(d)}
 	b.Title, b.Text = Write(all, d.From, d.Until, v.Zone, v.Mode == events.WarningsNow)
 	b.Title, b.Text = withShort(b.Title, b.Text, v.shortIn(d.From, d.Until), v.Zone)
+	b.Title, b.Text = v.withForgotten(b.Title, b.Text, forgotten)
 	return b, b.Title != ""
 }
 

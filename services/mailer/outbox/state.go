@@ -140,6 +140,9 @@ func (s *State) Down(c events.Check) bool { return s.book.Down(c) }
 // DownSince returns when that outage began; zero if there is none, or if that isn't known.
 func (s *State) DownSince(c events.Check) time.Time { return s.book.DownSince(c) }
 
+// Acknowledgements returns the acknowledgement of each open outage that has one, in any order.
+func (s *State) Acknowledgements() []events.Remark { return s.book.Acknowledgements() }
+
 // CaughtUp reports whether the logs were read since the start, and since messages were last missed.
 func (s *State) CaughtUp() bool { return s.read }
 

@@ -45,6 +45,14 @@ func TakesWarnings(r events.Recipient) bool {
 	return mode == events.WarningsNow || mode != events.WarningsOff && !ManagesIncidents(r.Address)
 }
 
+// ReadsWarnings reports whether a recipient gets warnings as a text, and not as incidents.
+func ReadsWarnings(r events.Recipient) bool { return TakesWarnings(r) && !ManagesIncidents(r.Address) }
+
+// TakesDigest reports whether a recipient gets the daily digest.
+func TakesDigest(r events.Recipient) bool {
+	return ReadsWarnings(r) && WarningMode(r) != events.WarningsNow
+}
+
 // GetsWarningsOf reports whether the warnings of a check are for a recipient, if that takes any.
 func GetsWarningsOf(c events.Catalog, r events.Recipient, check events.Check) bool {
 	if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
@@ -53,19 +61,33 @@ func GetsWarningsOf(c events.Catalog, r events.Recipient, check events.Check) bo
 	return IsNotified(c, check, r.Address)
 }
 
-// LeftToOperators reports whether no recipient of an alert takes its warning. The sender thinks that somebody gets it.
-func LeftToOperators(c events.Catalog, alert events.Check) bool {
-	if def, _ := c.Definition(alert); def.NoRecipients {
-		return false
-	}
-	return !slices.ContainsFunc(c.Recipients, func(r events.Recipient) bool { return TakesWarnings(r) && GetsWarningsOf(c, r, alert) })
+// LeftToOperators reports whether somebody should get the warnings of a check or an alert, but none of its recipients takes them.
+// takes is TakesWarnings, or a narrower rule for what only some recipients get.
+func LeftToOperators(c events.Catalog, check events.Check, takes func(events.Recipient) bool) bool {
+	isTaken := slices.ContainsFunc(c.Recipients, func(r events.Recipient) bool { return takes(r) && GetsWarningsOf(c, r, check) })
+	return !isTaken && !wantsNoWarnings(c, check)
 }
 
-// Warned returns who gets an alert that is a warning at a moment. Whose hours are over gets nothing.
-func Warned(c events.Catalog, alert events.Check, at time.Time) (all []events.Recipient) {
-	left := LeftToOperators(c, alert)
+// wantsNoWarnings reports whether the files say that nobody is wanted. For an alert "warnings: off" isn't enough: its sender thinks that
+// somebody gets it.
+func wantsNoWarnings(c events.Catalog, check events.Check) bool {
+	def, known := c.Definition(check)
+	if _, isAlert := c.Alerts[check]; isAlert {
+		return def.NoRecipients
+	}
+	return !known || def.NoRecipients || AllRefuseWarnings(Recipients(c, check))
+}
+
+// AllRefuseWarnings reports whether there are recipients, and the file of each says "warnings: off".
+func AllRefuseWarnings(all []events.Recipient) bool {
+	return len(all) > 0 && !slices.ContainsFunc(all, func(r events.Recipient) bool { return r.Warnings != events.WarningsOff })
+}
+
+// Warned returns who gets the warning of a check or an alert at a moment. Whose hours are over gets nothing.
+func Warned(c events.Catalog, check events.Check, at time.Time) (all []events.Recipient) {
+	left := LeftToOperators(c, check, TakesWarnings)
 	for _, r := range c.Recipients {
-		isFor := left && r.Operator || GetsWarningsOf(c, r, alert)
+		isFor := left && r.Operator || GetsWarningsOf(c, r, check)
 		if _, hasHours := oncall.Due(r, at); isFor && hasHours && TakesWarnings(r) {
 			all = append(all, r)
 		}
@@ -98,13 +120,13 @@ func WarnedWhen(r events.Recipient, at time.Time, clock func(time.Time) string) 
 	return "at once"
 }
 
-// WarningDetour says in words why an alert's warning goes to others than its recipients, or to nobody. It is empty if they get it.
-func WarningDetour(c events.Catalog, alert events.Check, at time.Time) string {
-	if def, _ := c.Definition(alert); def.NoRecipients {
+// WarningDetour says in words why a warning goes to others than its recipients, or to nobody. It is empty if they get it, or want none.
+func WarningDetour(c events.Catalog, check events.Check, at time.Time) string {
+	if wantsNoWarnings(c, check) {
 		return ""
 	}
-	named := Names(Recipients(c, alert))
-	isTaken, isLeft := len(Warned(c, alert, at)) > 0, LeftToOperators(c, alert)
+	named := Names(Recipients(c, check))
+	isTaken, isLeft := len(Warned(c, check, at)) > 0, LeftToOperators(c, check, TakesWarnings)
 	switch {
 	case isTaken && !isLeft:
 		return ""
