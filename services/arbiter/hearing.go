@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
 )
 
@@ -28,6 +29,7 @@ const (
 type hearing struct {
 	log      zerolog.Logger
 	now      func() time.Time // on which the nodes agree
+	key      key.Source
 	problems Problems
 	gauge    prometheus.Gauge
 	majority chan bool
@@ -44,8 +46,9 @@ type hearing struct {
 func newHearing(o Options) *hearing {
 	return &hearing{
 		log: o.Log, now: o.Clock.Now, problems: o.Problems, majority: make(chan bool, 1), witness: unheard.New(), store: store.NewHeardOutages(o.Bus),
+		key: o.Key,
 		gauge: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
-			Name: "dmonitor_outages_unheard", Help: "Open outages that have reached nobody for five minutes, as this arbiter reads the logs.",
+			Name: "dmonitor_outages_unheard", Help: "Outages that have reached nobody for five minutes, as this arbiter reads the logs.",
 		}),
 	}
 }
@@ -58,7 +61,15 @@ func (h *hearing) tell(do func(w *unheard.Witness, now time.Time)) {
 }
 
 func (h *hearing) configure(c events.Catalog) {
-	h.tell(func(w *unheard.Witness, _ time.Time) { w.Configure(c) })
+	calls := acknowledgeableCalls(c, h.key)
+	h.tell(func(w *unheard.Witness, _ time.Time) {
+		w.Configure(c)
+		w.Acknowledgeable(calls)
+	})
+}
+
+func (h *hearing) troubled(t *events.Trouble) {
+	h.tell(func(w *unheard.Witness, _ time.Time) { w.Troubled(t) })
 }
 
 func (h *hearing) committed(c bus.Committed) {

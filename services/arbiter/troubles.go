@@ -61,6 +61,9 @@ func committedTrouble(c bus.CommittedTrouble) trouble.Input {
 
 // applyTrouble gives an input to the state machine for problems of dmonitor itself, and carries out its decisions.
 func (a *Arbiter) applyTrouble(ctx context.Context, in trouble.Input) {
+	if c, isEvent := in.(trouble.Committed); isEvent {
+		a.hearing.troubled(c.Trouble)
+	}
 	trouble.Correct(a.troubles, a.correction())
 	for _, d := range trouble.Apply(a.troubles, in, a.now) {
 		switch d.Kind {

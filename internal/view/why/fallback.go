@@ -108,6 +108,9 @@ func (m *incident) rounds() (parts []string) {
 	if next := m.nextRound(); next != "" {
 		parts = append(parts, next)
 	}
+	if copies := m.onlyCopies(); copies != "" {
+		parts = append(parts, copies)
+	}
 	return parts
 }
 

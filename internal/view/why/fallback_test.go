@@ -82,3 +82,26 @@ func TestFallbacksAndRounds(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiesDoNotMakeUpForCalls(t *testing.T) {
+	t.Parallel()
+	withKey := func(more ...events.Delivery) why.Evidence {
+		e := missedBy(1)
+		e.Catalog.Recipients = append([]events.Recipient{{Address: "call/ann", Hosts: []string{"off"}, Sealed: "x"}}, e.Catalog.Recipients...)
+		e.Deliveries = append(e.Deliveries, more...)
+		return e
+	}
+	for name, c := range map[string]struct {
+		e    why.Evidence
+		want bool
+	}{
+		"all calls are missed":    {withKey(), true},
+		"there is no cluster key": {missedBy(1), false},
+		"it is acknowledged":      {acknowledged(withKey(), 120), false},
+		"an incident manager":     {withKey(delivery(events.Sent, "pagerduty/ops", "", 9)), false},
+	} {
+		if got := why.Explain(c.e).Gates[7].Why; strings.Contains(got, "UNHEARD") != c.want {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}

@@ -30,24 +30,35 @@ func (w *Witness) coversAt(now time.Time) *covers {
 	return &covers{Witness: w, now: now, all: all, active: slices.DeleteFunc(slices.Clone(all), inactive)}
 }
 
-// suppress reports whether nobody is to be notified of an outage now.
-func (v *covers) suppress(c *outageCase, s *story) bool {
+// isPlanned reports whether a silence or maintenance covers an outage.
+func (v *covers) isPlanned(c *outageCase) bool {
 	if slices.ContainsFunc(v.active, func(silence events.Silence) bool { return c.catalog.Silenced(&silence, c.Check, v.now) }) {
 		return true
 	}
-	if _, _, planned := v.catalog.Maintenance(c.Host, v.now); planned {
-		return true
+	_, _, planned := v.catalog.Maintenance(c.Host, v.now)
+	return planned
+}
+
+// waits reports whether a mailer has suppressed an outage for a cause such as `for`, whose end hasn't come.
+func (v *covers) waits(c *outageCase, s *story) bool {
+	r := s.suppression
+	if r == nil || isChecked(r.Cause) || r.Cause == events.ByFlapping {
+		return false
 	}
-	if r := s.suppression; r != nil && !isChecked(r.Cause) && v.now.Before(c.endOf(r)) {
-		if r.Cause != events.ByFlapping || v.knowsOfFlapping(c, v.now) {
-			return true
-		}
-	}
+	return v.now.Before(c.endOf(r))
+}
+
+// isBehindParents reports whether parents cover an outage.
+func (v *covers) isBehindParents(c *outageCase, s *story) bool {
 	parents, behind := v.parentsOf(c)
 	if !behind || parents.back.IsZero() {
 		return behind
 	}
-	return c.waitedFor(parents, s) && v.now.Before(parents.runFrom.Add(c.nextRun(parents.runFrom)))
+	wait := cover.WaitAfterRecovery(&c.catalog, c.Check)
+	if c.alert == nil {
+		wait = max(wait, c.nextRun(parents.runFrom))
+	}
+	return c.waitedFor(parents, s) && v.now.Before(parents.runFrom.Add(wait))
 }
 
 // endOf returns when a suppression ends by itself. Whatever a mailer has stored, no outage waits longer than the `for` in its file.
@@ -73,7 +84,7 @@ func (c *outageCase) waitedFor(parents parentsOutage, s *story) bool {
 	if s.hasFailure() {
 		return false
 	}
-	if s.suppression != nil && s.suppression.Cause == events.ByParent {
+	if s.isSuppressedBy(events.ByParent) {
 		return true
 	}
 	failedTogether := c.opened.Before(parents.back) && !parents.down.After(c.opened.Add(parentsLag))
@@ -102,7 +113,7 @@ func (v *covers) parentsOf(c *outageCase) (p parentsOutage, behind bool) {
 	}
 	p.runFrom = moment.Earlier(p.back, c.excusedUntil())
 	wasUpWithoutThem := p.back.IsZero() && c.opened.After(p.down.Add(c.nextRun(p.down)+parentsLag))
-	return p, !wasUpWithoutThem
+	return p, !wasUpWithoutThem && !v.hostHasAnswered(c, p)
 }
 
 // nextRun returns how long it takes from a moment until the check has surely run once more.
@@ -122,26 +133,27 @@ func (w *Witness) checksOfHost(host string) []events.Check {
 }
 
 // start returns from when on the delays of an outage's recipients count: from its beginning, from the end of what suppressed its first
-// notification, or from the end of a "Remind me".
+// notification, or from the end of a "Remind me". The earlier outages of a series bring that forward.
 func (v *covers) start(c *outageCase, s *story) time.Time {
 	start := c.opened
-	if s.suppression != nil {
+	if s.suppression != nil && !s.isSuppressedBy(events.ByFlapping) {
 		start = moment.Later(start, v.freeSince(c, s.suppression))
 	}
+	start = start.Add(-c.headStart)
 	lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), reach.Undoing(c.id, s.answers))
 	return moment.Later(start, reach.Resumed(c.catalog, v.all, v.catalog.Hosts[c.Host].Windows, c.Check, lapsed))
 }
 
 // freeSince returns the last moment at which something has stopped suppressing an outage.
 func (v *covers) freeSince(c *outageCase, suppression *events.Remark) (since time.Time) {
-	ends := []time.Time{c.endOf(suppression)}
+	ends := []time.Time{c.endOf(suppression), c.hostAnswered}
 	for i := range v.all {
 		if s := &v.all[i]; c.catalog.Silenced(s, c.Check, s.From) {
 			ends = append(ends, s.Until)
 		}
 	}
 	if parents, behind := v.parentsOf(c); behind && suppression.Cause == events.ByParent {
-		ends = append(ends, parents.runFrom)
+		ends = append(ends, parents.runFrom.Add(cover.WaitAfterRecovery(&c.catalog, c.Check)))
 	}
 	for _, end := range ends {
 		if !end.After(v.now) {

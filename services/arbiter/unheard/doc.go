@@ -12,6 +12,9 @@
 //     the outage is acknowledged or suppressed, and the outage isn't unheard meanwhile. Flapping suppresses it only if somebody has
 //     heard of that, and `for` no longer than its file says. Parents that keep failing unheard don't keep suppressing it.
 //
+// It is also unheard Patience after its first round of calls was in vain, whatever else was accepted (calls.go). If a check keeps failing,
+// its outages share their clocks, and it stays unheard in the pauses (series.go).
+//
 // An opened event has the oldest format among the nodes at that moment. So the event itself says whether the outage began after the last node's
 // upgrade, and no clock has to say when that was (reach.InNet).
 //

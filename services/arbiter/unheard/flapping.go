@@ -38,12 +38,18 @@ func (w *Witness) endFlapping(r *events.Remark) {
 	}
 }
 
-// knowsOfFlapping reports whether somebody has heard that a check is flapping.
-func (w *Witness) knowsOfFlapping(c *outageCase, now time.Time) bool {
-	news := w.flapping[c.Check]
+// latestFlapNews returns what became of the notifications that a check is flapping now.
+func (w *Witness) latestFlapNews(check events.Check) *story {
+	news := w.flapping[check]
 	if news == nil {
-		return false
+		return &story{}
 	}
 	maps.DeleteFunc(news.verdicts, func(_ string, v verdict) bool { return v.at.Before(news.ended) })
-	return !c.heardAt(&news.story, now).IsZero()
+	return &news.story
+}
+
+// isKnownFlapping reports whether flapping suppresses an outage, and somebody has heard that the check is flapping.
+func (w *Witness) isKnownFlapping(c *outageCase, s *story, now time.Time) bool {
+	flaps := s.isSuppressedBy(events.ByFlapping) && now.Before(s.suppression.Until)
+	return flaps && !c.heardAt(w.latestFlapNews(c.Check), now).IsZero()
 }

@@ -38,7 +38,7 @@ func TestAParentThatBlipsHidesNoOutage(t *testing.T) {
 		by    time.Duration // zero: it is never unheard
 	}{
 		"nobody hears of the parent": {0, func(*world) {}, 13 * minute},
-		"and Ann has a delay":        {7 * minute, func(*world) {}, 15 * minute},
+		"and Ann has a delay":        {7 * minute, func(*world) {}, 17 * minute},
 		"the parent is silenced": {0, func(w *world) {
 			w.Remarked(&events.Remark{Check: gw, Outage: w.events[gw].Outage, Kind: events.Suppressed, Event: events.Opened, Cause: events.BySilence, Time: w.now}, w.now)
 		}, 40 * minute},

@@ -26,7 +26,7 @@ type Outage struct {
 	ID      string
 	Problem events.Problem
 
-	opened time.Time
+	opened time.Time // of the first outage in its series
 }
 
 // Watches reports whether an outage is open that may be unheard. Otherwise nobody needs to read deliveries and remarks.
@@ -60,7 +60,8 @@ type outageCase struct {
 
 // caseOf returns the case of an outage, and whether it may be unheard.
 func (w *Witness) caseOf(o *outage) (c outageCase, watched bool) {
-	if !o.isOpen() || !o.inNet || w.recorded[o.id] {
+	lasts := o.isOpen() || o.unheard && o.repeated // After its first outage, nothing says that a check will fail again.
+	if !lasts || !o.inNet || w.recorded[o.id] {
 		return c, false
 	}
 	c = outageCase{outage: o, catalog: w.catalog}
@@ -88,24 +89,26 @@ func (w *Witness) Judge(now time.Time) (j Judgement) {
 	covers := w.coversAt(now)
 	open := map[string]bool{}
 	for _, o := range w.last {
-		if !o.isOpen() {
+		if !o.goesOn(now) {
+			o.resetClocks()
+			o.alert = nil
 			continue
 		}
-		open[o.id] = true
 		s := w.story(o.id)
 		s.latest = now
+		open[o.id] = o.isOpen()
 		c, watched := w.caseOf(o)
 		if !watched {
-			o.waited, o.unheard = 0, false
+			if o.isOpen() {
+				o.resetClocks()
+			}
 			continue
 		}
-		heardAt := c.heardAt(s, now)
-		runs := c.runClock(s, covers, passed, now) // Also while it is heard: the service may yet report that the message has failed.
-		o.unheard = heardAt.IsZero() && runs && o.waited >= Patience
+		o.unheard = covers.isUnheard(&c, s, passed)
 		switch {
 		case o.unheard:
-			j.Unheard = append(j.Unheard, Outage{Check: o.Check, ID: o.id, Problem: c.problem(s, now), opened: o.opened})
-		case !heardAt.IsZero() && now.Sub(heardAt) >= finalAfter:
+			j.Unheard = append(j.Unheard, Outage{Check: o.Check, ID: o.id, Problem: c.problem(w.reason(&c, s, now)), opened: o.began})
+		case o.isOpen() && w.isHeardForGood(&c, s, now):
 			j.Record = append(j.Record, o.id)
 		}
 	}
@@ -116,6 +119,51 @@ func (w *Witness) Judge(now time.Time) (j Judgement) {
 	slices.SortFunc(j.Unheard, func(a, b Outage) int { return cmp.Or(a.opened.Compare(b.opened), a.Check.Compare(b.Check)) })
 	w.forget(now)
 	return j
+}
+
+// isUnheard lets an outage's clocks run, and judges it. They also run while it is heard: a service may yet report that a message has failed.
+func (v *covers) isUnheard(c *outageCase, s *story, passed time.Duration) bool {
+	alone := v.heedEarlierAnswer(c.outage)
+	waitedBefore := v.waitedBefore(c, v.now)
+	c.knownFlapping = v.isKnownFlapping(c, s, v.now)
+	var results results
+	if len(v.calls) > 0 {
+		results = v.resultsOf(c, s)
+	}
+	mayBeUnheard := c.unheard && c.repeated // In a pause, it stays so.
+	switch {
+	case s.isAcknowledged(c.id, v.now):
+		c.calls = callRound{}
+		c.stopClocks(s)
+		return false
+	case !c.isOpen():
+		mayBeUnheard = mayBeUnheard && !v.isPlanned(c)
+	case v.isPlanned(c), alone && c.knownFlapping:
+		c.stopClocks(s)
+		return false
+	case v.waits(c, s):
+		c.stopClocks(s)
+	case v.isBehindParents(c, s):
+		c.stopClocks(s)
+		return false
+	default:
+		start := v.start(c, s)
+		c.runClocks(s, start, passed, v.now)
+		if len(v.calls) > 0 {
+			v.followCalls(c, &results, start)
+		}
+		mayBeUnheard = c.running || c.sleptThrough()
+	}
+	heard := c.knownFlapping || !c.heardAt(s, v.now).IsZero()
+	reachedNobody := !heard && waitedBefore+c.waited >= Patience
+	wokeNobody := c.sleptThrough() && !results.inHands
+	return mayBeUnheard && (reachedNobody || wokeNobody)
+}
+
+// isHeardForGood reports whether nothing can make an outage unheard any more.
+func (w *Witness) isHeardForGood(c *outageCase, s *story, now time.Time) bool {
+	at := c.heardAt(s, now)
+	return !at.IsZero() && now.Sub(at) >= finalAfter && !w.callsMayDecide(c, s, now)
 }
 
 // heardAt returns when the first message that counts was accepted; zero: none was.
@@ -147,27 +195,40 @@ func (c *outageCase) counts(address string, now time.Time) bool {
 
 func isPerson(address string) bool { return !reach.IsMachine(address) }
 
-// runClock adds the time that has passed to the outage's clock, and reports whether that clock runs.
-func (c *outageCase) runClock(s *story, covers *covers, passed time.Duration, now time.Time) bool {
-	if s.isAcknowledged(c.id, now) || covers.suppress(c, s) {
-		// A mailer looks at the parents for some seconds before it suppresses the first notification. So nobody was due after all.
-		c.wasDue = c.wasDue && s.suppression == nil
+// stopClocks notes that an outage is suppressed or acknowledged.
+func (c *outageCase) stopClocks(s *story) {
+	// A mailer looks at the parents for some seconds before it suppresses the first notification. So nobody was due after all.
+	c.wasDue = c.wasDue && s.suppression == nil
+	c.withheld = s.suppression != nil && !s.isSuppressedBy(events.ByFlapping)
+	c.running = false
+	c.counting = false
+}
+
+// runClocks adds the time that has passed to the outage's clocks. One that stood still has started at some moment since the last judgement.
+func (c *outageCase) runClocks(s *story, start time.Time, passed time.Duration, now time.Time) {
+	if c.counting {
+		c.down += passed
+	}
+	c.counting = true
+	c.withheld = false
+	if c.knownFlapping {
+		c.wasDue = false
 		c.running = false
-		return false
+		return
 	}
 	if !c.wasDue {
-		due, later := c.whoIsDue(covers.start(c, s), now)
+		due, later := c.whoIsDue(start, now)
 		c.wasDue = len(due) > 0 || s.hasFailure()
 		if !c.wasDue && !later.IsZero() { // It waits on purpose, perhaps since an edit.
-			c.waited, c.running = 0, false
-			return false
+			c.waited = 0
+			c.running = false
+			return
 		}
 	}
-	if c.running { // Otherwise it has started at some moment since the last judgement.
+	if c.running {
 		c.waited += passed
 	}
 	c.running = true
-	return true
 }
 
 // whoIsDue returns the addresses that are due and count, and when others may be; zero: never.

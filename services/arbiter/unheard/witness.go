@@ -17,10 +17,15 @@ type Witness struct {
 	catalog  events.Catalog
 	notifies bool                      // anybody of anything
 	checksOf map[string][]events.Check // by host; nil until a parent is looked up
+	calls    []string                  // that people can acknowledge
+
+	blind      []events.BlindCheck
+	blindUntil time.Time // zero: they still are
 
 	last     map[events.Check]*outage // the latest one of each check
 	stories  map[string]*story        // by the id of the outage
 	flapping map[events.Check]*flapNews
+	answers  map[events.Check][]events.Remark // acknowledgements and their undoing, also of outages that are over
 	silences map[string]events.Silence
 	recorded map[string]bool // the outages that are stored as heard
 
@@ -35,6 +40,7 @@ type outage struct {
 	id             string
 	seq            uint64 // of the event
 	opened, closed time.Time
+	removed        bool
 	inNet          bool
 	alert          *events.Reported // nil: nodes run the check
 
@@ -43,8 +49,17 @@ type outage struct {
 	wasDue  bool          // somebody was, while nothing suppressed it
 	waited  time.Duration // its clock
 	running bool          // that clock ran at the last judgement
-	unheard bool          // that was the last judgement
+
+	series
+	down          time.Duration // how long nothing but flapping has suppressed it
+	counting      bool          // that was so at the last judgement
+	withheld      bool          // its first notification was suppressed then, and not by flapping
+	knownFlapping bool          // flapping suppressed it then, and somebody had heard of that
+	hostAnswered  time.Time     // although its parents were down
 }
+
+// downTime returns how long the outage and those before it have counted.
+func (o *outage) downTime() time.Duration { return o.headStart + o.down }
 
 func (o *outage) isOpen() bool { return o.closed.IsZero() }
 
@@ -56,10 +71,15 @@ type story struct {
 	suppression *events.Remark     // the last one
 }
 
+func (s *story) isSuppressedBy(cause events.Cause) bool {
+	return s.suppression != nil && s.suppression.Cause == cause
+}
+
 // verdict is the last delivery of a notice.
 type verdict struct {
 	to       string
 	accepted bool
+	unproven bool   // the call was answered, perhaps by a mailbox, and its outage ended before anybody could acknowledge it
 	counted  bool   // it has proved that the outage is heard; an edit of the recipients doesn't undo that
 	failure  string // why it wasn't accepted
 	inVain   bool   // the call was missed, or the SMS not delivered; a mailer that didn't know may store an acceptance afterwards
@@ -70,7 +90,7 @@ type verdict struct {
 func New() *Witness {
 	return &Witness{
 		last: map[events.Check]*outage{}, stories: map[string]*story{}, silences: map[string]events.Silence{}, recorded: map[string]bool{},
-		flapping: map[events.Check]*flapNews{},
+		flapping: map[events.Check]*flapNews{}, answers: map[events.Check][]events.Remark{},
 	}
 }
 
@@ -83,18 +103,35 @@ func (w *Witness) Configure(c events.Catalog) {
 
 // Committed takes the last event of a check.
 func (w *Witness) Committed(e *events.Outage, seq uint64) {
-	known := w.last[e.Check]
-	if known != nil && known.id == e.Outage && e.Event == events.Opened {
-		known.seq = max(known.seq, seq)
-		return // Its clock goes on.
+	o := w.last[e.Check]
+	if o == nil || o.id != e.Outage { // Otherwise its clocks go on.
+		o = newOutage(e, o)
+		w.last[e.Check] = o
 	}
-	o := &outage{Check: e.Check, id: e.Outage, seq: seq, opened: e.Opened, inNet: reach.InNet(e)}
+	o.seq = max(o.seq, seq)
 	if e.Event.Ends() {
+		o.seq = seq
 		o.closed = e.Time
-	} else if a := e.Alert; a != nil {
+		o.removed = e.Event == events.Removed
+	}
+}
+
+// newOutage returns the outage of an event. before is the check's previous outage, or nil.
+func newOutage(e *events.Outage, before *outage) *outage {
+	o := &outage{Check: e.Check, id: e.Outage, opened: e.Opened, inNet: reach.InNet(e), series: series{began: e.Opened}}
+	if a := e.Alert; a != nil && !e.Event.Ends() {
 		o.alert = &events.Reported{Alert: a.Brief(), By: e.ReportedBy}
 	}
-	w.last[e.Check] = o
+	switch {
+	case before == nil, !before.goesOn(e.Opened):
+	case e.Event.Ends(): // The witness has missed its beginning.
+		o.inNet = before.inNet
+		o.alert = before.alert
+		o.follow(before)
+	case e.Format >= seriesFormat:
+		o.follow(before)
+	}
+	return o
 }
 
 // Logged is an event, and its place in the log.
@@ -133,6 +170,7 @@ func (w *Witness) Delivered(d *events.Delivery, now time.Time) {
 		return
 	}
 	v := verdict{to: d.Recipient, accepted: delivery.Heard(d), inVain: delivery.TakesBack(d), at: d.Time}
+	v.unproven = delivery.CodeOf(d) == delivery.CodeUnproven
 	if d.Outcome != events.Sent {
 		v.failure = cmp.Or(events.Cut(d.Answer, longestFailure), "no reason is known")
 	}
@@ -157,6 +195,8 @@ func (w *Witness) Remarked(r *events.Remark, now time.Time) {
 		w.flapNewsOf(r.Check)
 	case events.Steady, events.Reminded:
 		w.endFlapping(r)
+	case events.Acknowledged, events.Unacknowledged:
+		w.noteAnswer(r, now)
 	}
 	s := w.storyFor(r.Check, r.Outage, r.Time, now)
 	switch {
@@ -212,13 +252,14 @@ func (w *Witness) Majority(there bool, now time.Time) (lost bool) {
 	}
 	w.settled, w.judged = time.Time{}, time.Time{}
 	for _, o := range w.last {
-		o.waited, o.unheard = 0, false
+		o.resetClocks()
 	}
 	return true
 }
 
 // forget drops what no open outage needs.
 func (w *Witness) forget(now time.Time) {
+	w.forgetAnswers(now)
 	maps.DeleteFunc(w.stories, func(_ string, s *story) bool { return now.Sub(s.latest).Abs() > strayFor })
 	maps.DeleteFunc(w.flapping, func(check events.Check, _ *flapNews) bool { return len(w.last) > 0 && w.last[check] == nil })
 	maps.DeleteFunc(w.silences, func(_ string, s events.Silence) bool { return now.Sub(s.Until) > silencesFor })

@@ -33,7 +33,7 @@ func (j *Judgement) Problems() map[string]events.Problem {
 			o.Problem.Text += rest
 			o.Problem.Cause += rest
 		}
-		all[fmt.Sprintf("%s %d %s", events.ProblemUnheard, o.opened.Unix(), o.ID)] = o.Problem
+		all[fmt.Sprintf("%s %d %s", events.ProblemUnheard, o.opened.Unix(), o.Check)] = o.Problem
 	}
 	return all
 }
@@ -51,7 +51,7 @@ func others(all []Outage) string {
 }
 
 // problem says that an outage is unheard, why, and what to do.
-func (c *outageCase) problem(s *story, now time.Time) events.Problem {
+func (c *outageCase) problem(reason string) events.Problem {
 	name := c.Check.String()
 	if c.alert != nil {
 		name = fmt.Sprintf("%s (%s)", name, events.Excerpt(c.alert.Title))
@@ -62,20 +62,28 @@ func (c *outageCase) problem(s *story, now time.Time) events.Problem {
 	} else {
 		remedy += "to see what was tried: dmonitor why " + c.Check.String()
 	}
-	reason := c.reason(s, now)
+	state := "is down"
+	if c.repeated {
+		state = "is down again and again"
+	}
 	return problem.New(problem.OutageUnheard, events.Problem{
 		Subject: c.Check.String(), Cause: reason,
 		Urgent: true, Remedy: remedy,
-		Text: fmt.Sprintf("nobody has heard that %s is down: %s", name, reason),
+		Text: fmt.Sprintf("nobody has heard that %s %s: %s", name, state, reason),
 	})
 }
 
 // reason says what became of the notifications.
-func (c *outageCase) reason(s *story, now time.Time) string {
+func (w *Witness) reason(c *outageCase, s *story, now time.Time) string {
 	if len(c.recipients) == 0 {
 		return "it has no recipients, and there is no operator"
 	}
-	failed, machines := s.byAddress()
+	verdicts := w.verdictsOf(c, s)
+	hasCopy := slices.ContainsFunc(verdicts, func(v verdict) bool { return v.accepted && isPerson(v.to) })
+	if hasCopy && c.sleptThrough() {
+		return "every call was missed or has failed (" + few(c.calls.inVain, mostNamed) + "), and nobody has acknowledged another message"
+	}
+	failed, machines := byAddress(verdicts)
 	text := c.nothingAccepted(now)
 	if r := s.suppression; r != nil && r.Cause == events.ByFlapping && now.Before(r.Until) {
 		text = "it is flapping, and the notification about that has reached nobody"
@@ -90,8 +98,8 @@ func (c *outageCase) reason(s *story, now time.Time) string {
 }
 
 // byAddress returns the last failure of each address that has one, and the machines that have accepted a message. Both are sorted by address.
-func (s *story) byAddress() (failed []verdict, machines []string) {
-	for _, v := range s.verdicts {
+func byAddress(verdicts []verdict) (failed []verdict, machines []string) {
+	for _, v := range verdicts {
 		switch {
 		case v.accepted && reach.IsMachine(v.to):
 			machines = append(machines, v.to)
