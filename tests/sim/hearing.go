@@ -63,7 +63,9 @@ type Hearing struct {
 	unwitnessed     bool                // the nodes have no witness, as before the safety net
 	wantsOnlyAlarms bool                // the judge doesn't mind that a channel which works gets nothing
 	witnesses       []*witness          // by node
+	acknowledgeable []string            // the calls that people can acknowledge
 	watched         map[string]*watched
+	judge           func()
 }
 
 // witness is a node's second opinion, with a shell that decides nothing.
@@ -75,8 +77,8 @@ type witness struct {
 	unheard                       []unheard.Outage
 }
 
-// NewHearing prepares a story.
-func NewHearing(seed uint64) *Hearing {
+// emptyHearing returns three nodes, to which nothing happens yet.
+func emptyHearing(seed uint64) *Hearing {
 	w := &World{
 		rng: rand.New(rand.NewPCG(seed, 0x756e6865617264)), now: start, end: start.Add(hearingLasts), format: events.Format,
 		agree: 2, Stats: Stats{}, excuses: map[limit]int{}, substitutes: map[string]bool{},
@@ -89,7 +91,14 @@ func NewHearing(seed uint64) *Hearing {
 	}
 	w.bus.open(w)
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
-	h := &Hearing{World: w, undelivered: map[string]bool{}, witnesses: make([]*witness, len(w.nodes)), watched: map[string]*watched{}}
+	return &Hearing{World: w, undelivered: map[string]bool{}, witnesses: make([]*witness, len(w.nodes)), watched: map[string]*watched{}}
+}
+
+// NewHearing prepares a story.
+func NewHearing(seed uint64) *Hearing {
+	h := emptyHearing(seed)
+	w := h.World
+	h.judge = h.verdict
 	h.planChecks()
 	h.planRecipients()
 	h.planChannels()
@@ -255,9 +264,11 @@ func (h *Hearing) describeFiles() {
 	for _, a := range h.files.Absences {
 		h.logf("FILES: %s is away until %.0f", a.Person, second(a.Until))
 	}
-	for i, c := range h.hosts {
-		f := h.files.Hosts[i]
-		h.logf("FILES: %s, behind %v, nobody is wanted: %v, maintenance: %v", c.name, f.Parents, c.def.NoRecipients, len(f.Windows) > 0)
+	for _, f := range h.files.Hosts {
+		h.logf("FILES: %s, behind %v, maintenance: %v", f.Host, f.Parents, len(f.Windows) > 0)
+	}
+	for _, c := range h.hosts {
+		h.logf("FILES: %s, nobody is wanted: %v", c.name, c.def.NoRecipients)
 	}
 }
 
@@ -272,7 +283,7 @@ func (h *Hearing) Run() []string {
 				h.secondOpinion(n)
 			}
 		}
-		h.verdict()
+		h.judge()
 		h.after(judgeEvery, look)
 	}
 	h.after(judgeEvery, look)
@@ -303,6 +314,7 @@ func (h *Hearing) reportUndelivered(from int) int {
 func (h *Hearing) secondOpinion(n *node) {
 	if x := h.witnesses[n.number]; x == nil || x.life != n.life {
 		h.witnesses[n.number] = &witness{Witness: unheard.New(), life: n.life}
+		h.witnesses[n.number].Acknowledgeable(h.acknowledgeable)
 	}
 	x, now := h.witnesses[n.number], n.clock()
 	majority := h.log.serves(n)

@@ -103,10 +103,13 @@ func (h *Hearing) countOnce(x *watched, what string) {
 }
 
 // alarms counts the nodes that work and say that an outage is UNHEARD.
-func (h *Hearing) alarms(o *events.Outage) (n int) {
+func (h *Hearing) alarms(o *events.Outage) int {
+	return h.alarmsOf(func(u unheard.Outage) bool { return u.ID == o.Outage })
+}
+
+func (h *Hearing) alarmsOf(fits func(unheard.Outage) bool) (n int) {
 	for i, x := range h.witnesses {
-		if x != nil && h.nodes[i].works() && x.life == h.nodes[i].life &&
-			slices.ContainsFunc(x.unheard, func(u unheard.Outage) bool { return u.ID == o.Outage }) {
+		if x != nil && h.nodes[i].works() && x.life == h.nodes[i].life && slices.ContainsFunc(x.unheard, fits) {
 			n++
 		}
 	}

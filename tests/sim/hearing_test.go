@@ -27,15 +27,20 @@ func TestHearingsThatFailedOnce(t *testing.T) {
 
 // Every outage reaches somebody, waits on purpose, or is UNHEARD. None that has reached somebody is.
 func TestNoOutageGoesUnheard(t *testing.T) {
-	if *hearingSeed != 0 {
-		h := NewHearing(*hearingSeed).Traced()
+	playHearings(t, "hearing", *hearingSeed, NewHearing, hearingMustHappen)
+}
+
+// playHearings plays stories of one kind, or only the one that its flag asks for.
+func playHearings(t *testing.T, flagName string, only uint64, prepare func(seed uint64) *Hearing, mustHappen []string) {
+	if only != 0 {
+		h := prepare(only).Traced()
 		failures := h.Run()
 		fmt.Print(h.Trace())
 		if len(failures) > 0 {
 			t.Error(failures)
 		}
 	}
-	if *hearingSeed != 0 || *seed != 0 {
+	if *hearingSeed != 0 || *serviceSeed != 0 || *seed != 0 {
 		return
 	}
 	all := make([]Stats, *seeds/hearingEvery)
@@ -44,9 +49,9 @@ func TestNoOutageGoesUnheard(t *testing.T) {
 	for i := range all {
 		playing.Go(func() error {
 			s := *first + uint64(i)
-			h := NewHearing(s)
+			h := prepare(s)
 			for _, f := range h.Run() {
-				t.Errorf("%s (go test ./tests/sim -run %s -hearing %d -v shows the story)", f, t.Name(), s)
+				t.Errorf("%s (go test ./tests/sim -run %s -%s %d -v shows the story)", f, t.Name(), flagName, s)
 			}
 			all[i] = h.Stats
 			return nil
@@ -55,12 +60,12 @@ func TestNoOutageGoesUnheard(t *testing.T) {
 	_ = playing.Wait() // None fails.
 	sum := Stats{}
 	for _, stats := range all {
-		for _, what := range hearingMustHappen {
+		for _, what := range mustHappen {
 			sum[what] += stats[what]
 		}
 	}
 	fmt.Fprintf(os.Stderr, "%d stories about the safety net: %v\n", len(all), sum)
-	for _, what := range hearingMustHappen {
+	for _, what := range mustHappen {
 		if sum[what] == 0 && *seeds >= 300 {
 			t.Errorf("this never happened: %s", what)
 		}

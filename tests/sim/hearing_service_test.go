@@ -1,0 +1,37 @@
+package sim
+
+import (
+	"flag"
+	"strings"
+	"testing"
+)
+
+var serviceSeed = flag.Uint64("service", 0, "play this story about a failing service alone, and print it")
+
+// A service that was down for 20 of 30 minutes has reached everybody who was due, and is UNHEARD unless somebody has answered a call. Only
+// an acknowledgement, a silence, or a parent that cuts it off excuses that. Restarts wake nobody before they add up to her delay.
+func TestNoServiceStaysQuiet(t *testing.T) {
+	playHearings(t, "service", *serviceSeed, func(seed uint64) *Hearing { return NewService(seed).Hearing }, []string{
+		"bad services", "services that were unheard in a pause", "services that were unheard despite a copy", "services that woke nobody",
+		stateFlapping, "silences",
+	})
+}
+
+// The stories are worth something only if they notice a safety net that lacks a rule.
+func TestQuietServicesAreNoticed(t *testing.T) {
+	for name, weaken := range map[string]func(*Service){
+		"each outage counts alone":   func(s *Service) { s.format = 6 },
+		"a copy makes up for a call": func(s *Service) { s.acknowledgeable = nil },
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(40) {
+				s := NewService(seed + 1)
+				weaken(s)
+				if failures := s.Run(); len(failures) > 0 && strings.Contains(failures[0], "only 0 nodes say UNHEARD") {
+					return
+				}
+			}
+			t.Error("no story notices that")
+		})
+	}
+}
