@@ -101,6 +101,7 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	a.Rules = list(slices.Concat(reach.Ruling(c, check), whomRules(def, isAlert, planned, start)))
 	a.dropSlowParents(c, def)
 	a.NoRecipients, a.Orphan = def.NoRecipients, reach.Orphan(c, check)
+	a.addRulesOfParents(c)
 	if !isAlert && !a.Orphan && reach.LeftToOperators(c, check, reach.TakesWarnings) {
 		a.Rules = append(a.Rules, reach.WarningDetour(c, check, at))
 	}
