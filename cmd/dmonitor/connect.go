@@ -159,7 +159,7 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 		return "the node has a cluster key, but there is none at " + path + ": set DMONITOR_CONFIG or DMONITOR_KEY_FILE, " +
 			"run the command on the node, or set DMONITOR_BUS_CREDS (dmonitor creds operator NAME; to read only outages: dmonitor creds reader NAME)"
 	case errors.Is(err, nats.ErrAuthorization) && o.Creds != "":
-		return "the credentials are revoked, or of an old cluster key: create new ones on a node (" + credsCommand(o.Kind) + ")"
+		return "the credentials are revoked, or of an old cluster key, or their file in people.d is gone: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):
 		return "the node refused the connection; its log has the reason"
 	case strings.Contains(err.Error(), "route port"), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.

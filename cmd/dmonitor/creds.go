@@ -80,6 +80,10 @@ func (f mintFlags) mint(a *app, kind events.CredentialKind, name, site string) e
 	if err != nil {
 		return err
 	}
+	personal, err := a.isPersonal(e, kind, name)
+	if err != nil {
+		return err
+	}
 	now, err := a.issueDate(e, kind, name)
 	if err != nil {
 		return err
@@ -91,6 +95,9 @@ func (f mintFlags) mint(a *app, kind events.CredentialKind, name, site string) e
 	file, c, err := ring.Mint(kind, name, now, expires)
 	if site != "" {
 		file, c, err = ring.MintAt(name, site, now, expires)
+	}
+	if personal {
+		file, c, err = ring.MintOn(key.BasisPerson, kind, name, now, expires)
 	}
 	if err != nil {
 		return err

@@ -23,18 +23,8 @@ type operatorFlag struct {
 // classic reports whether a name gets an operator's rights, instead of those in its file. Once anybody has a file, that needs the flag,
 // so a misspelt name gets nothing.
 func (f operatorFlag) classic(a *app, e proc.Env, name string) (bool, error) {
-	people, problems := confdir.People(os.DirFS(e.Config))
+	people, problems := a.peopleFor(e, name)
 	named := func(p events.Person) bool { return p.Name == name }
-	if !slices.ContainsFunc(people, named) {
-		people = append(people, a.peopleElsewhere(e)...)
-	}
-	// A token has only whole seconds. One for a new file must be later than the removal of an earlier file of that name.
-	if i := slices.IndexFunc(people, named); i >= 0 {
-		select {
-		case <-time.After(min(people[i].Edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second)):
-		case <-a.ctx.Done():
-		}
-	}
 	switch known := slices.ContainsFunc(people, named); {
 	case known && f.Operator:
 		fmt.Fprintf(a.stderr, "note: %s limits this operator, but only while the file exists, and only on nodes that know roles\n", confdir.PersonFile(name))
@@ -56,6 +46,42 @@ func (f operatorFlag) classic(a *app, e proc.Env, name string) (bool, error) {
 	}
 	setup.NoPerson.Report(a.stderr, a.environ)
 	return false, hintError{fmt.Errorf("%w: no node has the file %s", proc.ErrUsage, confdir.PersonFile(name)), hint}
+}
+
+// peopleFor returns the people among whom to look for a name, when something can be issued for it.
+func (a *app) peopleFor(e proc.Env, name string) ([]events.Person, confdir.Problems) {
+	people, problems := confdir.People(os.DirFS(e.Config))
+	named := func(p events.Person) bool { return p.Name == name }
+	if !slices.ContainsFunc(people, named) {
+		people = append(people, a.peopleElsewhere(e)...)
+	}
+	// A token has only whole seconds. One for a new file must be later than the removal of an earlier file of that name.
+	if i := slices.IndexFunc(people, named); i >= 0 {
+		select {
+		case <-time.After(min(people[i].Edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second)):
+		case <-a.ctx.Done():
+		}
+	}
+	return people, problems
+}
+
+// isPersonal reports whether new credentials are for a file in people.d, and says what that means.
+func (a *app) isPersonal(e proc.Env, kind events.CredentialKind, name string) (bool, error) {
+	if kind != events.CredentialOperator {
+		return false, nil
+	}
+	people, problems := a.peopleFor(e, name)
+	file := confdir.PersonFile(name)
+	person, hasFile := events.Logins{People: people}.Person(name)
+	switch {
+	case hasFile:
+		fmt.Fprintf(a.stderr, "note: %s (role %s) limits these credentials, and they end when it is removed\n", file, person.Role)
+	case problems.Cover(file):
+		return false, hintError{fmt.Errorf("%w: %w", proc.ErrUsage, problems.Err()), "repair the file; dmonitor validate checks it"}
+	case len(people) > 0:
+		fmt.Fprintf(a.stderr, "note: no node has the file %s, so these credentials have the role operator on all hosts\n", file)
+	}
+	return hasFile, nil
 }
 
 // peopleElsewhere returns the people that the cluster has. Without an answer it returns those that this node knew last: people need

@@ -3,6 +3,7 @@ package main
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -102,6 +103,9 @@ func (v credsView) rows(c key.Credential) [][]string {
 	}
 	if v.Site != "" {
 		rows = append(rows, []string{"site", v.Site})
+	}
+	if c.Basis == key.BasisPerson {
+		rows = append(rows, []string{"person", confdir.PersonFile(v.Name) + " limits them, and they end when it is removed"})
 	}
 	if r := v.Revoked; r != nil {
 		text := "REVOKED on " + moment(r.Before) + ", by " + r.File

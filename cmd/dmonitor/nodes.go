@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
+	"github.com/dmonitor/dmonitor/internal/base/rights"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -146,6 +147,8 @@ func (c forgetCmd) Run(a *app) error {
 		}
 	case errors.Is(err, bus.ErrThere): // it has come back
 		return there
+	case rights.IsDenied(err):
+		return err
 	case err != nil:
 		return hintError{err, "the history can't be written: are more than half of the nodes in nodes.txt up?"}
 	case done.Dropped == nil:

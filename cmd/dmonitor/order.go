@@ -6,6 +6,7 @@ import (
 	"os/user"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/rights"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -38,10 +39,30 @@ func operatorOf(env proc.Env) (string, error) {
 	return creds.Name, nil
 }
 
+// grant returns what the command may change. The node decides that; a command asks only to fit its request to the person's hosts.
+func (a *app) grant(b *bus.Bus) rights.Grant {
+	unlimited := rights.Grant{Role: events.Operator}
+	env, _ := a.env() // The command has connected with these settings.
+	creds, err := key.OpenCreds(env.BusCreds)
+	if err != nil || creds.Kind != events.CredentialOperator {
+		return unlimited
+	}
+	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	defer cancel()
+	catalog, err := b.Catalog(ctx)
+	if err != nil {
+		return unlimited
+	}
+	return rights.OfCredentials(&catalog, creds.Name, creds.Basis == key.BasisPerson)
+}
+
 // do sends an order in the name of the person.
 func (a *app) do(b *bus.Bus, o events.Order, answer func(events.Result)) (bus.Done, error) {
 	o.By = a.person()
 	done, err := b.Do(a.ctx, o, answer)
+	if rights.IsDenied(err) {
+		return done, err
+	}
 	if err == nil || errors.Is(err, bus.ErrNotFound) || errors.Is(err, bus.ErrOldMember) || a.ctx.Err() != nil {
 		return done, err
 	}

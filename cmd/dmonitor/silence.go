@@ -86,6 +86,9 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 		return nil, err
 	}
 	defer closeBus(b)
+	if len(c.Label) > 0 {
+		o.Pattern = a.grant(b).Narrowed(o.Pattern)
+	}
 	if err := feature.MaySilence(a.ctx, b, o.Pattern); errors.Is(err, feature.ErrOlder) {
 		return nil, hintError{err, "silence the hosts until the upgrade is finished"}
 	} else if err != nil {

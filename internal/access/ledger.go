@@ -168,6 +168,13 @@ func (l *ledger) removals(ctx context.Context) removals {
 	return slices.Collect(maps.Values(l.Removals))
 }
 
+// removedSince reports whether this node knows that a person's file was removed since a time. It doesn't ask the bus.
+func (l *ledger) removedSince(name string, since time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return removals(slices.Collect(maps.Values(l.Removals))).ends(claim{Name: name, Issued: since})
+}
+
 // hasEnded reports whether the owner of a session has logged out, or was removed since the login.
 func (l *ledger) hasEnded(ctx context.Context, c claim) bool {
 	spent := l.isSpent(ctx, c.ID)

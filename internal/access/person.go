@@ -1,13 +1,10 @@
 package access
 
 import (
-	"fmt"
 	"net/http"
-	"path"
-	"slices"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/rights"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -24,7 +21,7 @@ const (
 )
 
 // Everything is the pattern for a change that concerns no single host. Only people without a limit may make it.
-const Everything = "*"
+const Everything = rights.Everything
 
 // Person is who sent a request. The zero value is nobody, and may do nothing.
 type Person struct {
@@ -74,65 +71,36 @@ func (p Person) Is(role Role) bool { return p.Role.Includes(role) }
 // Can reports whether May returns nil. It is for templates.
 func (p Person) Can(role Role, patterns ...string) bool { return p.May(role, patterns...) == nil }
 
-// May returns nil if the person has a role, and may change all that the patterns match, now and later. A pattern is a host, a check, or
-// any other that events.ValidatePattern accepts. The error is a refusal.
+// May returns nil if the person has a role, and may change all that the patterns match. The error is a refusal.
 func (p Person) May(role Role, patterns ...string) error {
+	return p.refusal(p.grant(role).May(role, patterns...))
+}
+
+// MaySilence is May for a silence, for its removal, and, without a reason, for an acknowledgement.
+func (p Person) MaySilence(pattern, because string) error {
+	return p.refusal(p.grant(Operator).MaySilence(pattern, because))
+}
+
+// MayOrder is May for an order. Silence finds the silence that an order removes; its error is returned as it is.
+func (p Person) MayOrder(o events.Order, silence func(id string) (events.Silence, error)) error {
+	return p.refusal(p.grant(Operator).MayOrder(o, silence))
+}
+
+// Narrowed returns the pattern of a silence by label that names no hosts as one within the person's hosts. Other patterns stay as they are.
+func (p Person) Narrowed(pattern string) string { return p.grant(Operator).Narrowed(pattern) }
+
+// grant returns the person's rights for the changes that need a role.
+func (p Person) grant(role Role) rights.Grant {
+	return rights.Grant{Name: p.Name, Role: p.Role, Hosts: p.limit(role), Catalog: p.catalog}
+}
+
+// refusal turns a denial into a refusal.
+func (p Person) refusal(err error) error {
 	switch {
 	case p.Name == "":
 		return ErrNobody
-	case !p.Is(role):
-		return refusal.Newf(refusal.Forbidden, "This needs the role %s, and %s has the role %s.", role, p.Name, p.Role)
+	case rights.IsDenied(err):
+		return refusal.New(refusal.Forbidden, err.Error())
 	}
-	hosts := p.limit(role)
-	for _, pattern := range patterns {
-		host, _, _ := strings.Cut(strings.ToLower(pattern), "/")
-		if len(hosts) == 0 || slices.ContainsFunc(hosts, func(limit string) bool { return p.within(host, strings.ToLower(limit)) }) {
-			continue
-		}
-		text := fmt.Sprintf("%s may change only %s", p.Name, strings.Join(hosts, ", "))
-		if pattern != Everything {
-			text += fmt.Sprintf(", and %q is not within that", events.Excerpt(pattern))
-		}
-		return refusal.New(refusal.Forbidden, text+".")
-	}
-	return nil
-}
-
-// MaySilence is May for a silence, for its removal, and, without a reason, for an acknowledgement. A reason that customers get to see needs a
-// person without a limit. The hosts behind a parent must be within the limit, too.
-func (p Person) MaySilence(pattern, because string) error {
-	if _, public := events.PublicReason(because); public && p.Can(Operator, pattern) && !p.Can(Operator, Everything) {
-		return refusal.New(refusal.Forbidden,
-			"Only people without a limit of hosts may announce maintenance to customers. Write the reason without public:.")
-	}
-	if labels, err := events.ParseLabelPattern(pattern); err == nil {
-		return p.maySilenceAlerts(labels)
-	}
-	if err := p.May(Operator, pattern); err != nil || len(p.limit(Operator)) == 0 || p.catalog == nil {
-		return err
-	}
-	for _, host := range behind(p.catalog, pattern) {
-		if !p.Can(Operator, host) {
-			return refusal.Newf(refusal.Forbidden,
-				"%s may change only %s. %s is behind %s, so its outages would be suppressed, too. Name a check that is no parent.",
-				p.Name, strings.Join(p.limit(Operator), ", "), host, events.Excerpt(pattern))
-		}
-	}
-	return nil
-}
-
-// within reports whether every host that a pattern can ever match is within a limit. If that is hard to tell, the answer is no.
-func (p Person) within(hosts, limit string) bool {
-	switch {
-	case limit == Everything || limit == hosts:
-		return true
-	case events.GroupOf(hosts) != "": // The group may get other hosts tomorrow.
-		return false
-	case events.GroupOf(limit) != "":
-		return p.catalog != nil && p.catalog.Groups.Has(events.GroupOf(limit), hosts)
-	case strings.ContainsAny(hosts, `[\`), strings.ContainsAny(hosts, "*?") && strings.ContainsAny(limit, `?[\`):
-		return false
-	}
-	ok, _ := path.Match(limit, hosts) // Only a star of the limit can match a wildcard, and so it matches all that the wildcard stands for.
-	return ok
+	return err
 }

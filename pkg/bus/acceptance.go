@@ -60,6 +60,9 @@ func (b *Bus) AcceptLists(ctx context.Context, a events.Acceptance, nodes []stri
 		if err != nil {
 			return all, fmt.Errorf("accept lists of hosts: %w", err)
 		}
+		if err := denialIn(msg.Data); err != nil {
+			return nil, err
+		}
 		var r events.AcceptanceResult
 		if json.Unmarshal(msg.Data, &r) != nil || r.Validate() != nil {
 			continue

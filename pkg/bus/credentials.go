@@ -55,7 +55,7 @@ type ownCreds struct {
 
 // The client calls token and then sign for each connection that it tries.
 func (c *ownCreds) token() (string, error) {
-	file, _, err := c.source().Mint(c.kind, c.node, time.Now(), time.Time{})
+	file, _, err := c.source().MintOn(key.BasisKey, c.kind, c.node, time.Now(), time.Time{})
 	if err != nil {
 		return "", err
 	}

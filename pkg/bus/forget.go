@@ -134,6 +134,9 @@ func (b *Bus) askForget(ctx context.Context, node string) (Forgotten, error) {
 	if err != nil {
 		return Forgotten{}, fmt.Errorf("have the node %s forgotten: %w", node, err)
 	}
+	if err := denialIn(msg.Data); err != nil {
+		return Forgotten{}, err
+	}
 	var f forgotten
 	if err := json.Unmarshal(msg.Data, &f); err != nil {
 		return Forgotten{}, fmt.Errorf("have the node %s forgotten: read the answer: %w", node, err)

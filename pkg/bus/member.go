@@ -75,7 +75,7 @@ func (b *Bus) openMember(ctx context.Context) error {
 	b.memory.folder, b.names.folder = b.o.Data, b.o.Data
 	m := &member{Bus: b, problems: map[string]struct{}{}, ownPace: newPace(), clientsPace: newPace()}
 	m.disk.suspect, m.disk.state.dir = make(chan struct{}, 1), b.o.Data
-	revoked := refuses(events.Merge(b.memory.open())) // for the time before the bus can be read
+	revoked := b.refuses(events.Merge(b.memory.open())) // for the time before the bus can be read
 	var err error
 	m.srv, err = embed.Start(ctx, embed.Options{
 		Name: b.o.Node, Nodes: b.o.Nodes, Listen: b.o.Listen, ClientListen: b.o.ClientListen, Advertise: b.o.Advertise,
@@ -123,7 +123,7 @@ func (m *member) join(ctx context.Context) error {
 	if err := m.openPast(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.readForOthers(), m.serveCopies(), m.serveTools()); err != nil {
+	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.guardDoor(), m.readForOthers(), m.serveCopies(), m.serveTools()); err != nil {
 		return fmt.Errorf("answer the other members: %w", err)
 	}
 	m.background(m.followRevoked)

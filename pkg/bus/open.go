@@ -98,6 +98,8 @@ type Bus struct {
 	kind events.CredentialKind // the kind of this process's credential; empty: it has none
 	name string                // the name in that credential
 
+	removedSince atomic.Pointer[func(string, time.Time) bool] // see KnowRemovals
+
 	closing  context.Context // ends when Close begins
 	begin    context.CancelFunc
 	tasks    sync.WaitGroup // what runs until closing

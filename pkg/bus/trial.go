@@ -74,6 +74,9 @@ func (b *Bus) RunTrial(ctx context.Context, t events.Trial, nodes []string, answ
 		if err != nil {
 			return fmt.Errorf("ask for test notifications: %w", err)
 		}
+		if err := denialIn(msg.Data); err != nil {
+			return err
+		}
 		var r events.TrialResult
 		if json.Unmarshal(msg.Data, &r) != nil || r.Validate() != nil {
 			continue

@@ -30,6 +30,8 @@ type Credential struct {
 
 	Site      string // the site of a remote prober; empty: it is not bound to one
 	SiteProof string // see SiteProof
+
+	Basis Basis // counts only for an operator
 }
 
 // Limits of what an unknown client may send, in bytes. Our credentials have some 600; the server reads lines of 4 KiB.
@@ -62,7 +64,7 @@ func (r *Ring) MintAt(name, site string, now, expires time.Time) (file []byte, c
 	return file, c, nil
 }
 
-func (r *Ring) mint(kind events.CredentialKind, name, site string, now, expires time.Time) ([]byte, Credential, error) {
+func (r *Ring) mint(kind events.CredentialKind, name, site string, now, expires time.Time, tags ...string) ([]byte, Credential, error) {
 	none := Credential{}
 	k, err := r.inUse()
 	if err != nil {
@@ -89,6 +91,7 @@ func (r *Ring) mint(kind events.CredentialKind, name, site string, now, expires 
 	}
 	claims := jwt.NewUserClaims(public)
 	claims.Name = string(kind) + "." + name
+	claims.Tags.Add(tags...)
 	if site != "" {
 		claims.Tags.Add(k.siteTags(name, site)...)
 	}
@@ -134,6 +137,7 @@ func credential(claims *jwt.UserClaims) Credential {
 		c.Expires = time.Unix(claims.Expires, 0).UTC()
 	}
 	c.readSite(claims.Tags)
+	c.Basis = basisIn(claims.Tags)
 	return c
 }
 

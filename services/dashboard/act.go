@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -97,26 +98,14 @@ func (d *Dashboard) carryOut(r *http.Request, o events.Order, answer func(events
 
 // mayOrder reports whether an order is within the person's hosts. Otherwise it answers the request.
 func (d *Dashboard) mayOrder(w http.ResponseWriter, r *http.Request, o events.Order) bool {
-	who := d.person(r)
-	switch {
-	case o.Kind == events.OrderTry:
-		return !d.refused(w, r, who.May(access.Operator, o.Check.Host))
-	case o.Check != nil:
-		return !d.refused(w, r, who.MaySilence(o.Check.String(), ""))
-	case o.Kind != events.OrderLift:
-		return !d.refused(w, r, who.MaySilence(o.Pattern, o.Because))
-	case who.Can(access.Operator, access.Everything):
-		return true
-	}
-	all, err := d.bus.Silences(r.Context())
-	i := slices.IndexFunc(all, func(s events.Silence) bool { return s.ID == o.Silence })
-	switch {
-	case err != nil:
-		d.failWith(w, r, err)
-	case i < 0:
+	err := d.person(r).MayOrder(o, func(id string) (events.Silence, error) { return bus.SilenceByID(r.Context(), d.bus, id) })
+	switch _, isRefusal := refusal.As(err); {
+	case err == nil, isRefusal:
+		return !d.refused(w, r, err)
+	case errors.Is(err, bus.ErrNotFound):
 		d.fail(w, r, http.StatusNotFound, "The silence does not exist any more.")
 	default:
-		return !d.refused(w, r, who.MaySilence(all[i].Pattern, all[i].Because))
+		d.failWith(w, r, err)
 	}
 	return false
 }

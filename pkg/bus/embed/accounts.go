@@ -9,8 +9,10 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/internal/door"
 	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // Each operator and each reader has an account of its own. It imports from the global account what events.Rights allows, and no more.
@@ -46,6 +48,7 @@ func accounts(node string) string {
 	exports := []string{
 		fmt.Sprintf("{stream: %q}", copies),
 		fmt.Sprintf("{service: %q, response: stream, threshold: %q}", tools, toolReplies),
+		fmt.Sprintf("{service: %q, response: stream, threshold: %q}", door.All(node), orderReplies),
 	}
 	requests, heard := imported(events.CredentialOperator, somebody)
 	for _, s := range requests {
@@ -90,24 +93,34 @@ func destination(node, subject string) string {
 	return subject
 }
 
+// destinationFor is destination for one credential. Requests for changes pass the node's door, unless their sender has the cluster key.
+func destinationFor(c key.Credential, node, subject string) string {
+	isPersonal := slices.Contains(personalSubjects, strings.TrimSuffix(subject, c.Name))
+	mayChange := isPersonal || strings.HasPrefix(subject, events.SubjectForget)
+	if mayChange && c.Basis != key.BasisKey {
+		return door.Caller{Name: c.Name, Personal: c.Basis == key.BasisPerson}.Subject(node, subject)
+	}
+	return destination(node, subject)
+}
+
 // accountOf returns the account for a credential; nil is the global one. An account is made when its name first connects to this
-// member, and stays until the member stops.
-func (g *gate) accountOf(kind events.CredentialKind, name string) (*server.Account, error) {
-	if kind != events.CredentialOperator && kind != events.CredentialReader { // Nobody replies to probers.
+// member, and stays until the member stops. A name has one for each basis.
+func (g *gate) accountOf(c key.Credential) (*server.Account, error) {
+	if c.Kind != events.CredentialOperator && c.Kind != events.CredentialReader { // Nobody replies to probers.
 		return nil, nil
 	}
 	g.making.Lock()
 	defer g.making.Unlock()
-	account, isNew := g.ns.LookupOrRegisterAccount(string(kind) + "-" + name)
+	account, isNew := g.ns.LookupOrRegisterAccount(string(c.Kind) + "-" + c.Name + "_" + string(c.Basis))
 	if !isNew {
 		return account, nil
 	}
 	keepLocal(account)
 	var err error
 	global := g.ns.GlobalAccount()
-	requests, heard := imported(kind, name)
+	requests, heard := imported(c.Kind, c.Name)
 	for _, s := range requests {
-		err = errors.Join(err, account.AddServiceImport(global, s, destination(g.ns.Name(), s)))
+		err = errors.Join(err, account.AddServiceImport(global, s, destinationFor(c, g.ns.Name(), s)))
 	}
 	for _, s := range heard {
 		err = errors.Join(err, account.AddStreamImport(global, s, ""))

@@ -89,7 +89,7 @@ func (g *gate) Check(c server.ClientAuthentication) bool {
 		return false
 	}
 	u := &server.User{Username: string(cred.Kind) + "." + cred.Name, Permissions: permissions(events.Rights(cred.Kind, cred.Name))}
-	if u.Account, err = g.accountOf(cred.Kind, cred.Name); err != nil {
+	if u.Account, err = g.accountOf(cred); err != nil {
 		g.log.Error().Err(err).Msgf("can't make an account for %s %s", cred.Kind, cred.Name)
 		return false
 	}

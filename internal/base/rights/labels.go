@@ -1,4 +1,4 @@
-package access
+package rights
 
 import (
 	"strings"
@@ -7,13 +7,13 @@ import (
 )
 
 // Narrowed returns the pattern of a silence by label that names no hosts as one within the person's hosts. Other patterns stay as they are.
-func (p Person) Narrowed(pattern string) string {
+func (g Grant) Narrowed(pattern string) string {
 	labels, err := events.ParseLabelPattern(pattern)
 	host, test, _ := strings.Cut(labels.Pattern, "/")
 	namesHosts := host != Everything || len(labels.Hosts) > 0
-	limit := p.limit(Operator)
+	limit := g.Hosts
 	switch {
-	case err != nil, namesHosts, len(limit) == 0, p.Can(Operator, Everything):
+	case err != nil, namesHosts, len(limit) == 0, g.operates(Everything):
 		return pattern
 	case len(limit) == 1:
 		labels.Pattern = limit[0] + "/" + test
@@ -24,9 +24,9 @@ func (p Person) Narrowed(pattern string) string {
 }
 
 // maySilenceAlerts is May for a silence by label. An alert is no parent, so the hosts behind it don't matter.
-func (p Person) maySilenceAlerts(labels events.LabelPattern) error {
-	if len(labels.Hosts) == 0 || p.Can(Operator, labels.Pattern) {
-		return p.May(Operator, labels.Pattern)
+func (g Grant) maySilenceAlerts(labels events.LabelPattern) error {
+	if len(labels.Hosts) == 0 || g.operates(labels.Pattern) {
+		return g.May(events.Operator, labels.Pattern)
 	}
-	return p.May(Operator, labels.Hosts...)
+	return g.May(events.Operator, labels.Hosts...)
 }
