@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/token"
 
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -112,11 +113,44 @@ func (l *lines) labels(f field) (all []events.LabelMatch) {
 		case isEmpty:
 			l.report(one.line, one.key+": has no value", `write one, or "*" for every value; several belong in brackets: [a, b]`)
 		case l.value(&one, kv.Value):
-			all = append(all, l.labelMatch(name, one))
+			all = append(all, l.labelMatch(name, withListed(name, one, kv.Value)))
 		}
 		first[strings.ToLower(name)] = one.line
 	}
 	return all
+}
+
+// sentenceLabels have texts for people, in which a comma is only a comma.
+var sentenceLabels = []string{"summary", "description", "message", "title"}
+
+// withListed reads "team: db, web" as a list. The whole text stays a value, too, because a label may really have a comma. A text in quotes
+// is never a list.
+func withListed(label string, f field, value ast.Node) field {
+	isBare := !f.list && value.GetToken().Type == token.StringType
+	if !isBare || slices.Contains(sentenceLabels, strings.ToLower(label)) {
+		return f
+	}
+	whole := f.vals[0]
+	parts := strings.Split(strings.TrimSuffix(whole.text, ","), ",")
+	if !strings.Contains(whole.text, ",") || len(parts) >= events.MaxList {
+		return f
+	}
+	var listed []scalar
+	for _, part := range parts {
+		part = strings.Trim(part, ` "'`)
+		if !standsAlone(label, part) {
+			return f
+		}
+		listed = append(listed, scalar{part, whole.line})
+	}
+	f.vals = append(listed, whole)
+	return f
+}
+
+// standsAlone reports whether a text between commas is a value of its own. The pieces of "db[1,2]" and of "prod,*" aren't.
+func standsAlone(label, part string) bool {
+	isPattern := events.LabelMatch{Name: label, Patterns: []string{part}}.Validate() == nil
+	return isPattern && strings.Trim(part, "*?") != "" && regexpRemedy(label, part) == ""
 }
 
 func (l *lines) labelMatch(name string, f field) events.LabelMatch {

@@ -104,3 +104,27 @@ func TestHiddenRules(t *testing.T) {
 		}
 	}
 }
+
+func TestCommasInARuleMakeAList(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		`team: db, web`:           "team=db|web|db, web",
+		`team: db,web,`:           "team=db|web|db,web,",
+		`code: 500, 503`:          "code=500|503|500, 503",
+		`team: DB Team, dev-*`:    "team=DB Team|dev-*|DB Team, dev-*",
+		`team: "db, web"`:         "team=db, web",
+		`team: ["db, web"]`:       "team=db, web",
+		`team: db[1,2]`:           "team=db[1,2]",
+		`team: db\, web`:          `team=db\, web`,
+		`team: db, !web`:          "team=db, !web",
+		`tags: prod,*`:            "tags=prod,*",
+		`summary: Disk*, retried`: "summary=Disk*, retried",
+	} {
+		s, problems := Read(withSenders(0o644, "inbound.d/prom", "rules:\n  - as: warning\n    labels:\n      "+line), Defaults{})
+		if len(problems) > 0 {
+			t.Errorf("%s: %v", line, problems)
+		} else if got := s.Inbound[0].Rules[0].Condition(); got != want {
+			t.Errorf("%s: got %s, want %s", line, got, want)
+		}
+	}
+}
