@@ -45,7 +45,7 @@ func (c configDropCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if err := c.confirm(a, all, entry); err != nil {
+	if err := c.confirm(a, b, all, entry); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, 3*askTimeout)
@@ -99,8 +99,14 @@ type yesFlag struct {
 }
 
 // confirm lists what would stop without a source. It returns nil if the person wants that.
-func (f yesFlag) confirm(a *app, all source.Inventory, e source.Entry) error {
-	loss := all.Without(e, time.Now())
+func (f yesFlag) confirm(a *app, b *bus.Bus, all source.Inventory, e source.Entry) error {
+	ctx, cancel := context.WithTimeout(a.ctx, 2*askTimeout)
+	defer cancel()
+	reported, err := source.Reported(ctx, b, e.Published)
+	if err != nil {
+		return logGone(err)
+	}
+	loss := all.Without(e, reported, time.Now())
 	if loss.Empty() && len(loss.Damage) == 0 {
 		return nil
 	}

@@ -180,7 +180,7 @@ func (c forgetCmd) confirmed(a *app, b *bus.Bus) (source.Entry, error) {
 	case !all[i].Published.OfNode():
 		return source.Entry{}, hintError{fmt.Errorf("forget node %s: it is a source, not a node", c.Node), source.DropCommand(all[i].Name)}
 	}
-	return all[i], c.confirm(a, all, all[i])
+	return all[i], c.confirm(a, b, all, all[i])
 }
 
 func printForgotten(w io.Writer, dropped events.Contribution, left events.Catalog) {

@@ -1,10 +1,15 @@
 package source
 
 import (
+	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/guard"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -14,9 +19,28 @@ type Loss struct {
 	Damage []guard.Damage // why that needs --yes
 }
 
-// Without returns what changes without a source that is in force. Its revocations stay.
-func (all Inventory) Without(e Entry, now time.Time) Loss {
+// Without returns what changes without a source that is in force. Its revocations stay. Reported is the result of Reported.
+func (all Inventory) Without(e Entry, reported []string, now time.Time) Loss {
 	before := events.Merge(all.Published())
 	after := events.Merge(append(all.Published(e.Name), events.Contribution{Revoked: e.Published.Revoked}))
-	return Loss{change.Between(before, after, now), guard.Judge(guard.Change{Before: before, After: after})}
+	return Loss{change.Between(before, after, now), guard.Judge(guard.Change{Before: before, After: after, Reported: reported})}
+}
+
+// Reported returns the senders that have reported, for the guard of a change to a source. It asks nobody if that source has no senders.
+// The outages count, too, because the node that has heard a sender may be down, or replaced.
+func Reported(ctx context.Context, b *bus.Bus, changed *events.Contribution) ([]string, error) {
+	if changed == nil || len(changed.Inbound) == 0 {
+		return nil, nil
+	}
+	outages, err := b.LastOutages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	senders := store.LastAccepted(ctx, b)
+	for _, o := range outages {
+		if o.Alert != nil && !o.Alert.Manual {
+			senders[o.ReportedBy] = o.Time
+		}
+	}
+	return slices.Collect(maps.Keys(senders)), nil
 }

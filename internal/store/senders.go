@@ -36,7 +36,8 @@ func (r Request) Later(o Request) Request {
 // Heard is what a node has heard of one sender.
 type Heard struct {
 	LastRequests
-	Routing Routing `json:"routing,omitzero"`
+	Routing Routing  `json:"routing,omitzero"`
+	Keys    []string `json:"keys,omitempty"` // hashes of its key and of former ones, the latest first; not in a Reception
 }
 
 // LastRequests has the last request of a sender for each outcome.
@@ -66,6 +67,19 @@ func AskReceptions(ctx context.Context, b *bus.Bus) (all []Reception) {
 		}
 	}
 	return all
+}
+
+// LastAccepted returns by sender when any node that is up has last accepted a request. It lacks the senders that never reported.
+func LastAccepted(ctx context.Context, b *bus.Bus) map[string]time.Time {
+	last := map[string]time.Time{}
+	for _, r := range AskReceptions(ctx, b) {
+		for name, h := range r.Senders {
+			if h.Accepted.Time.After(last[name]) {
+				last[name] = h.Accepted.Time
+			}
+		}
+	}
+	return last
 }
 
 // ServeReception answers AskReceptions.

@@ -52,7 +52,8 @@ func (c *contributor) reportFlaws(ctx context.Context) {
 		return
 	}
 	if f := c.flaws; f.catalog != c.catalog || !slices.Equal(f.nodes, nodes) || (f.nodes == nil) != (nodes == nil) {
-		found := slices.Concat(source.OrphanedChecks(*c.catalog), confdir.Flaws(*c.catalog, nodes, 0), source.UnwarnedSenders(*c.catalog))
+		found := slices.Concat(source.OrphanedChecks(*c.catalog), source.LeaverFlaws(*c.catalog),
+			confdir.Flaws(*c.catalog, nodes, 0), source.UnwarnedSenders(*c.catalog))
 		c.flaws = flaws{c.catalog, nodes, found}
 	}
 	c.report.updateFlaws(slices.Concat(c.flaws.found, confdir.FlawsOnCall(*c.catalog, time.Now())), *c.catalog)

@@ -104,7 +104,7 @@ func flaws(before, after events.Catalog, t tree, nodes []feature.Node, now time.
 	of := func(c events.Catalog) confdir.Problems {
 		return slices.Concat(confdir.Flaws(c, names, len(names)), confdir.FlawsOnCall(c, now), source.UnwarnedSenders(c), source.LongWaits(c))
 	}
-	for _, p := range slices.Concat(source.OrphanedChecks(after), source.OrphanedSenders(after)) { // First, because not all notes are shown.
+	for _, p := range slices.Concat(source.OrphanedChecks(after), source.OrphanedSenders(after), source.LeaverFlaws(after)) { // First, because not all notes are shown.
 		notes = append(notes, p.String())
 	}
 	old := sync.OnceValue(func() confdir.Problems { return of(before) })

@@ -28,7 +28,8 @@ type state struct {
 	nodes   []feature.Node
 	outages []events.Check // the checks that had one, for the spelling of their hosts
 
-	unsettled bool // the stored history has a pending version
+	reported  []string // the senders that have reported
+	unsettled bool     // the stored history has a pending version
 }
 
 // draft is a folder, compiled as the next version of a source.
@@ -60,6 +61,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 		return plan{Result: Refused(r, problems)}
 	}
 	others := slices.DeleteFunc(slices.Clone(s.sources), func(c events.Contribution) bool { return c.Node == r.Name })
+	d.next.Logins.Removed = source.RemovedPeople(s.stored, &d.next, others)
 	sources := append(slices.Clone(others), d.next)
 	after := events.Merge(sources)
 	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
@@ -75,7 +77,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	p.OnlyOnNodes = source.OnlyOnNodes(sources)
 	notes := slices.Concat(lockedOut(r, d.before, after), remaining(s.stored, d.next, others), flaws(d.before, after, d.tree, s.nodes, now), vetted)
 	p.Notes = append(p.Notes, notes[:min(len(notes), mostNotes)]...)
-	p.Damage = append(p.Damage, guard.Judge(guard.Change{Before: d.before, After: after, Replaced: d.replaces(s.stored)})...)
+	p.Damage = append(p.Damage, guard.Judge(guard.Change{Before: d.before, After: after, Replaced: d.replaces(s.stored), Reported: s.reported})...)
 	switch {
 	case len(p.Damage) > 0 && !r.Yes:
 		p.Outcome, p.Error = Unconfirmed, guard.Summary(p.Damage)
@@ -180,6 +182,7 @@ func dated(fresh, before []files.File, now time.Time) (all []files.File, counts 
 // same reports whether two contributions differ only in who has applied them, and when.
 func same(stored, next events.Contribution) bool {
 	stored.Source = next.Source
+	stored.Logins.Removed = next.Logins.Removed // It follows from the other sources.
 	source.SortByHost(&stored)
 	return source.SameContent(stored, next)
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -70,5 +71,6 @@ func (a Applier) read(ctx context.Context, r Request) (s state, err error) {
 	}
 	s.files = slices.DeleteFunc(s.files, func(f files.File) bool { return f.Mode.IsDir() })
 	s.outages = slices.Collect(maps.Keys(last))
-	return s, nil
+	s.reported, err = source.Reported(ctx, a.Bus, s.stored)
+	return s, err
 }

@@ -4,7 +4,7 @@
 // Guarantees:
 //
 //   - It judges the merged configuration before and after the change, so it doesn't matter which source has a file.
-//   - It goes by the files alone: not by a channel's health, the time, absences or a node's variables.
+//   - It goes by the files, and by which senders have reported: not by a channel's health, the time, absences or a node's variables.
 //   - A problem that was there before is no damage, unless the change makes it worse.
 //   - It judges a sender by sample alerts. They can miss a loss, such as that of the values which match both web* and *-prod.
 //

@@ -13,6 +13,7 @@ import (
 type Change struct {
 	Before, After events.Catalog
 	Replaced      *Replaced // nil: the source is new, or somebody drops it, and so means to remove all its files
+	Reported      []string  // the senders of which a node has accepted a request
 }
 
 // Replaced compares an applied source with the folder that replaces it.
@@ -37,6 +38,10 @@ const (
 	Secret        Kind = "secret"         // no source has a secret that something uses, or the secret ping changes
 	MailServer    Kind = "mail_server"    // cluster.yaml names no mail server any more
 	Subscribers   Kind = "subscribers"    // a status page stops mailing its subscribers
+	Sender        Kind = "sender"         // a sender that has reported is removed or renamed
+	AllIgnored    Kind = "all_ignored"    // a sender's rules ignore all its alerts
+	LastOperator  Kind = "last_operator"  // nobody hears of dmonitor's own problems any more
+	Heartbeat     Kind = "heartbeat"      // cluster.yaml has no outgoing heartbeat any more
 )
 
 // Damage is one reason for --yes.
@@ -55,7 +60,7 @@ func Judge(c Change) []Damage {
 	if notifies {
 		all = append(all, lostAudiences(c.Before, c.After)...)
 	}
-	return append(all, lostSubscribers(c.Before, c.After)...)
+	return slices.Concat(all, lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostOperators(c), lostHeartbeat(c))
 }
 
 // Summary returns the first damage of a list that isn't empty, and counts the others.
@@ -103,7 +108,7 @@ func nothingLeft(c Change) (all []Damage) {
 // notifiesOutsiders reports whether a cluster sends the outgoing heartbeat or the updates of a status page. Somebody relies on those,
 // even if nobody is notified of outages.
 func notifiesOutsiders(c events.Catalog) bool {
-	if c.Cluster != nil && c.Cluster.Heartbeat != "" {
+	if hasHeartbeat(c) {
 		return true
 	}
 	return slices.ContainsFunc(c.Pages, func(p events.StatusPage) bool { return len(p.Recipients) > 0 || p.Mail != nil })
