@@ -21,13 +21,14 @@ const (
 	shownReason = 600
 )
 
-// watchRecipients reports to the state machine who can't be notified, and which certificates fail.
+// watchRecipients reports to the state machine who can't be notified, which certificates fail, and which senders are refused.
 func (a *Arbiter) watchRecipients(ctx context.Context) {
 	for pause(ctx, unreachedEvery) {
 		all, err := a.bus.AskHealth(ctx)
 		if err == nil && len(all) > 0 {
 			a.putTrouble(ctx, trouble.Unreached{Recipients: unreached(all, time.Now())})
 			a.putTrouble(ctx, trouble.Uncertified{Problems: uncertified(all)})
+			a.putTrouble(ctx, trouble.RefusedSenders{Problems: refusedSenders(all, time.Now())})
 		}
 	}
 }

@@ -101,11 +101,12 @@ const (
 
 	AlertsUnstored Code = "alerts-unstored"
 
-	SenderLacksKey   Code = "sender-lacks-key"
-	SenderSharesKey  Code = "sender-shares-key"
-	ResponderUnknown Code = "responder-unknown"
-	RequestUnclear   Code = "request-unclear"
-	RequestRefused   Code = "request-refused"
+	SenderLacksKey      Code = "sender-lacks-key"
+	SenderSharesKey     Code = "sender-shares-key"
+	ResponderUnknown    Code = "responder-unknown"
+	RequestUnclear      Code = "request-unclear"
+	SenderUsesFormerKey Code = "sender-uses-former-key"
+	RequestRefused      Code = "request-refused"
 
 	BeatPortUnusable   Code = "beat-port-unusable"
 	BeatSecretMissing  Code = "beat-secret-missing"

@@ -91,11 +91,12 @@ var table = map[Code]Row{
 
 	AlertsUnstored: {Kind: KindAlerts, Runbook: checks}, // It keeps its line without a majority, because it says how many alerts wait.
 
-	SenderLacksKey:   {Kind: KindInbound, Runbook: checks},
-	SenderSharesKey:  {Kind: KindInbound, Runbook: checks, Grouped: true},
-	ResponderUnknown: {Kind: KindInbound, Runbook: checks, Grouped: true},
-	RequestUnclear:   {Kind: KindInbound, Runbook: checks},
-	RequestRefused:   {Kind: KindInbound, Runbook: checks},
+	SenderLacksKey:      {Kind: KindInbound, Runbook: checks},
+	SenderSharesKey:     {Kind: KindInbound, Runbook: checks, Grouped: true},
+	ResponderUnknown:    {Kind: KindInbound, Runbook: checks, Grouped: true},
+	RequestUnclear:      {Kind: KindInbound, Runbook: checks},
+	SenderUsesFormerKey: {Kind: KindInbound, Runbook: checks},
+	RequestRefused:      {Kind: KindInbound, Runbook: checks},
 
 	BeatPortUnusable:   {Kind: KindBeats, Runbook: checks},
 	BeatSecretMissing:  {Kind: KindBeats, Runbook: checks},

@@ -52,6 +52,8 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeReach(t, over)
 	case events.TroubleCertificate:
 		s = describeCertificate(t, over)
+	case events.TroubleSender:
+		s = describeSender(t, over)
 	case events.TroubleLink:
 		s = describeLink(t, over)
 	case events.TroubleCopy:

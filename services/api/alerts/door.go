@@ -66,14 +66,17 @@ type Door struct {
 
 	mu       sync.Mutex // guards what follows
 	heard    map[string]store.Heard
-	unclear  map[string]string // by sender: a hash of the id in its unclear request, if that came since the start
+	unclear  map[string]string            // by sender: a hash of the id in its unclear request, if that came since the start
+	former   map[string]inbound.FormerUse // by sender
 	unsaved  bool
 	stranger store.Request
 }
 
 // keys is what follows from one configuration.
 type keys struct {
+	files    map[string]events.Inbound
 	byHash   map[string]sender
+	owners   map[string]string  // by hash, also of former keys
 	limits   map[string]*limits // by name; they outlast an edit
 	problems map[string]events.Problem
 	deaf     bool // some sender may have a key that this node doesn't know
@@ -87,7 +90,7 @@ type sender struct {
 
 // New returns a Door.
 func New(o Options) *Door {
-	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}, unclear: map[string]string{}}
+	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}, unclear: map[string]string{}, former: map[string]inbound.FormerUse{}}
 	heard, err := store.LoadHeard(o.Data)
 	if err != nil {
 		o.Log.Warn().Err(err).Msg("ignored when the senders of alerts last reported")
@@ -116,6 +119,7 @@ func (d *Door) Run(ctx context.Context) error {
 				d.configure(catalog)
 			}
 			d.save()
+			d.askAboutFormerKeys(ctx)
 		case err := <-done:
 			d.save()
 			if ctx.Err() != nil {
@@ -132,9 +136,10 @@ func (d *Door) Run(ctx context.Context) error {
 
 func (d *Door) configure(c events.Catalog) {
 	before := d.keys.Load()
-	k := &keys{byHash: map[string]sender{}, limits: map[string]*limits{}, problems: map[string]events.Problem{}}
+	k := &keys{files: c.Inbound, byHash: map[string]sender{}, limits: map[string]*limits{}, problems: map[string]events.Problem{}}
 	hosts := sync.OnceValue(func() func(string) string { return source.AlertHosts(c) })
-	for _, s := range inbound.Senders(c.Inbound, func(name string) (events.SecretValue, error) { return d.o.Secret(c, name) }) {
+	senders := inbound.Senders(c.Inbound, func(name string) (events.SecretValue, error) { return d.o.Secret(c, name) })
+	for _, s := range senders {
 		k.limits[s.Name] = newLimits()
 		if before != nil && before.limits[s.Name] != nil {
 			k.limits[s.Name] = before.limits[s.Name]
@@ -155,6 +160,7 @@ func (d *Door) configure(c events.Catalog) {
 				"has the same key as "+s.SameAs+", which gets the alerts of both", "give each file its own key")
 		}
 	}
+	k.owners = d.rememberKeys(senders, before, k)
 	d.keys.Store(k)
 }
 
@@ -169,6 +175,7 @@ func (d *Door) report(shown map[string]events.Problem) map[string]events.Problem
 	k := d.keys.Load()
 	now := maps.Clone(k.problems)
 	maps.Copy(now, d.responderProblems(k))
+	maps.Copy(now, d.formerKeyProblems())
 	for name, h := range d.reception().Senders {
 		if k.limits[name] == nil {
 			continue
@@ -244,7 +251,12 @@ func (d *Door) reception() store.Reception {
 	entrance := d.o.Entrance()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return store.Reception{Node: d.o.Node, Entrance: entrance, Senders: maps.Clone(d.heard), Stranger: d.stranger}
+	senders := map[string]store.Heard{}
+	for name, h := range d.heard {
+		h.Keys = nil
+		senders[name] = h
+	}
+	return store.Reception{Node: d.o.Node, Entrance: entrance, Senders: senders, Stranger: d.stranger}
 }
 
 // save stores what was heard of the senders that still have a file.
@@ -253,14 +265,16 @@ func (d *Door) save() {
 	d.mu.Lock()
 	due := d.unsaved && k != nil
 	d.unsaved = false
+	var heard map[string]store.Heard
 	if due {
 		maps.DeleteFunc(d.heard, func(name string, _ store.Heard) bool { return k.limits[name] == nil })
+		heard = maps.Clone(d.heard)
 	}
 	d.mu.Unlock()
 	if !due {
 		return
 	}
-	if err := store.SaveHeard(d.o.Data, d.reception().Senders); err != nil {
+	if err := store.SaveHeard(d.o.Data, heard); err != nil {
 		d.o.Log.Warn().Err(err).Msg("can't store when the senders of alerts last reported")
 	}
 }

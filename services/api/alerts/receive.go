@@ -88,11 +88,15 @@ func (d *Door) identify(x *exchange) (no *refusal.Error) {
 	if err != nil {
 		return refusal.New(refusal.Malformed, err.Error())
 	}
-	x.sender = k.byHash[beat.HashID(key)]
-	switch {
-	case x.sender.Name != "":
+	hash := beat.HashID(key)
+	x.sender = k.byHash[hash]
+	if x.sender.Name != "" {
 		return nil
-	case k.deaf:
+	}
+	if name := k.owners[hash]; name != "" {
+		d.hearFormerKey(name)
+	}
+	if k.deaf {
 		return refusal.New(refusal.Unavailable, "this node doesn't know all keys now")
 	}
 	return refusal.New(x.unknownKey(), "no file in inbound.d has this key")

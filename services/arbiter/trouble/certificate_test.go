@@ -43,3 +43,19 @@ func TestRepeatedReportDoesNotPutOffACertificatesTrouble(t *testing.T) {
 	}
 	w.wantLog("began certificate")
 }
+
+func TestRefusedSendersAreReported(t *testing.T) {
+	w := newWorld(t, 3)
+	there(w)
+	refused := func(all ...events.Problem) {
+		w.all(trouble.RefusedSenders{Problems: all})
+		w.pass(2 * time.Minute)
+	}
+	first := events.Problem{Text: "inbound.d/a still uses a former key"}
+	refused(first)
+	refused(first)
+	w.wantLog("began sender")
+	refused(first, events.Problem{Text: "inbound.d/b, too", Since: w.log[0].Time.Add(time.Minute)})
+	refused()
+	w.wantLog("began sender", "grew sender", "ended sender")
+}

@@ -50,7 +50,8 @@ type State struct {
 	cut      condition
 	behind   condition
 
-	certificates certificates
+	certificates reportedProblems
+	senders      reportedProblems
 }
 
 // keyState is the last event of a key in the log, and the event that is being written.
@@ -72,6 +73,7 @@ func New(by string, r Rules) *State {
 	s.checks.blind, s.checks.presumed = map[events.Check]*blindCheck{}, map[events.Check]bool{}
 	for _, kind := range []events.TroubleKind{
 		events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate, events.TroubleLink, events.TroubleCopy,
+		events.TroubleSender,
 	} {
 		s.keyState(events.TroubleKey{Kind: kind})
 	}
@@ -125,7 +127,9 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 	case Unreached:
 		s.setUnreached(in, now)
 	case Uncertified:
-		s.setUncertified(in, now)
+		s.certificates.set(in.Problems, now)
+	case RefusedSenders:
+		s.senders.set(in.Problems, now)
 	case Remembered:
 		s.remember(in.Trouble, now)
 	case Committed:
@@ -196,7 +200,9 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 	case events.TroubleReach:
 		at, event, ok = s.dueReach(m)
 	case events.TroubleCertificate:
-		at, event, ok = s.dueCertificates(m)
+		at, event, ok = s.dueReported(m, s.certificates, s.rules.Again, s.rules.Again) // A further attempt may succeed.
+	case events.TroubleSender:
+		at, event, ok = s.dueReported(m, s.senders, 0, time.Minute) // A node may miss one question.
 	case events.TroubleLink:
 		at, event, ok = s.dueCondition(m, s.cut, s.rules.Node, s.rules.Back)
 	case events.TroubleCopy: // After an election, the new leader needs a while to notice such a copy.
@@ -237,7 +243,9 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	case events.TroubleReach:
 		s.describeReach(t, m.open())
 	case events.TroubleCertificate:
-		s.describeCertificates(t)
+		s.certificates.describe(t, "no certificate fails any more")
+	case events.TroubleSender:
+		s.senders.describe(t, "no node reports a former key any more")
 	case events.TroubleLink:
 		s.describeCondition(t, s.cut, "all nodes that are up reach each other")
 	case events.TroubleCopy:
