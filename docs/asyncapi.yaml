@@ -184,7 +184,7 @@ channels:
         enum: [began, grew, ended]
         description: What happened. New values may be added; ignore those that you don't know.
       kind:
-        enum: [blind, node, majority, disk, reach, certificate, link, copy]
+        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender]
         description: The kind of problem.
       about:
         description: The node that has the problem; "all" if it isn't about one node.
@@ -515,7 +515,7 @@ components:
         A problem of dmonitor itself. blind: too few nodes can run some checks. node: a node is gone. majority: there is
         none, so nothing can be committed. disk: a node's disk is almost full, or can't be written.
         reach: some recipients can't be notified.
-      enum: [blind, node, majority, disk, reach, certificate, link, copy]
+      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender]
     TroubleEvent:
       type: string
       description: What happened to a trouble.
@@ -1133,6 +1133,7 @@ components:
       properties:
         people: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Person'}, description: The files in people.d.}
         provider: {$ref: '#/components/schemas/Provider'}
+        removed: {type: object, additionalProperties: {type: string, format: date-time}, description: 'By name: when an apply removed a file of which another source had a copy.'}
     HTTPS:
       type: object
       description: 'The settings of https: auto. A missing field has its default.'
@@ -1182,6 +1183,7 @@ components:
         notify: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/PersonStep'}, description: 'Her steps, the earliest first.'}
         away: {type: array, items: {$ref: '#/components/schemas/Absence'}}
         zone: {type: string, description: 'The time zone of her days. Missing: UTC.'}
+        named_viewer: {type: boolean, description: 'The file names the role viewer, which is also the default.'}
     Swap:
       type: object
       description: Puts a person on call in a rota. It wins over the rota's turns, and over earlier swaps.

@@ -227,8 +227,8 @@ func (b *Bus) sendOrder(ctx context.Context, o events.Order, answer func(events.
 		if err != nil {
 			return r, fmt.Errorf("ask a node to %s: %w", o.Kind, err)
 		}
-		if len(r.Result) == 0 {
-			break // This is the last one.
+		if len(r.Result) == 0 { // This is the last one.
+			return r, denialIn(msg.Data)
 		}
 		if got, err := decodeReply[events.Result](r.Result); err == nil {
 			answer(*got)

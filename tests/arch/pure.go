@@ -17,6 +17,7 @@ var purePackages = []string{
 	"internal/base/pause",
 	"internal/base/problem",
 	"internal/base/remarkcode",
+	"internal/base/rights",
 	"internal/base/rotatext",
 	"internal/base/setting",
 	"internal/base/trait",
