@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	sources "github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -198,6 +199,9 @@ func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catal
 		f := digest.Own(w.Key, w.Text, w.Remedy, w.Since, w.Noted)
 		f.Left = w.Left
 		all = append(all, f)
+	}
+	for _, l := range sources.Leavers(*c) {
+		all = append(all, digest.Own("leaver "+l.File, l.File+": "+l.Message, l.Remedy, l.Removed, l.Removed))
 	}
 	return all, err
 }
