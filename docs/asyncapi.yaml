@@ -958,6 +958,7 @@ components:
         since: {type: string, format: date-time, description: When it was first queued.}
         server: {type: string, maxLength: 1024, description: The mail server of the last attempt.}
         failure: {type: string, maxLength: 1024, description: Why that attempt failed.}
+        age_ms: {$ref: '#/components/schemas/Millis', description: For how long dmonitor had tried to send it by then.}
     WaitsFor:
       type: string
       description: 'What ends the wait before the notification is due. server: the mail server accepts any mail. recipient: it accepts a mail to the same recipient. time: nothing.'
