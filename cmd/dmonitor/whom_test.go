@@ -47,6 +47,7 @@ func TestWhom(t *testing.T) {
   delays count from the first notification, or from its first failed attempt
   before a later notification the check is run once more; checks of one host share a message
   whoever comes on call is notified, too, until somebody acknowledges the outage
+  no file in alert.d takes the warnings for boss@x.example, desk@x.example, old@x.example, rota/ops, so they go to the operators
 `},
 		"a swap, in a check's recipients, while it is silenced and planned": {
 			events.Contribution{
@@ -100,6 +101,7 @@ func TestWhom(t *testing.T) {
   if ann@x.example can't be reached: slack/ops
   whoever comes on call is notified, too, until somebody acknowledges the outage
   if everybody misses a call or an SMS, dmonitor begins again after 15 min, twice at most
+  no file in alert.d takes the warnings for rota/ops, so they go to the operators
 `},
 		"all hours are over": {events.Contribution{
 			Checks: []events.Definition{define(ssh)}, Recipients: []events.Recipient{{Address: "old@x.example", When: []events.Window{{From: at.Add(-2 * time.Hour), Until: at}}}},

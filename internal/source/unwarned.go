@@ -49,7 +49,7 @@ func UnwarnedChecks(c events.Catalog) confdir.Problems {
 		return nil
 	}
 	first := slices.MinFunc(all, events.Check.Compare)
-	message := "nobody is notified of its warnings, because neither its recipients nor an operator take any"
+	message := "its warnings reach nobody, because neither its recipients nor an operator take any"
 	if len(all) > 1 {
 		message += " (the same for " + events.Count(len(all)-1, "more check") + ")"
 	}

@@ -51,7 +51,7 @@ func TestUnwarnedChecks(t *testing.T) {
 		"the operator refuses":    {"warnings: off", "", ""},
 		"the team takes them":     {"hosts: off", "warnings: daily", ""},
 		"the team refuses":        {"hosts: off", "warnings: off", ""},
-		"there is no operator":    {"hosts: off", "", "hosts.d/shop/https: nobody is notified of its warnings"},
+		"there is no operator":    {"hosts: off", "", "hosts.d/shop/https: its warnings reach nobody"},
 	} {
 		s, problems := confdir.Read(fstest.MapFS{
 			"hosts.d/shop/https":      {},

@@ -102,7 +102,8 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	a.dropSlowParents(c, def)
 	a.NoRecipients, a.Orphan = def.NoRecipients, reach.Orphan(c, check)
 	a.addRulesOfParents(c)
-	if !isAlert && !a.Orphan && reach.LeftToOperators(c, check, reach.TakesWarnings) {
+	operatorsAreWarned := reach.LeftToOperators(c, check, reach.TakesWarnings) && len(reach.Warned(c, check, at)) > 0
+	if operatorsAreWarned && !isAlert && !a.Orphan {
 		a.Rules = append(a.Rules, reach.WarningDetour(c, check, at))
 	}
 	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
