@@ -51,14 +51,27 @@ func TestDependencyCoversAHostThatAnswers(t *testing.T) {
 	w.want(ann, "DOWN db/ssh")
 }
 
+func (w *world) blind(name string) {
+	e := w.trouble(events.Began, 1)
+	e.Trouble.TroubleKey = events.TroubleKey{Kind: events.TroubleBlind}
+	e.Trouble.Checks = []events.BlindCheck{{Check: check(name)}}
+	w.commit(e)
+}
+
+func TestBlindCheckThatRecoversIsAnAnswer(t *testing.T) {
+	w := afterPowerCut(t, "gw", gateway)
+	w.blind(www)
+	w.wait(minute)
+	w.up(www)
+	w.wait(hour)
+	w.want(boss, "39m0s DOWN "+postgres)
+}
+
 func TestCheckThatDoesNotRunIsNoAnswer(t *testing.T) {
 	for name, stop := range map[string]func(*world){
 		"it is blind": func(w *world) {
 			w.checks(postgres)
-			e := w.trouble(events.Began, 1)
-			e.Trouble.TroubleKey = events.TroubleKey{Kind: events.TroubleBlind}
-			e.Trouble.Checks = []events.BlindCheck{{Check: check(postgres)}}
-			w.commit(e)
+			w.blind(postgres)
 		},
 		"it is new": func(w *world) {
 			w.wait(hour)

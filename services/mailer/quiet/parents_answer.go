@@ -15,6 +15,7 @@ import (
 type blindness struct {
 	during cover.Down
 	checks map[events.Check]bool
+	listed time.Time // when they were blind. No event says that one of them runs again while others don't.
 }
 
 // Trouble adds the latest event about a problem of dmonitor itself. Only blind checks matter.
@@ -26,7 +27,7 @@ func (b *Book) Trouble(t *events.Trouble) {
 		b.blind.during.Until = moment.Sooner(b.blind.during.Until, t.Time)
 		return
 	}
-	b.blind = blindness{during: cover.Down{From: t.Began}, checks: map[events.Check]bool{}}
+	b.blind = blindness{during: cover.Down{From: t.Began}, checks: map[events.Check]bool{}, listed: t.Time}
 	for _, c := range t.Checks {
 		b.blind.checks[c.Check] = true
 	}
@@ -40,7 +41,8 @@ func (b *Book) notUp(c events.Check) (all []cover.Down) {
 			all = append(all, x.span())
 		}
 	}
-	if b.blind.checks[c] {
+	hasRunSince := last != nil && last.closed.After(b.blind.listed)
+	if b.blind.checks[c] && !hasRunSince {
 		all = append(all, b.blind.during)
 	}
 	if added, isNew := b.added[c]; isNew {
