@@ -10,9 +10,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// mostAlerts is how many alerts `dmonitor status` lists; the others are counted.
-const mostAlerts = 20
-
 // oneLine returns text from outside without line breaks and tabs.
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,33 +13,7 @@ import (
 // print shows the status on one screen: what is down, whether dmonitor itself is OK, and which nodes are up.
 func (s *status) print(w io.Writer, now time.Time) {
 	fmt.Fprintln(w, s.Summary)
-	alerts := 0
-	for _, o := range s.causesFirst() {
-		behind := ""
-		if cause, ok := s.Behind[o.Check]; ok {
-			behind = fmt.Sprintf(", behind %s, which is down", cause)
-		}
-		reporters := "first reported by " + howSure(o)
-		if o.Alert != nil {
-			reporters = howSure(o)
-			alerts++
-			if alerts > mostAlerts {
-				continue
-			}
-		}
-		fmt.Fprintf(w, "  DOWN   %s  for %s, since %s (%s)%s\n", nameFor(o.Check, board.ReportOf(&o)), lasted(o.Opened, now, now), moment(o.Opened), reporters, behind)
-		if o.Alert == nil {
-			s.printReason(w, o)
-		} else {
-			printAlert(w, "         ", firstLine(o.Alert.Description), o.Alert)
-			fmt.Fprintf(w, "         in commands: %s\n", o.Check)
-		}
-		s.printAcknowledged(w, o)
-		s.printWait(w, o)
-	}
-	if alerts > mostAlerts {
-		fmt.Fprintf(w, "  DOWN   and %s; dmonitor outages lists them\n", events.Count(alerts-mostAlerts, "more alert"))
-	}
+	s.printDown(w, now)
 	s.printSuspected(w)
 	s.printWarnings(w)
 	s.printPartial(w)
@@ -58,21 +30,6 @@ func (s *status) print(w io.Writer, now time.Time) {
 	for _, note := range s.Notes {
 		fmt.Fprintln(w, "note: "+note)
 	}
-}
-
-// causesFirst lists the outages with the oldest first, and after each one those that follow from it.
-func (s *status) causesFirst() []events.Outage {
-	at := map[events.Check]int{}
-	for i, o := range s.Down {
-		at[o.Check] = i
-	}
-	place := func(o events.Outage) int {
-		if i, down := at[s.Behind[o.Check]]; down {
-			return 2*i + 1
-		}
-		return 2 * at[o.Check]
-	}
-	return slices.SortedStableFunc(slices.Values(s.Down), func(a, b events.Outage) int { return cmp.Compare(place(a), place(b)) })
 }
 
 // printItself reports whether dmonitor itself is OK, and what to do if it isn't. If several findings in a row have the same remedy, it

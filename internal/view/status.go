@@ -51,7 +51,9 @@ type Status struct {
 	MoreBlind int                                `json:"-"` // checks that are blind and not in Blind
 	Behind    map[events.Check]events.Check      `json:"-"` // outages that follow from another one, which is the value
 	Failing   map[events.Check][]events.NodeVote `json:"-"` // for each outage, the latest results of the nodes that report DOWN now
+	Extents   []events.Extent                    `json:"-"`
 
+	catalog      events.Catalog
 	majorityLost bool            // Trouble may also mean that only this node is cut off from the leader
 	unread       error           // why Failed may be incomplete
 	madeUp       map[string]bool // the notices in Failed that are missed calls, and no problem
@@ -95,6 +97,11 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Recipients: len(f.Catalog.Recipients), Operators: len(f.Catalog.Operators()), OnCall: oncall.OnCall(f.Catalog, now),
 		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: []string{}, Behind: map[events.Check]events.Check{},
 		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members), Failing: map[events.Check][]events.NodeVote{},
+	}
+	s.catalog = f.Catalog
+	s.Extents = f.extents
+	if fromLogs := f.since == nil; fromLogs {
+		s.Extents = b.Extents(now)
 	}
 	for _, g := range o.Groups() {
 		for _, child := range g.Children {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
@@ -136,8 +137,12 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 	if s.request.List && !s.request.Wrong {
 		s.listed = make([]listedCheck, 0, len(s.catalog.Checks))
 	}
+	var open []fold.Outage
 	for c := range round.Standings(state, now) {
 		s.count(c)
+		if o := c.Outage(); o != nil && s.request.Unusual {
+			open = append(open, fold.Of(o))
+		}
 		is := c.State()
 		if is == events.StateOK && book.Flaky(c.Check) != "" {
 			is = events.StateWarning
@@ -157,6 +162,18 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 			s.Others[is]++
 		}
 	}
+	s.measure(state, open)
+}
+
+// measure finds out how far the failures in groups reach. A command can't, because it gets nothing about the checks that are OK.
+func (s *survey) measure(state *round.State, open []fold.Outage) {
+	latest := func(check events.Check) []events.NodeVote {
+		if c, ok := round.StandingOf(state, check, s.now); ok {
+			return c.Votes()
+		}
+		return nil
+	}
+	s.Extents = fold.Measure(s.catalog, open, latest, s.now)
 }
 
 // chooseBlind adds as many blind checks to those that are described as the request wants, and counts the others.

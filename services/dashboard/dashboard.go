@@ -83,6 +83,7 @@ type Dashboard struct {
 	trials   trials
 	own      ownTrials
 	slow     slowReads
+	offered  shownSets
 	html     func() *template.Template // parsed for the first request
 	handler  http.Handler
 	routes   []route

@@ -23,6 +23,7 @@ type overviewData struct {
 
 	Cards      board.Cards
 	List       checkList
+	Result     board.SearchResult
 	Listed     []board.SharedWarning
 	OnCall     []oncall.Present
 	Recipients int
@@ -41,6 +42,7 @@ func (d *Dashboard) overview(r *http.Request) (overviewData, error) {
 	if ready {
 		d.welcome(r, &o)
 	}
+	d.offered.remember(o.Cards)
 	d.complete(&o.List, r)
 	return o, nil
 }
@@ -62,6 +64,7 @@ func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
 	o := overviewData{Overview: b.Overview(at), List: checkList{List: b.List(s, at)}, OnCall: oncall.OnCall(b.Known(), at), Recipients: len(b.Known().Recipients)}
 	o.Cards, o.Senders = b.Cards(o.Overview, mostCards), len(b.Known().Inbound)
 	o.Listed = o.SharedWarnings()
+	o.Result = b.SearchResult(s.Find, at)
 	o.unread = b.Unread()
 	return o
 }
@@ -189,8 +192,9 @@ func (d *Dashboard) hostPage(r *http.Request) (hostPage, error) {
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		at := d.now()
 		h.List.List = b.List(board.Search{Host: h.Host, Flat: true, Page: pageOf(r.URL)}, at)
-		h.Cards, h.Warnings = b.Cards(b.OpenOf(h.Host, at), 1), b.AlertWarnings(h.Host)
+		h.Cards, h.Warnings = b.CardsOf(h.Host, at), b.AlertWarnings(h.Host)
 	})
+	d.offered.remember(h.Cards)
 	d.complete(&h.List, r)
 	return h, nil
 }

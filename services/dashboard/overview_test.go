@@ -80,7 +80,7 @@ func TestOverviewPage(t *testing.T) {
 	inOrder(t, page, ">@web</a> <small>4 checks: 2 down", `<tr data-host="web2.lab"`, ">20 ms<", `<tr data-host="web10.lab"`, "In no group", "Behind gw.lab")
 }
 
-// People get only the buttons that they may use.
+// People get only the buttons that they may use. One is for all cards.
 func TestOverviewButtons(t *testing.T) {
 	t.Parallel()
 	b := damaged(time.Now())
@@ -91,8 +91,8 @@ func TestOverviewButtons(t *testing.T) {
 	}{
 		"nobody":           {frame{}, 0, 0, true},
 		"viewer":           {frame{Who: "vic", may: func(string, string) bool { return false }}, 0, 0, false},
-		"limited operator": {frame{Who: "lim", may: func(_, host string) bool { return host == "gw.lab" }}, 1, 1, false},
-		"operator":         {frame{Who: "ann", may: func(string, string) bool { return true }}, 2, 2, false},
+		"limited operator": {frame{Who: "lim", may: func(_, host string) bool { return host == "gw.lab" }}, 2, 1, false},
+		"operator":         {frame{Who: "ann", may: func(string, string) bool { return true }}, 3, 2, false},
 	} {
 		page := renderOverview(t, b, c.frame)
 		acknowledge, silence := strings.Count(page, `action="/do/acknowledge"`), strings.Count(page, `action="/do/silence"`)

@@ -32,7 +32,7 @@ func TestRemindMe(t *testing.T) {
 	s.configure(all...)
 	var down []events.Outage
 	for _, c := range all {
-		down = append(down, s.open(c, "no route"))
+		down = append(down, s.open(c, "no route via gateway"+c.Host)) // Equal outages would share a card.
 	}
 	s.until("/", "5 DOWN")
 	ann := s.logIn(token(t, ring, "ann", time.Now()))

@@ -59,7 +59,7 @@ func (d *Dashboard) table() []route {
 		{get, livePath, readers, plain(d.live)},
 		{get, "/status", strangers, page(d, "status", d.status)},
 
-		{post, "/do/{order}", operators, personal(d.do)},
+		{post, "/do/{order}", operators, personal(d.doOneOrMany)},
 		{post, "/do/comment", operators, personal(d.comment)},
 		{post, "/do/alert", operators, personal(d.raise)},
 		{post, "/do/resolve", operators, personal(d.closeAlert)},

@@ -34,7 +34,8 @@ func (o outlook) Digest() string {
 // confirmData is the data of the page that asks before a silence is stored.
 type confirmData struct {
 	events.Silence
-	For, Start string // for the form
+	Patterns   []string // of all silences, which are alike otherwise
+	For, Start string   // for the form
 	Back       string
 	Outlook    outlook
 }
@@ -43,13 +44,20 @@ type confirmData struct {
 func (c confirmData) Title() string { return "silence " + c.Pattern + "?" }
 
 // foresee returns what an order means for customers, as sentences. If it concerns them, and the person hasn't read that in the form, foresee
-// asks her instead. A request without the field "seen" is from a program, which can't answer.
-func (d *Dashboard) foresee(w http.ResponseWriter, r *http.Request, o events.Order) (said []string, asked bool) {
+// asks her instead. A request without the field "seen" is from a program, which can't answer. Several orders differ only in their patterns.
+func (d *Dashboard) foresee(w http.ResponseWriter, r *http.Request, orders ...events.Order) (said []string, asked bool) {
+	o := orders[0]
 	if o.Kind != events.OrderSilence && o.Kind != events.OrderPlan {
 		return nil, false
 	}
-	s := incident.SilenceOf(o, d.now())
-	all, err := incident.Foresee(r.Context(), d.bus, d.o.Lists.Count, s, d.now(), d.person(r).Can(access.Operator, access.Everything))
+	mayAnnounce := d.person(r).Can(access.Operator, access.Everything)
+	var silences []events.Silence
+	var patterns []string
+	for _, one := range orders {
+		silences = append(silences, incident.SilenceOf(one, d.now()))
+		patterns = append(patterns, one.Pattern)
+	}
+	all, err := incident.ForeseeAll(r.Context(), d.bus, d.o.Lists.Count, silences, d.now(), mayAnnounce)
 	if err != nil {
 		return []string{incident.Unforeseen}, false
 	}
@@ -58,7 +66,7 @@ func (d *Dashboard) foresee(w http.ResponseWriter, r *http.Request, o events.Ord
 	if seen := r.PostFormValue("seen"); !concerned || !r.PostForm.Has("seen") || seen == outlook(all).Digest() {
 		return outlook(all).Paragraphs(), false
 	}
-	data := confirmData{Silence: s, For: r.PostFormValue("for"), Back: local(r.PostFormValue("back")), Outlook: all}
+	data := confirmData{Silence: silences[0], Patterns: patterns, For: r.PostFormValue("for"), Back: local(r.PostFormValue("back")), Outlook: all}
 	if o.Kind == events.OrderPlan {
 		data.Start = o.From.Format(time.RFC3339)
 	}

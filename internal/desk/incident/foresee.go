@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -27,6 +28,11 @@ func SilenceOf(o events.Order, now time.Time) events.Silence {
 
 // Foresee returns what a silence means for customers: see customer.Facts.Foresee.
 func Foresee(ctx context.Context, b *bus.Bus, count listdesk.Counter, s events.Silence, now time.Time, mayAnnounce bool) ([]customer.Outlook, error) {
+	return ForeseeAll(ctx, b, count, []events.Silence{s}, now, mayAnnounce)
+}
+
+// ForeseeAll is Foresee for silences that differ only in their patterns. It says nothing twice.
+func ForeseeAll(ctx context.Context, b *bus.Bus, count listdesk.Counter, silences []events.Silence, now time.Time, mayAnnounce bool) ([]customer.Outlook, error) {
 	ctx, stop := context.WithTimeout(ctx, foreseeWait)
 	defer stop()
 	f := customer.Facts{Now: now}
@@ -38,7 +44,17 @@ func Foresee(ctx context.Context, b *bus.Bus, count listdesk.Counter, s events.S
 	if err != nil {
 		return nil, fmt.Errorf("read what customers see: %w", err)
 	}
-	outlook := f.Foresee(s, mayAnnounce)
+	var outlook []customer.Outlook
+	for _, s := range silences {
+		for _, one := range f.Foresee(s, mayAnnounce) {
+			if !slices.ContainsFunc(outlook, func(said customer.Outlook) bool { return reflect.DeepEqual(said, one) }) {
+				outlook = append(outlook, one)
+			}
+		}
+	}
+	if len(outlook) > 1 { // Then it isn't true of all that no page shows them.
+		outlook = slices.DeleteFunc(outlook, func(o customer.Outlook) bool { return o.Page == "" })
+	}
 	AddAudiences(ctx, count, f.Catalog.Pages, outlook)
 	return outlook, nil
 }

@@ -7,6 +7,7 @@ package fold
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -51,7 +52,12 @@ func Output(votes []events.NodeVote) string {
 type Row struct {
 	Group   string   // without the @; empty for alerts, and for hosts in no group
 	Outages []Outage // the oldest first; never empty
+
+	like likeness
 }
+
+// Likeness returns what the row's outages have in common, in a form to compare.
+func (r Row) Likeness() string { return fmt.Sprintf("%q", r.like) }
 
 // Folded reports whether the row has several outages.
 func (r Row) Folded() bool { return len(r.Outages) > 1 }
@@ -61,6 +67,9 @@ type Kind struct{ Group, Name, Sender string }
 
 // Kind returns what fails.
 func (r Row) Kind() Kind { return kindOf(r.Group, r.Outages[0]) }
+
+// KindOf returns the kind of the row that an outage would be in.
+func KindOf(c *events.Catalog, o Outage) Kind { return kindOf(groupOf(c, o), o) }
 
 func kindOf(group string, o Outage) Kind {
 	if o.Alert == nil {
@@ -98,7 +107,7 @@ type likeness struct {
 func Rows(c *events.Catalog, open []Outage) []Row {
 	equal := map[likeness][]Outage{}
 	for _, o := range open {
-		like := likeness{kindOf(groupOf(c, o), o), causeOf(o), o.Apart}
+		like := likeness{KindOf(c, o), causeOf(o), o.Apart}
 		equal[like] = append(equal[like], o)
 	}
 	var rows []Row
@@ -109,11 +118,11 @@ func Rows(c *events.Catalog, open []Outage) []Row {
 		}
 		if len(all) >= least {
 			slices.SortFunc(all, oldestFirst)
-			rows = append(rows, Row{like.Group, all})
+			rows = append(rows, Row{like.Group, all, like})
 			continue
 		}
 		for _, o := range all {
-			rows = append(rows, Row{like.Group, []Outage{o}})
+			rows = append(rows, Row{like.Group, []Outage{o}, like})
 		}
 	}
 	slices.SortFunc(rows, func(a, b Row) int { return oldestFirst(a.Outages[0], b.Outages[0]) })

@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Card is a host with outages.
+// Card is a host with outages, or a folded row.
 type Card struct {
 	Span                // the outage that stands for all: the oldest one that needs somebody, or else the oldest
 	Down     []Span     // all outages of the host that don't follow from another host's
@@ -20,6 +21,7 @@ type Card struct {
 	Others   []HostTest // the host's other checks
 	Now      []events.NodeVote
 	Next     *NextStep // who is notified next if nobody acknowledges; nil: nobody, or it isn't sure
+	Folded   *Folded   // nil for a host. Otherwise Down has the row's outages.
 }
 
 // NextStep is the next step of an escalation.
@@ -75,52 +77,118 @@ func (c Card) Diagnosed() *Span {
 // HostsBehind lists the hosts of the children.
 func (c Card) HostsBehind() []string { return Group{Children: c.Children}.Hosts() }
 
-// Cards is the open outages by host.
-type Cards struct {
-	First   []Card // those that need somebody come first, and of them the newest
-	More    int    // cards that are left out
-	Hosts   int    // with outages, also behind others
-	Waiting int    // outages that need somebody
+// NotesDiffer reports whether some of the card's outages have another note than the one that stands for all.
+func (c Card) NotesDiffer() bool {
+	return slices.ContainsFunc(c.Down, func(s Span) bool { return s.Note != c.Note })
 }
 
-// Cards returns at most so many cards for the outages of an overview.
+// mostBrief is how many cards get one line each, after the first ones.
+const mostBrief = 48
+
+// Cards is the open outages, folded or by host.
+type Cards struct {
+	First   []Card     // those that need somebody come first, and of them the newest
+	Brief   []Card     // the next ones, in the same order
+	More    int        // outages on the cards that are left out
+	Hosts   int        // with outages, also behind others
+	Waiting int        // outages that need somebody
+	All     []OutageOn // see forAll
+}
+
+// Cards returns the cards for the outages of an overview. At most so many are among the first.
 func (b *Board) Cards(o Overview, most int) (out Cards) {
-	var cards []Card
-	at, hosts := map[string]int{}, map[string]bool{}
+	hosts := map[string]bool{}
 	for _, s := range o.Open {
 		hosts[s.Host] = true
 	}
-	for _, g := range o.Groups() { // the newest first
-		i, ok := at[g.Host]
-		if !ok {
-			i, at[g.Host], cards = len(cards), len(cards), append(cards, Card{Span: g.Span})
-		}
-		c := &cards[i]
-		c.Down, c.Children = append(c.Down, g.Span), append(c.Children, g.Children...)
-		if needs := g.needsSomebody(); needs && c.Calm() || needs != c.Calm() && g.Opened.Before(c.Opened) {
-			c.Span = g.Span
-		}
-		if g.needsSomebody() {
-			out.Waiting++
+	out.Hosts = len(hosts)
+	cards := b.foldedCards(o)
+	for _, c := range cards {
+		if !c.Calm() {
+			out.Waiting += len(c.Outages())
 		}
 	}
-	for _, calm := range []bool{false, true} {
-		for i := range cards {
-			if len(out.First) < most && cards[i].Calm() == calm {
-				out.First = append(out.First, cards[i])
-			}
-		}
+	out.First, cards = b.choose(cards, most)
+	out.Brief, cards = b.choose(cards, mostBrief)
+	for _, c := range cards {
+		out.More += len(c.Down) + len(c.Children)
 	}
-	out.More, out.Hosts = len(cards)-len(out.First), len(hosts)
-	nodes, state := b.columns(o.Now), b.shown(o.Now)
-	for i := range out.First {
-		b.complete(&out.First[i], nodes, state, o.Now)
-	}
+	b.completeAll(o.Now, out.First, out.Brief)
+	out.All = b.forAll(slices.Concat(out.First, out.Brief))
 	return out
 }
 
+// CardsOf returns one card with all outages of a host, if it has any.
+func (b *Board) CardsOf(host string, now time.Time) Cards {
+	cards := gather(b.OpenOf(host, now).Groups(), func(*Group) place { return place{host: host} })
+	b.completeAll(now, cards)
+	return Cards{First: cards}
+}
+
+// place says on which card an outage is.
+type place struct {
+	row        *Folded
+	host, test string
+}
+
+// gather puts outages on cards, and keeps their order.
+func gather(groups []Group, placeOf func(*Group) place) (cards []Card) {
+	at := map[place]int{}
+	for i := range groups {
+		g := &groups[i]
+		p := placeOf(g)
+		if _, known := at[p]; !known {
+			at[p] = len(cards)
+			cards = append(cards, Card{Span: g.Span, Folded: p.row})
+		}
+		c := &cards[at[p]]
+		c.Down = append(c.Down, g.Span)
+		c.Children = append(c.Children, g.Children...)
+		if g.outranks(&c.Span) {
+			c.Span = g.Span
+		}
+	}
+	return cards
+}
+
+// outranks reports whether an outage should stand for its card instead of another one.
+func (s *Span) outranks(other *Span) bool {
+	if s.needsSomebody() != other.needsSomebody() {
+		return s.needsSomebody()
+	}
+	return s.Opened.Before(other.Opened)
+}
+
+// choose returns at most so many cards, with those that need somebody first.
+func (b *Board) choose(cards []Card, most int) (chosen, left []Card) {
+	kind := func(c Card) fold.Kind {
+		return fold.KindOf(&b.catalog, fold.Outage{Check: c.Check, Alert: c.Alert, ReportedBy: c.ReportedBy})
+	}
+	for _, calm := range []bool{false, true} {
+		some := slices.DeleteFunc(slices.Clone(cards), func(c Card) bool { return c.Calm() != calm })
+		shown, others := fold.Limit(some, most-len(chosen), kind)
+		chosen = append(chosen, shown...)
+		left = append(left, others...)
+	}
+	return chosen, left
+}
+
+func (b *Board) completeAll(now time.Time, lists ...[]Card) {
+	nodes, state := b.columns(now), b.shown(now)
+	for _, cards := range lists {
+		for i := range cards {
+			b.complete(&cards[i], nodes, state, now)
+		}
+	}
+}
+
 func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown, now time.Time) {
-	slices.SortFunc(c.Down, checksFirst)
+	slices.SortFunc(c.Down, func(x, y Span) int {
+		if x.Host != y.Host {
+			return Natural(x.Host, y.Host)
+		}
+		return checksFirst(x, y)
+	})
 	slices.SortFunc(c.Children, func(x, y Span) int { return cmp.Or(Natural(x.Host, y.Host), Natural(x.Test, y.Test)) })
 	for _, test := range b.testsOf(c.Host) {
 		if !slices.ContainsFunc(c.Down, func(s Span) bool { return s.Test == test }) {

@@ -123,7 +123,7 @@ func TestCards(t *testing.T) {
 	for _, c := range cards.First {
 		got += fmt.Sprintf("%s %d/%d/%d %t; ", c.Check, c.Unacknowledged(), len(c.Down), len(c.Others), c.Calm())
 	}
-	if want := "a/2 2/3/1 false; d/1 1/1/0 false; b/1 0/1/0 true; "; got != want || cards.More != 1 || cards.Waiting != 3 || cards.Hosts != 4 {
-		t.Errorf("%s%d more, %d waiting, %d hosts: want %s", got, cards.More, cards.Waiting, cards.Hosts, want)
+	if want := "a/2 2/3/1 false; d/1 1/1/0 false; b/1 0/1/0 true; "; got != want || len(cards.Brief) != 1 || cards.Waiting != 3 || cards.Hosts != 4 {
+		t.Errorf("%s%d more, %d waiting, %d hosts: want %s", got, len(cards.Brief), cards.Waiting, cards.Hosts, want)
 	}
 }

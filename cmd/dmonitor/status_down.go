@@ -1,0 +1,88 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// How much `dmonitor status` lists; the rest is counted.
+const (
+	mostDownRows = 40
+	mostInRow    = 15 // checks of a folded row
+)
+
+// printDown prints the open outages, with one entry for equal ones.
+func (s *status) printDown(w io.Writer, now time.Time) {
+	opened := map[events.Check]events.Outage{}
+	for _, o := range s.Down {
+		opened[o.Check] = o
+	}
+	rows, _ := fold.Limit(s.Rows(), mostDownRows, fold.Row.Kind)
+	left := len(s.Down)
+	for _, row := range rows {
+		first := opened[row.Outages[0].Check]
+		if row.Folded() {
+			s.printFolded(w, row, now)
+		} else {
+			s.printOutage(w, first, now)
+		}
+		s.printAcknowledged(w, first)
+		s.printWait(w, first)
+		left -= len(row.Outages)
+	}
+	if left > 0 {
+		fmt.Fprintf(w, "  DOWN   and %s; dmonitor outages lists them\n", events.Count(left, "more outage"))
+	}
+}
+
+func (s *status) printOutage(w io.Writer, o events.Outage, now time.Time) {
+	head := fmt.Sprintf("  DOWN   %s  for %s, since %s", nameFor(o.Check, board.ReportOf(&o)), lasted(o.Opened, now, now), moment(o.Opened))
+	if o.Alert == nil {
+		fmt.Fprintf(w, "%s (first reported by %s)%s\n", head, howSure(o), s.behind(o.Check))
+		s.printReason(w, o)
+		return
+	}
+	fmt.Fprintf(w, "%s (%s)%s\n", head, howSure(o), s.behind(o.Check))
+	printAlert(w, "         ", firstLine(o.Alert.Description), o.Alert)
+	fmt.Fprintf(w, "         in commands: %s\n", o.Check)
+}
+
+func (s *status) printFolded(w io.Writer, row fold.Row, now time.Time) {
+	first := row.Outages[0]
+	fmt.Fprintf(w, "  DOWN   %s on %s  the first for %s, since %s%s\n",
+		row.Name(), row.Where(s.Extents), lasted(first.Opened, now, now), moment(first.Opened), s.behind(first.Check))
+	cause := row.Cause()
+	if first.Alert != nil {
+		cause = events.Count(len(row.Outages), "alert") + ", reported by " + firstLine(first.ReportedBy)
+	}
+	for _, line := range []string{cause, row.Rest(s.Extents), checksIn(row)} {
+		if line != "" {
+			fmt.Fprintf(w, "         %s\n", line)
+		}
+	}
+}
+
+func checksIn(row fold.Row) string {
+	var names []string
+	for i, o := range row.Outages {
+		if i == mostInRow {
+			return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(row.Outages)-i)
+		}
+		names = append(names, o.Check.String())
+	}
+	return strings.Join(names, ", ")
+}
+
+// behind returns the end of a line about an outage that follows from another one.
+func (s *status) behind(c events.Check) string {
+	if cause, ok := s.Behind[c]; ok {
+		return fmt.Sprintf(", behind %s, which is down", cause)
+	}
+	return ""
+}

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// statusOfStorm returns the status when 60 of a group's 100 hosts are down, and after them the database.
+func statusOfStorm(output func(host int) string) status {
+	states := events.States{Extents: []events.Extent{{Group: "api", Test: "health", Hosts: 100, Down: 60, Answered: 40}}}
+	add := func(c events.Check, output string) {
+		votes := []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: output}}
+		o := events.Outage{Outage: c.Host, Event: events.Opened, Check: c, Opened: time.Now(), Votes: votes}
+		states.Described = append(states.Described, events.DescribedCheck{Definition: events.Definition{Run: events.Run{Check: c}}, Outage: &o})
+	}
+	for i := range 60 {
+		host := fmt.Sprintf("api%02d", i)
+		states.Hosts = append(states.Hosts, events.HostFile{Host: host, Groups: []string{"api"}})
+		add(events.Check{Host: host, Test: "health"}, output(i))
+	}
+	add(events.Check{Host: "db1", Test: "postgres"}, "refused")
+	return judged(view.Facts{Known: view.KnownFrom(&states)})
+}
+
+func TestStatusFoldsBeforeItLimits(t *testing.T) {
+	equal := statusOfStorm(func(int) string { return "status 503" })
+	equal.Acknowledged = []events.Remark{{Outage: "api30", By: "ann"}}
+	different := statusOfStorm(func(host int) string { return fmt.Sprint("error ", host) })
+	for text, all := range map[string][]string{
+		screen(equal): {
+			"DOWN   health on 59 of 100 hosts of @api", "status 503\n", "the other 40 answered just now", "api14/health and 44 more",
+			"DOWN   api30/health", "acknowledged by ann", "DOWN   db1/postgres",
+		},
+		screen(different): {"DOWN   db1/postgres", "and 21 more outages"},
+	} {
+		for _, want := range all {
+			if !strings.Contains(text, want) {
+				t.Errorf("the status lacks %q:\n%s", want, text)
+			}
+		}
+	}
+	if len(equal.Down) != 61 {
+		t.Errorf("--json has %d outages", len(equal.Down))
+	}
+}
