@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/feature"
@@ -40,11 +41,11 @@ func (o *outagesArg) UnmarshalText(text []byte) error {
 // one reports whether the argument names one check.
 func (o *outagesArg) one() bool { return o.check.Test != "" }
 
-// down returns the selected open outages, by check.
+// down returns the selected outages that can be acknowledged, by check.
 func (o *outagesArg) down(ctx context.Context, b *bus.Bus) ([]view.Outage, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	down, err := view.Outages(ctx, b, view.OutageFilter{Pattern: o.pattern, State: view.OutageOpen})
+	down, err := view.ToAcknowledge(ctx, b, o.pattern, time.Now())
 	if err != nil {
 		return nil, unmatched(o.pattern, err)
 	}

@@ -23,8 +23,26 @@ func NewPhoneAnswers(b *bus.Bus) PhoneAnswers { return PhoneAnswers{bus.RawOf(b)
 // The answer counts as given when the call was dialed. So to repeat it changes nothing after somebody has undone the acknowledgement.
 func (s PhoneAnswers) Acknowledge(ctx context.Context, c *phone.Call, n int, by, because string) (open, acknowledged int, err error) {
 	all, err := s.Answer(ctx, c.Bundle(n), bus.Answer{By: by, Because: because, Time: c.Dialed})
-	open, acknowledged = bus.CountAnswered(all)
+	open, acknowledged = CountAnswers(all)
 	return open, acknowledged, err
+}
+
+// CountAnswers is bus.CountAnswered. But if no outage is open, it counts those whose checks may be up between two crashes.
+func CountAnswers(all []bus.Answered) (answerable, acknowledged int) {
+	answerable, acknowledged = bus.CountAnswered(all)
+	if answerable > 0 {
+		return answerable, acknowledged
+	}
+	for _, is := range all {
+		if !is.InSeries {
+			continue
+		}
+		answerable++
+		if is.By != nil {
+			acknowledged++
+		}
+	}
+	return answerable, acknowledged
 }
 
 // Answer stores a bundle, and gives an answer for each of its outages.

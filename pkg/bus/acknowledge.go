@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/pause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// acknowledge acknowledges the open outage of a check, for good or for some time, or undoes that. If outage isn't empty, it must be the open one.
+// acknowledge acknowledges an outage of a check, for good or for some time, or undoes that. If outage is empty, that is the open one, or
+// the one that has only just ended.
 func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage, code string, now time.Time) (Done, error) {
 	undo := o.Kind == events.OrderUnacknowledge
 	fail := func(err error) (Done, error) {
@@ -17,21 +19,24 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage, code stri
 		}
 		return Done{}, fmt.Errorf("acknowledge that %s is down: %w", o.Check, err)
 	}
-	last, err := b.outageToAcknowledge(ctx, *o.Check, outage)
-	if err == nil && !opens(last, outage) {
-		err = ErrNotFound
-	}
-	if err != nil {
-		return fail(err)
+	if outage == "" {
+		last, err := b.outageToAcknowledge(ctx, *o.Check, "")
+		if err != nil {
+			return fail(err)
+		}
+		if !pause.GoesOn(&last.Outage, now) {
+			return fail(ErrNotFound)
+		}
+		outage = last.Outage.Outage
 	}
 	r := events.Remark{
-		Outage: last.Outage.Outage, Check: *o.Check, Kind: events.Acknowledged, Step: 1, Time: now, By: o.By, Reason: o.Because, Code: code,
+		Outage: outage, Check: *o.Check, Kind: events.Acknowledged, Step: 1, Time: now, By: o.By, Reason: o.Because, Code: code,
 	}
 	if o.Kind == events.OrderRemind {
 		r.Ends = now.Add(o.For.Duration())
 	}
 	var all []events.Remark
-	err = b.RemarksOf(ctx, r.Check, time.Time{}, func(old events.Remark) error {
+	err := b.RemarksOf(ctx, r.Check, time.Time{}, func(old events.Remark) error {
 		if old.Outage == r.Outage && old.Kind == events.Acknowledged {
 			r.Step = max(r.Step, old.Step+1)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/pause"
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -25,10 +26,12 @@ type Answer struct {
 type Answered struct {
 	Committed                // the last event of the outage
 	By        *events.Remark // how it is acknowledged; nil: it isn't
+	InSeries  bool           // it has ended, but can still be acknowledged: its check hasn't been up for five minutes since
 	undone    time.Time      // when somebody last asked for reminders: undid an acknowledgement, or gave one that ends
 }
 
-// FindOutage returns an outage by its id. It returns ErrNotFound if there is none, or a newer one of the same check.
+// FindOutage returns an outage by its id. It returns ErrNotFound if there is none, or a newer one of the same check, unless it is
+// InSeries.
 func (b *Bus) FindOutage(ctx context.Context, id string) (Answered, error) {
 	ctx, stop := context.WithTimeout(ctx, callWait)
 	defer stop()
@@ -50,7 +53,7 @@ func (b *Bus) findOutage(ctx context.Context, id string) (a Answered, err error)
 		}
 	}
 	if a.Seq == 0 {
-		return a, ErrNotFound
+		return b.findEarlier(ctx, id, last)
 	}
 	return b.withRemarks(ctx, a.Committed)
 }
@@ -61,6 +64,7 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 	id := o.Outage.Outage
 	var all []events.Remark
 	now := b.o.Clock.Now()
+	a.InSeries = pause.After(&o.Outage, now)
 	err = b.RemarksOf(ctx, a.Check, time.Time{}, func(r events.Remark) error {
 		asks := r.Kind == events.Unacknowledged && r.Ends.IsZero() || r.Kind == events.Acknowledged && !r.Ends.IsZero()
 		byFastClock := r.Time.After(now.Add(time.Minute)) // Nobody could answer after that time.
@@ -75,8 +79,8 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 }
 
 // Answer acknowledges an outage for somebody who was notified of it. The caller has checked that. It changes nothing if the outage is
-// acknowledged already, but replaces an earlier acknowledgement that ends by itself. It returns ErrNotFound if the outage has ended, or
-// if somebody undid an acknowledgement after the answer.
+// acknowledged already, but replaces an earlier acknowledgement that ends by itself. It returns ErrNotFound if the outage has ended and
+// isn't InSeries, or if somebody undid an acknowledgement after the answer.
 func (b *Bus) Answer(ctx context.Context, a Answer) (Answered, error) {
 	is, err := b.FindOutage(ctx, a.Outage)
 	if err != nil {
@@ -87,7 +91,7 @@ func (b *Bus) Answer(ctx context.Context, a Answer) (Answered, error) {
 
 func (b *Bus) answer(ctx context.Context, is Answered, a Answer) (Answered, error) {
 	switch {
-	case is.Event != events.Opened:
+	case is.Event != events.Opened && !is.InSeries:
 		return is, fmt.Errorf("acknowledge the outage %s, which has ended: %w", a.Outage, ErrNotFound)
 	case is.By != nil && (is.By.Ends.IsZero() || !a.Time.After(is.undone)):
 		return is, nil

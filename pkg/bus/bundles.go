@@ -38,14 +38,14 @@ func (s Bundles) Put(ctx context.Context, bundle events.Bundle) error {
 	return nil
 }
 
-// Find returns the outages of a bundle, without those whose checks have had a newer outage. It returns ErrNotFound if there is no such
-// bundle.
+// Find returns the outages of a bundle, without those whose checks have had a newer outage, unless they are InSeries. It returns
+// ErrNotFound if there is no such bundle.
 func (s Bundles) Find(ctx context.Context, name string) ([]Answered, error) {
 	return s.each(ctx, name, func(is Answered) (Answered, error) { return is, nil })
 }
 
-// Answer is Bus.Answer for each outage of the bundle that a.Outage names, and returns them as Find does. It skips an outage that has
-// ended, or whose acknowledgement somebody undid after the answer. After an error some may be acknowledged, and it is safe to call it again.
+// Answer is Bus.Answer for each outage of the bundle that a.Outage names, and returns them as Find does. It skips an outage that
+// Bus.Answer refuses with ErrNotFound. After an error some may be acknowledged, and it is safe to call it again.
 func (s Bundles) Answer(ctx context.Context, a Answer) ([]Answered, error) {
 	return s.each(ctx, a.Outage, func(is Answered) (Answered, error) {
 		one := a
@@ -58,7 +58,7 @@ func (s Bundles) Answer(ctx context.Context, a Answer) ([]Answered, error) {
 	})
 }
 
-// each calls do for each outage of a bundle that is still the latest of its check.
+// each calls do for each outage of a bundle that is still the latest of its check, or InSeries.
 func (s Bundles) each(ctx context.Context, name string, do func(Answered) (Answered, error)) ([]Answered, error) {
 	bundle, err := s.read(ctx, name)
 	if err != nil {
@@ -92,18 +92,25 @@ func (s Bundles) read(ctx context.Context, name string) (events.Bundle, error) {
 	return events.Decode[events.Bundle](m.subject, m.data)
 }
 
-// find returns an outage; nothing if it isn't the latest of its check.
+// find returns an outage; nothing if it is neither the latest of its check nor InSeries.
 func (s Bundles) find(ctx context.Context, o events.Bundled) (Answered, error) {
 	ctx, stop := context.WithTimeout(ctx, callWait)
 	defer stop()
 	last, err := s.b.outageToAcknowledge(ctx, o.Check, o.Outage)
-	if errors.Is(err, ErrNotFound) || err == nil && last.Outage.Outage != o.Outage {
+	if errors.Is(err, ErrNotFound) {
 		return Answered{}, nil
 	}
 	if err != nil {
 		return Answered{}, err
 	}
-	return s.b.withRemarks(ctx, last)
+	if last.Outage.Outage == o.Outage {
+		return s.b.withRemarks(ctx, last)
+	}
+	is, err := s.b.findInSeries(ctx, o.Outage, last)
+	if errors.Is(err, ErrNotFound) {
+		return Answered{}, nil
+	}
+	return is, err
 }
 
 // CountAnswered returns how many of these outages are open, and how many of the open ones are acknowledged.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -256,7 +257,7 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 // handleBundle acknowledges all outages of a message.
 func (a *answers) handleBundle(ctx context.Context, recipient string, answer bus.Answer) (reply string, err error) {
 	all, err := a.m.bus.Bundles().Answer(ctx, answer)
-	open, acknowledged := bus.CountAnswered(all)
+	open, acknowledged := store.CountAnswers(all)
 	switch {
 	case errors.Is(err, bus.ErrNotFound):
 		return notValid, nil

@@ -19,7 +19,7 @@ import (
 )
 
 // People answer an SMS with its code, or with OK (replies_handle.go). A code follows from the cluster key, the recipient and the outage, so no node
-// stores it: the node that reads a reply computes the codes of all open outages.
+// stores it: the node that reads a reply computes the codes of all outages that can be acknowledged.
 
 // code returns the code of an outage or a bundle for a recipient.
 func (m *Mailer) code(a key.Answer) string {
@@ -85,11 +85,8 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	}
 	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Code: remarkcode.SMS, Time: at}
 	var all []bus.Answered
-	for _, o := range last {
-		answer.Outage = o.Outage.Outage
-		beganBefore := o.Opened.Before(at.Add(time.Minute)) || moment.Ahead(o.Opened, m.now()) // Clocks differ, or were wrong.
-		open := o.Event == events.Opened && beganBefore
-		if !open || !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage})) {
+	for _, answer.Outage = range m.answerable(last, recipient, at) {
+		if !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage})) {
 			continue
 		}
 		is, err := m.bus.Answer(ctx, answer)
@@ -111,11 +108,29 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	return acknowledgedSince(all, at), nil
 }
 
-// acknowledgedSince returns the open outages that a reply has acknowledged, now or when it was first read.
+// answerable returns the ids of the outages that a reply can acknowledge. last has the last event of each check.
+func (m *Mailer) answerable(last map[events.Check]bus.Committed, recipient string, reply time.Time) (ids []string) {
+	m.ask(func(s *outbox.State, now time.Time) {
+		for _, message := range s.Messages(recipient, now) {
+			ids = append(ids, message.InSeries()...)
+		}
+	})
+	for _, o := range last {
+		beganBefore := o.Opened.Before(reply.Add(time.Minute)) || moment.Ahead(o.Opened, m.now()) // Clocks differ, or were wrong.
+		if o.Event == events.Opened && beganBefore {
+			ids = append(ids, o.Outage.Outage)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// acknowledgedSince returns the outages that a reply has acknowledged, now or when it was first read.
 func acknowledgedSince(all []bus.Answered, reply time.Time) (done []events.Bundled) {
 	for _, is := range all {
 		byReply := is.By != nil && remarkcode.IsSMS(is.By) && is.By.Time.After(reply.Add(-told.Skew))
-		if is.Event == events.Opened && byReply {
+		goesOn := is.Event == events.Opened || is.InSeries
+		if goesOn && byReply {
 			done = append(done, events.Bundled{Outage: is.Outage.Outage, Check: is.Check})
 		}
 	}

@@ -186,6 +186,9 @@ func (r *reply) ok(ctx context.Context) (response, error) {
 	if doubt := phone.Doubt(r.messages, meant, r.Time); doubt != "" {
 		return r.ask(ctx, meant, doubt)
 	}
+	if len(meant) == 0 {
+		meant = phone.MeantInSeries(r.messages, r.Time)
+	}
 	if len(meant) == 0 || !slices.Contains(r.reading, meant[0].Recipient) {
 		return response{}, nil
 	}

@@ -3,6 +3,7 @@
 package pause
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -36,6 +37,11 @@ func (e Ends) Add(o events.Outage) {
 	if o.Event == events.Closed {
 		e[o.Check] = append(e[o.Check], o)
 	}
+}
+
+// Has reports whether an outage that has ended belongs to the latest series of its check.
+func (e Ends) Has(c events.Check, outage string) bool {
+	return slices.ContainsFunc(e[c], func(o events.Outage) bool { return o.Outage == outage })
 }
 
 // GoesOn reports whether the series of a check with this last event isn't over yet.

@@ -21,6 +21,7 @@ type Detail struct {
 	Recipients []string           `json:"recipients"`
 	Audience   string             `json:"-"` // see reach.Audience
 	Open       *Span              `json:"open,omitempty"`
+	JustEnded  *Span              `json:"-"` // the outage that can still be acknowledged, although the check is up
 	Quiet      *Quiet             `json:"quiet,omitempty"`
 	Nodes      []NodeResult       `json:"nodes"` // sorted
 	Conflicts  []events.Conflict  `json:"conflicts"`
@@ -104,6 +105,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 			d.Open, d.Report = &one, s.Report
 		}
 	}
+	d.JustEnded = b.justEnded(c, now)
 	state, up := b.states(now)(c), b.up(now)
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
 	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {

@@ -92,6 +92,7 @@ func (g *gathering) gather(ctx context.Context, cat events.Catalog) {
 	defer asking.Wait()
 	asking.Go(func() { _, _ = g.queued() }) // The answer is on its way while the logs are read. waiting takes it.
 	g.read(ctx, part{why.Results, g.results}, part{why.Rounds, g.rounds}, part{why.Outages, g.outages}, part{why.Troubles, g.troubles})
+	g.read(ctx, part{why.Outages, g.earlier})
 	g.read(ctx, part{why.Remarks, g.remarks}, part{why.Silences, g.silences})
 	g.read(ctx, part{why.Deliveries, g.deliveries}, part{why.History, g.idle})
 	g.read(ctx, part{why.Diagnoses, g.diagnosis})
@@ -297,7 +298,7 @@ func (g *gathering) remarks(ctx context.Context) error {
 	if len(g.Outages) == 0 {
 		return nil
 	}
-	since := moment.Before(g.Outages[0].Opened, g.today)
+	since := moment.Before(slices.Concat(g.Earlier, g.Outages)[0].Opened, g.today)
 	return g.bus.RemarksOf(ctx, g.Check, time.Time{}, func(r events.Remark) error {
 		isItsOutage := func(o events.Outage) bool { return o.Outage == r.Outage }
 		if !r.Time.Before(since) || slices.ContainsFunc(g.Outages, isItsOutage) {

@@ -38,6 +38,7 @@ type Evidence struct {
 
 	Rounds     []events.Round
 	Outages    []events.Outage // their events; if one was open at At, also its beginning, however long ago
+	Earlier    []events.Outage // the ends of those before them, if they may belong to the same series
 	Troubles   []events.Trouble
 	Remarks    []events.Remark
 	Silences   []events.Silence

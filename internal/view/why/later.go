@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -43,7 +44,10 @@ func (m *incident) steps() []oncall.Step {
 				before = append(before, d.Recipient)
 			}
 		}
-		all := reach.Escalation(m.Catalog, m.recipients(), start, resumed, until, before)
+		all := reach.Escalation(m.Catalog, m.recipients(), start.Add(-m.headStart()), resumed, until, before)
+		for i := range all {
+			all[i].Due = moment.Later(all[i].Due, start)
+		}
 		m.escalation = oncall.Postponed(m.Catalog, m.Silences, m.Windows, m.Check, all)
 	}
 	return m.escalation

@@ -99,6 +99,9 @@ func (m *incident) removedRecipients() string {
 // dueAfterCover reports whether what suppressed the outage has ended, and a notification has failed since or is in the queue.
 func (m *incident) dueAfterCover() bool {
 	start, known := m.start()
+	if m.onlyFlaps() {
+		start, known = m.free()
+	}
 	until, _ := m.lasted()
 	return len(m.sendings(events.Failed)) > 0 || known && start.Before(until) && len(m.due()) > 0 && m.Waiting > 0
 }

@@ -13,13 +13,12 @@ import (
 // afterCover says what happens when the reason ends for which nobody was notified.
 func (m *incident) afterCover(flapping bool) (parts []string) {
 	if m.closed != nil {
-		return nil
-	}
-	if flapping {
-		return []string{"that applies only to people who were sent FLAPPING: others get FLAPPING when they are due"}
+		return m.addedUp()
 	}
 	start, known := m.start()
-	if !known || start.After(m.Now) {
+	if flapping {
+		parts = append(parts, "that applies only to people who were sent FLAPPING: others get FLAPPING when they are due")
+	} else if !known || start.After(m.Now) {
 		runs := "the check is run once more, and "
 		if m.Alert != nil {
 			runs = ""
@@ -32,13 +31,13 @@ func (m *incident) afterCover(flapping bool) (parts []string) {
 	if later := m.later(); later != "" {
 		parts = append(parts, later)
 	}
-	return parts
+	return append(parts, m.addedUp()...)
 }
 
 // ahead says by which rules people are notified while the outage lasts and nobody acknowledges it.
 func (m *incident) ahead() (parts []string) {
 	if _, over := m.lasted(); over != "" {
-		return nil
+		return m.addedUp()
 	}
 	var pending, delayed, rota bool
 	var hours []string
@@ -54,6 +53,7 @@ func (m *incident) ahead() (parts []string) {
 	} else if delayed {
 		parts = append(parts, "delays count from "+m.clock(start)+", "+m.startsWith())
 	}
+	parts = append(parts, m.addedUp()...)
 	if pending && m.Alert == nil {
 		parts = append(parts, "the check is run once more before a later notification, which may wait up to 17 s for other checks of the host")
 	}
@@ -70,6 +70,7 @@ func (m *incident) ahead() (parts []string) {
 func (m *incident) startsWith() string {
 	start, _ := m.start()
 	switch steps := m.steps(); {
+	case m.onlyFlaps():
 	case len(steps) > 0 && !steps[0].Due.After(start):
 		return "the first attempt to notify somebody"
 	case start.After(m.began):

@@ -20,8 +20,11 @@ const (
 	slowestServer = 15 * time.Minute
 )
 
-// start returns from when on delays count. known is false while it is open when a parent's outage or flapping ends.
+// start returns from when on delays count. known is false while it is open when a parent's outage ends.
 func (m *incident) start() (at time.Time, known bool) {
+	if m.onlyFlaps() {
+		return m.began, true
+	}
 	at, known = m.free()
 	all := m.sendings("")
 	if len(all) == 0 {

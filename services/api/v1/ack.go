@@ -87,7 +87,7 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 			return reply{}, err
 		}
 	}
-	down, err := view.Outages(ctx, s.o.Bus, view.OutageFilter{Pattern: r.Pattern, State: view.OutageOpen})
+	down, err := view.ToAcknowledge(ctx, s.o.Bus, r.Pattern, time.Now())
 	if err != nil {
 		return reply{}, err
 	}

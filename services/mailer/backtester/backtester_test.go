@@ -58,6 +58,19 @@ func TestFlapping(t *testing.T) {
 	p.want(t, "www/ssh 0s down ann, 1m0s end ann", "www/ssh 5m0s down ann", "www/ssh [flapping] 41m0s end ann")
 }
 
+func TestCrashLoop(t *testing.T) {
+	p := newPast(after(5*minute, bob))
+	first := p.down(www, 0, 3*minute)
+	p.down(www, 5*minute, 8*minute)
+	if got := p.run(t)[1].Messages; len(got) == 0 || got[0].Time.Sub(noon).Round(minute) != 7*minute {
+		t.Errorf("got %v, want a message after 7 minutes", got)
+	}
+	p.remark(first, events.Acknowledged, 4*minute)
+	if got := p.run(t)[1].Messages; len(got) > 0 {
+		t.Errorf("after an acknowledgement in the pause: %v", got)
+	}
+}
+
 // In the history, ann was notified at once, and acknowledged after 3 minutes.
 func TestAcknowledgements(t *testing.T) {
 	const late = 20 * minute

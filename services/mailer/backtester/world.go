@@ -84,7 +84,9 @@ func (w *world) planAnswer(r events.Remark, notified time.Time) {
 	o := w.byID[r.Outage]
 	hasRunOut := r.Kind == events.Unacknowledged && !r.Ends.IsZero() // The mailer says that itself.
 	switch {
-	case o == nil, hasRunOut, !o.isOpen(r.Time):
+	case o == nil, hasRunOut:
+	case !o.isOpen(r.Time): // Between two crashes, it keeps the delays from adding up.
+		w.at(r.Time, func() { w.give(outbox.Remarked{Remark: r}) })
 	case notified.IsZero() || r.Time.Before(notified):
 		w.at(moment.Later(r.Time, o.Opened), func() { w.answer(o, r) })
 	default:

@@ -84,18 +84,18 @@ func (r *row) noteSent(at time.Time) {
 	}
 }
 
-// Unacknowledged reports whether a recipient has had a message, or a call, since some time, about an outage that lasts and that nobody
-// has acknowledged. A call may still wait for the acknowledgement. If it has failed, she may have heard an earlier try.
+// Unacknowledged reports whether a recipient has had a message, or a call, since some time, about an outage that can still be
+// acknowledged. A call may still wait for the acknowledgement. If it has failed, she may have heard an earlier try.
 func (s *State) Unacknowledged(recipient string, since time.Time) bool {
 	key := fold(recipient)
 	calls := channelOf(recipient) == phone.Channel
 	for _, t := range s.topics {
-		x := t.last()
-		if x == nil || !t.isCheck() || x.over() || s.book.IsAcknowledged(t.check, x.id) {
+		unanswered := s.book.Unanswered(t.check, s.now)
+		if len(unanswered) == 0 {
 			continue
 		}
 		for _, r := range t.rows {
-			if r.key != key || r.story != x {
+			if r.key != key || !r.role().opens() || !slices.Contains(unanswered, r.story.id) {
 				continue
 			}
 			mayGetReply := r.mayBeAnswered() || r.rangOut() || calls && r.state == failed
@@ -163,6 +163,7 @@ func (s *State) Mention(o events.Bundled, now time.Time) phone.Mention {
 		return m
 	}
 	m.Settled = t.story(o.Outage).ended
+	m.InSeries = !m.Settled.IsZero() && slices.Contains(s.book.Unanswered(o.Check, now), o.Outage)
 	if by := s.book.Standing(o.Check, o.Outage, now).Acknowledged; by != nil {
 		m.Settled = moment.Sooner(m.Settled, by.Time)
 	}

@@ -32,7 +32,18 @@ type Message struct {
 // Mention is an outage in a message.
 type Mention struct {
 	events.Bundled
-	Settled time.Time // when it was acknowledged, or has ended; zero: neither
+	Settled  time.Time // when it was acknowledged, or has ended; zero: neither
+	InSeries bool      // it has ended, but its check may crash again, and nobody has acknowledged that
+}
+
+// InSeries returns the ids of the message's outages that have ended, and can still be acknowledged.
+func (m *Message) InSeries() (ids []string) {
+	for _, o := range m.Outages {
+		if o.InSeries {
+			ids = append(ids, o.Outage)
+		}
+	}
+	return ids
 }
 
 // Open returns the outages of the message that nobody had acknowledged when a reply was written. Twilio gives that time in whole seconds.
@@ -96,6 +107,20 @@ func Meant(all []Message, answered *Message, reply time.Time) (meant []Message) 
 	}
 	slices.SortStableFunc(meant, func(a, b Message) int { return b.Time.Compare(a.Time) })
 	return meant
+}
+
+// MeantInSeries returns what an OK means if no message is open: the last one that she has got, if its check may crash again.
+func MeantInSeries(all []Message, reply time.Time) []Message {
+	for _, m := range slices.Backward(all) {
+		if m.RangOut || m.Crosses(reply) {
+			continue
+		}
+		if len(m.InSeries()) == 0 {
+			return nil
+		}
+		return []Message{m}
+	}
+	return nil
 }
 
 // addsTo reports whether some outages aren't all in one of these messages.

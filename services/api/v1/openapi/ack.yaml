@@ -3,7 +3,7 @@ paths:
     post:
       operationId: acknowledge
       summary: Acknowledge outages, so that there are no more reminders.
-      description: The reply is 404 if nothing that matches is down.
+      description: The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
       x-role: operator
       requestBody:
         required: true
@@ -22,7 +22,7 @@ paths:
     post:
       operationId: unacknowledge
       summary: Undo acknowledgements.
-      description: The reply is 404 if nothing that matches is down.
+      description: The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
       x-role: operator
       requestBody:
         required: true

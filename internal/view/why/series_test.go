@@ -1,0 +1,33 @@
+package why_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/why"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The outage begins at 03:00, a minute after one that has lasted for ten.
+func TestDelaysAddUp(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name    string
+		remarks []events.Remark
+		want    string
+	}{
+		{"the time", nil, "after 1 h: due 03:50"},
+		{"the reason", nil, "delays include 10 min of the outages just before it"},
+		{"while it flaps", []events.Remark{suppressed(events.ByFlapping, "flapping")}, "after 1 h: due 03:50"},
+		{"after an acknowledgement", []events.Remark{{Outage: "o0", Kind: events.Acknowledged, Step: 1}}, "after 1 h: due 04:00"},
+	} {
+		e := with(declared(), events.Recipient{Address: "boss@example.com", After: events.Millis(time.Hour)})
+		e.Earlier = []events.Outage{{Outage: "o0", Event: events.Closed, Opened: at(-660), Time: at(-60)}}
+		e.Remarks = c.remarks
+		if got := fmt.Sprint(why.Explain(e).Gates); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %q", c.name, got, c.want)
+		}
+	}
+}
