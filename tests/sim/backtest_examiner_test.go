@@ -37,7 +37,7 @@ func (c tieCase) examine() []string {
 		c.with(world)
 	}
 	e := examiner{stats: Stats{}}
-	both := comparison{world, &tiedFailure, c.said, map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}}
+	both := comparison{world, &tiedFailure, c.said, map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}, longAgo}
 	e.examineFailure(&backtest.Report{}, both, both)
 	return e.wrongs
 }

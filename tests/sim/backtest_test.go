@@ -92,6 +92,7 @@ func (e *examiner) examine() {
 	was, _ := mailer.Run(h, inForce, goOn) // Try has had the same error.
 	would, _ := mailer.Run(h, proposed, goOn)
 	before, after := e.a.inboxes(), e.b.inboxes()
+	tiedAt := map[events.Check]time.Time{}
 	for _, f := range e.a.fate.failures {
 		name := f.name()
 		if e.isUnknowable(&f) {
@@ -101,9 +102,12 @@ func (e *examiner) examine() {
 			}
 			continue
 		}
-		withA := comparison{e.a, &f, e.messages(was, name), before}
-		withB := comparison{e.b, &f, e.messages(would, name), after}
+		withA := comparison{e.a, &f, e.messages(was, name), before, tiedAt[f.check]}
+		withB := comparison{e.b, &f, e.messages(would, name), after, tiedAt[f.check]}
 		e.examineFailure(&report, withA, withB)
+		if withA.isTied() || withB.isTied() {
+			tiedAt[f.check] = f.until
+		}
 	}
 	same, _ := mailer.Try(h, inForce, e.a.fate.catalog(justWritten(e.a.files)), goOn)
 	// A rota that was just written begins after the history, and the backtest is right to say so.
@@ -119,7 +123,7 @@ func (e *examiner) examineFailure(report *backtest.Report, withA, withB comparis
 	before := withA.settled()
 	after := withB.settled()
 	e.stats["compared"]++
-	if !alike(before, withA.arrived(), 0) || !alike(after, withB.arrived(), 0) {
+	if withA.isTied() || withB.isTied() {
 		e.stats["close calls"]++
 	}
 	e.compare(name+", with A", withA.said, before)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
@@ -18,6 +19,7 @@ type comparison struct {
 	failure *failure
 	said    []backtest.Notification
 	inboxes map[string][]backtest.Notification // about all failures, by name
+	tiedAt  time.Time                          // the end of the check's last failure that had a close call
 }
 
 func (c comparison) arrived() []backtest.Notification { return c.inboxes[c.failure.name()] }
@@ -61,8 +63,21 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 
 // mayBeLeftOut reports whether a message was due together with something that makes it needless.
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
-	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n)
+	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
+		c.inheritsTie(n)
 }
+
+// inheritsTie reports whether a message depends on a delay that began in an earlier failure, which had a close call.
+func (c comparison) inheritsTie(n backtest.Notification) bool {
+	if n.Kind != backtest.Down || c.failure.from.Sub(c.tiedAt) >= upForGood {
+		return false
+	}
+	catalog := c.world.fate.catalog(c.world.files)
+	return !slices.Contains(reach.AtOnce(catalog, reach.Recipients(catalog, c.failure.check), n.Time), n.To)
+}
+
+// isTied reports whether the failure had a close call.
+func (c comparison) isTied() bool { return !alike(c.settled(), c.arrived(), 0) }
 
 // isMovedByTie reports whether two messages are the same one, which has waited on one side.
 func (c comparison) isMovedByTie(a, b backtest.Notification) bool {

@@ -21,7 +21,7 @@ func (j *judge) stepIsDue(x *story, to string, at, free time.Time) bool {
 		}
 		people, swapped := c.order(at)
 		place := slices.Index(people, o.who)
-		steady := len(c.moments(x.decided.Add(-unsure), at.Add(unsure))) == 1
+		steady := len(c.moments(x.decided.Add(-unsure-j.mostHeadStart(x, at)), at.Add(unsure))) == 1
 		return next > 0 && place > 0 && !swapped && steady && j.waited(x, next*time.Duration(place)+o.wait, at, free)
 	})
 }

@@ -141,8 +141,10 @@ func (j *judge) due(x *story, to string, at, free time.Time) bool {
 	}
 	delay := r.After.Duration()
 	if place := slices.Index(inRota, to); place >= 0 && (t.onCall(at.Add(-unsure)) != place || t.onCall(at.Add(unsure)) != place) {
-		first := t.onCall(x.decided.Add(-unsure))
-		if r.Next == 0 || first == place || first != t.onCall(free.Add(latest+unsure)) || free.Sub(x.decided) > t.shift || t.from.After(longAgo) {
+		began := x.decided.Add(-j.mostHeadStart(x, at)) // Who is next depends on who was on call when the delays began.
+		begunBy := free.Add(-j.leastHeadStart(x, at))
+		first := t.onCall(began.Add(-unsure))
+		if r.Next == 0 || first == place || first != t.onCall(begunBy.Add(latest+unsure)) || begunBy.Sub(began) > t.shift || t.from.After(longAgo) {
 			return false
 		}
 		delay = r.Next.Duration() * time.Duration((place-first+len(inRota))%len(inRota))

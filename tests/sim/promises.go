@@ -301,7 +301,7 @@ func (j *judge) escalationCounts() {
 			}
 		}
 		delay, ok := j.soonest(l.to, x.decided.Add(-unsure), l.began.Add(unsure))
-		delay -= j.mostHeadStart(x, l.began)
+		delay = j.leftOf(delay, x, l)
 		early := func(from time.Time) bool { return delay > 0 && l.began.Add(unsure).Before(from.Add(delay)) }
 		answered := delay > 0 && x.answered.contain(counts.Add(delay-unsure), l.began)
 		switch {

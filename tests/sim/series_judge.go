@@ -60,6 +60,16 @@ func (j *judge) leastHeadStart(x *story, at time.Time) (sum time.Duration) {
 	return sum
 }
 
+// leftOf returns what earlier outages have surely left of the delay of a line's recipient. In a rota, she may be next after somebody who was
+// on call then.
+func (j *judge) leftOf(delay time.Duration, x *story, l *line) time.Duration {
+	headStart := j.mostHeadStart(x, l.began)
+	if then, _ := j.soonest(l.to, x.decided.Add(-unsure-headStart), x.decided); then > 0 {
+		delay = min(delay, then)
+	}
+	return delay - headStart
+}
+
 // stayingDownIsNews judges what promise 3 means for flapping: whoever was sent FLAPPING hears of the first outage that lasts.
 func (j *judge) stayingDownIsNews() {
 	for _, x := range j.stories {

@@ -6,7 +6,7 @@
 //   - Only time counts in which the check was down, and nothing but flapping suppressed that.
 //   - After an acknowledgement, each later outage of the series counts alone. After "Remind me", time adds up anew from its end.
 //   - An outage and its acknowledgement count for pause.Memory.
-//   - Nobody is ever due later than for the present outage alone.
+//   - The delays are those of one outage that began earlier by HeadStart. That also decides who is next in a rota.
 //
 // Everything follows from the logs. So all nodes agree, also after a restart, and nothing is stored.
 package series
