@@ -45,6 +45,7 @@ func TestWhom(t *testing.T) {
   if desk@x.example can't be reached: root@x.example
   never: old@x.example, whose hours are over
   delays count from the first notification, or from its first failed attempt
+  if it keeps crashing, delays add up until it has been up for 5 min
   before a later notification the check is run once more; checks of one host share a message
   whoever comes on call is notified, too, until somebody acknowledges the outage
   no file in alert.d takes the warnings for boss@x.example, desk@x.example, old@x.example, rota/ops, so they go to the operators
@@ -77,6 +78,7 @@ func TestWhom(t *testing.T) {
   if bob@x.example can't be reached: root@x.example
   if ntfy/ann can't be reached: root@x.example
   delays count from the first notification, or from its first failed attempt
+  if it keeps crashing, delays add up until it has been up for 5 min
   before a later notification the check is run once more; checks of one host share a message
   whoever comes on call is notified, too, until somebody acknowledges the outage
 `},

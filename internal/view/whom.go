@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/pause"
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -144,6 +145,7 @@ func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start tim
 	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
 		return s.Delay+s.Wait > 0 && steps[0].Due.Equal(start)
 	})
+	add("if it keeps crashing, delays add up until it has been up for "+events.Span(pause.Limit), func(s oncall.Step) bool { return s.Delay+s.Wait > 0 })
 	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool {
 		return !isAlert && s.Due.After(start)
 	})

@@ -185,6 +185,9 @@ func TestCallAndReply(t *testing.T) {
 	if texts := n.Texts(); !slices.Equal(texts, []string{"Acknowledged ssh on db.example.com."}) || len(n.fallback.all()) > 0 {
 		t.Errorf("we have sent %q, and the fallback has %+v", texts, n.fallback.all())
 	}
+	if _, err := n.bus.Do(t.Context(), events.Order{By: "bob", Kind: events.OrderAcknowledge, Check: &first.Check}, nil); err != nil {
+		t.Fatal(err)
+	}
 	testkit.Eventually(t, "no replies are read any more", func() bool { return len(newAnswers(m).sources()) == 0 })
 }
 

@@ -68,7 +68,7 @@ func (m *Mailer) withCode(n events.Notification) events.Notification {
 
 // awaitsReply reports whether a reply of a recipient could acknowledge anything.
 func (m *Mailer) awaitsReply(recipient string) (awaits bool) {
-	m.ask(func(s *outbox.State, now time.Time) { awaits = s.Unacknowledged(recipient, now.Add(-phone.RepliesFor)) })
+	m.ask(func(s *outbox.State, now time.Time) { awaits = s.MayAnswer(recipient, now.Add(-phone.RepliesFor)) })
 	return awaits || m.drills.awaitsReply(recipient)
 }
 

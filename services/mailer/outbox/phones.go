@@ -84,9 +84,18 @@ func (r *row) noteSent(at time.Time) {
 	}
 }
 
-// Unacknowledged reports whether a recipient has had a message, or a call, since some time, about an outage that can still be
-// acknowledged. A call may still wait for the acknowledgement. If it has failed, she may have heard an earlier try.
+// Unacknowledged reports whether a recipient has had a message, or a call, since some time, about an outage that lasts and that nobody
+// has acknowledged. A call may still wait for the acknowledgement. If it has failed, she may have heard an earlier try.
 func (s *State) Unacknowledged(recipient string, since time.Time) bool {
+	return slices.ContainsFunc(s.unanswered(recipient, since), func(x *story) bool { return !x.over() })
+}
+
+// MayAnswer is Unacknowledged, but also counts the outages that have ended, and whose check may crash again.
+func (s *State) MayAnswer(recipient string, since time.Time) bool {
+	return len(s.unanswered(recipient, since)) > 0
+}
+
+func (s *State) unanswered(recipient string, since time.Time) (all []*story) {
 	key := fold(recipient)
 	calls := channelOf(recipient) == phone.Channel
 	for _, t := range s.topics {
@@ -100,11 +109,11 @@ func (s *State) Unacknowledged(recipient string, since time.Time) bool {
 			}
 			mayGetReply := r.mayBeAnswered() || r.rangOut() || calls && r.state == failed
 			if calls && r.pending() || mayGetReply && r.at.After(since) {
-				return true
+				all = append(all, r.story)
 			}
 		}
 	}
-	return false
+	return all
 }
 
 // mayBeAnswered reports whether a row's recipient may have read or heard its message.

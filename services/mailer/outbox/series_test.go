@@ -112,3 +112,12 @@ func TestWhoeverBecameDueWhileItFlappedHearsThatItStaysDown(t *testing.T) {
 	w.wait(hour)
 	w.want(boss, "4m20s FLAPPING www/ssh", "9m0s STILL DOWN www/ssh")
 }
+
+func TestRepliesAreAwaitedUntilTheSeriesEnds(t *testing.T) {
+	const phone = "twilio/ann"
+	w := newWorld(t, 1, to(phone))
+	w.crash(6)
+	w.expect(w.a.MayAnswer(phone, noon), "nobody reads her replies in a pause")
+	w.wait(6 * minute)
+	w.expect(!w.a.MayAnswer(phone, noon), "her replies are still read")
+}
