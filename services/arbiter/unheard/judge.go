@@ -130,7 +130,7 @@ func (v *covers) isUnheard(c *outageCase, s *story, passed time.Duration) bool {
 	if len(v.calls) > 0 {
 		results = v.resultsOf(c, s)
 	}
-	mayBeUnheard := c.unheard && c.repeated // In a pause, it stays so.
+	mayBeUnheard := c.unheard && c.repeated && !alone // In a pause, it stays so.
 	switch {
 	case s.isAcknowledged(c.id, v.now):
 		c.calls = callRound{}

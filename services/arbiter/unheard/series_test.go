@@ -45,7 +45,9 @@ func TestCrashLoopIsUnheardUntil(t *testing.T) {
 			w.remark(events.Remark{Kind: events.Acknowledged})
 			w.crashes(40 * minute)
 			w.down(www)
-		}, []string{"30m0s", "44m55s www"}},
+			w.until(50 * minute)
+			w.up(www)
+		}, []string{"30m0s", "44m55s www", "50m0s"}},
 		"remind me": {func(w *world) {
 			w.remark(events.Remark{Kind: events.Acknowledged, Ends: noon.Add(40 * minute)})
 			w.crashes(hour)
