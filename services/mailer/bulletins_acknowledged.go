@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,6 +28,9 @@ func (m *Mailer) handOver(ctx context.Context, now time.Time, c events.Catalog) 
 		return next, err
 	}
 	failing := m.latestFailures(ctx)
+	if m.awaitsReasons(acknowledged, failing, now) {
+		return now.Add(reasonsAgain), nil
+	}
 	for _, a := range arrivals {
 		if b, ok := a.Bulletin(c, acknowledged, failing, now); ok {
 			for _, to := range a.Addresses(&c) {
@@ -76,6 +80,18 @@ func (m *Mailer) readAcknowledged(ctx context.Context, c *events.Catalog) (all [
 	}
 	m.warned.opened = opened
 	return all, nil
+}
+
+// Results are only in memory. So after a restart, the latest reason of an outage is known when its check has run again.
+const (
+	reasonsWithin = time.Minute // after the start; then the first reason has to do
+	reasonsAgain  = 5 * time.Second
+)
+
+// awaitsReasons reports whether this mailer has just started, and one of the checks has no result yet.
+func (m *Mailer) awaitsReasons(all []digest.Finding, failing func() map[events.Check]string, now time.Time) bool {
+	lacksReason := func(f digest.Finding) bool { return f.Alert == nil && failing()[f.Check] == "" }
+	return now.Sub(m.began).Abs() < reasonsWithin && slices.ContainsFunc(all, lacksReason)
 }
 
 // latestFailures returns a function for digest.View.Failing, which reads the results once.

@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/digest"
 )
 
 // Ann acknowledged an outage three days ago, and bob has come on call since. Mailers that start now notify him and the operator.
@@ -59,5 +60,25 @@ func TestAcknowledgedOutageIsNotForgotten(t *testing.T) {
 			}
 			return false
 		})
+	}
+}
+
+func TestReasonsAreAwaitedOnlyAfterTheStart(t *testing.T) {
+	t.Parallel()
+	m := &Mailer{began: time.Now()}
+	all := []digest.Finding{{Finding: events.Finding{Check: ssh}}}
+	for name, c := range map[string]struct {
+		output string
+		after  time.Duration
+		want   bool
+	}{
+		"the check hasn't run yet": {"", time.Second, true},
+		"it has run":               {"no route", time.Second, false},
+		"it runs once a day":       {"", reasonsWithin, false},
+	} {
+		failing := func() map[events.Check]string { return map[events.Check]string{ssh: c.output} }
+		if got := m.awaitsReasons(all, failing, m.began.Add(c.after)); got != c.want {
+			t.Errorf("%s: waits %t", name, got)
+		}
 	}
 }

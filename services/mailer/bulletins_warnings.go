@@ -156,6 +156,9 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	shortPile := digest.NewPile(c, short, reach.TakesDigest)
 	forgottenPile := digest.NewPile(c, forgotten, reach.ReadsWarnings)
 	failing := m.latestFailures(ctx)
+	if m.awaitsReasons(forgotten, failing, now) {
+		return now.Add(reasonsAgain), nil
+	}
 	latest := sync.OnceValue(func() map[events.Check]string { return m.latestWarnings(ctx, all) })
 	var errs []error
 	for _, r := range recipients {
