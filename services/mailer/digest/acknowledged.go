@@ -43,12 +43,12 @@ func Forgotten(acknowledged []Finding, now time.Time) (all []Finding) {
 	return all
 }
 
-// withForgotten adds forgotten outages to what Write has returned. They come first, because something is down.
+// withForgotten adds forgotten outages to what Write has returned.
 func (v *View) withForgotten(title, text string, all []Finding) (string, string) {
 	if len(all) == 0 {
 		return title, text
 	}
-	text = introduction + acknowledgedSection(all, v.Failing(), v.Zone) + strings.TrimPrefix(text, introduction)
+	text = cmp.Or(text, introduction) + acknowledgedSection(all, v.Failing(), v.Zone)
 	if title == "" {
 		return "Warnings: " + stillDown(all), text
 	}
