@@ -42,8 +42,11 @@ func (o *outagesArg) UnmarshalText(text []byte) error {
 func (o *outagesArg) one() bool { return o.check.Test != "" }
 
 // down returns the selected outages that can be acknowledged, by check.
-func (o *outagesArg) down(ctx context.Context, b *bus.Bus) ([]view.Outage, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+func (o *outagesArg) down(a *app, b *bus.Bus) ([]view.Outage, error) {
+	if err := a.grant(b).MaySilence(o.pattern, ""); err != nil { // Otherwise the node would refuse some of the outages, and change others.
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 	defer cancel()
 	down, err := view.ToAcknowledge(ctx, b, o.pattern, time.Now())
 	if err != nil {
@@ -100,7 +103,7 @@ func (c ackCmd) Run(a *app) error {
 		}
 		return err
 	}
-	down, err := c.Outages.down(a.ctx, b)
+	down, err := c.Outages.down(a, b)
 	if err != nil {
 		return err
 	}
@@ -156,7 +159,7 @@ func (c unackCmd) Run(a *app) error {
 		}
 		return err
 	}
-	down, err := c.Outages.down(a.ctx, b)
+	down, err := c.Outages.down(a, b)
 	if err != nil {
 		return err
 	}

@@ -14,9 +14,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// guardDoor checks the rights of the operators who are connected to this member, and passes on the requests that they may make. Whichever
-// node carries a request out then answers the operator itself.
+// guardDoor checks the rights of the operators who are connected to this member, and passes on the requests that they may make. Any node
+// may carry them out.
 func (m *member) guardDoor() error {
+	if _, err := m.nc.Subscribe(door.AllAnswers(m.o.Node), m.passBack); err != nil {
+		return err
+	}
 	running := make(chan struct{}, maxChanges)
 	_, err := m.nc.Subscribe(door.All(m.o.Node), func(msg *nats.Msg) {
 		select {
@@ -37,11 +40,16 @@ func (m *member) passOn(msg *nats.Msg) {
 	caller, subject := door.Split(m.o.Node, msg.Subject)
 	err := m.mayRequest(ctx, caller, subject, msg.Data)
 	if err == nil {
-		err = m.nc.PublishMsg(&nats.Msg{Subject: subject, Reply: msg.Reply, Data: msg.Data})
+		err = m.nc.PublishMsg(&nats.Msg{Subject: subject, Reply: door.Via(m.o.Node, msg.Reply), Data: msg.Data})
 	}
 	if err != nil {
 		m.answer(msg, turnAway(err))
 	}
+}
+
+// passBack gives an answer to the operator. Its header may say that nobody takes such requests.
+func (m *member) passBack(msg *nats.Msg) {
+	_ = m.nc.PublishMsg(&nats.Msg{Subject: door.ReplyOf(m.o.Node, msg.Subject), Header: msg.Header, Data: msg.Data}) // The operator may have gone.
 }
 
 // mayRequest returns nil if a caller may make a request. What it doesn't know, or can't read, needs an operator without a limit of hosts.

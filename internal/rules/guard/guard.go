@@ -60,7 +60,11 @@ func Judge(c Change) []Damage {
 	if notifies {
 		all = append(all, lostAudiences(c.Before, c.After)...)
 	}
-	return slices.Concat(all, lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostOperators(c), lostHeartbeat(c))
+	saysItAlready := func(d Damage) bool { return d.Kind == Nobody || d.Kind == LastRecipient }
+	if !slices.ContainsFunc(all, saysItAlready) {
+		all = append(all, lostOperators(c)...)
+	}
+	return slices.Concat(all, lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c))
 }
 
 // Summary returns the first damage of a list that isn't empty, and counts the others.

@@ -2,10 +2,10 @@ package guard
 
 import "github.com/dmonitor/dmonitor/pkg/events"
 
-// lostOperators returns the damage of losing the last operator who can be reached. If no recipient is left at all, that says enough.
+// lostOperators returns the damage of losing the last operator who can be reached.
 func lostOperators(c Change) []Damage {
 	hasOperator := func(c events.Catalog) bool { return newDirectory(c).lastResort == operatorsOnly }
-	if len(c.After.Recipients) == 0 || !hasOperator(c.Before) || hasOperator(c.After) {
+	if !hasOperator(c.Before) || hasOperator(c.After) {
 		return nil
 	}
 	return []Damage{{LastOperator, "no operator could be reached any more, so nobody would hear of dmonitor's own problems"}}

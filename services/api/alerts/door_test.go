@@ -140,6 +140,8 @@ func TestRequests(t *testing.T) {
 
 func TestWrongKeyStoresNothing(t *testing.T) {
 	w := configured(t)
+	clear(w.heard) // It has the senders' own keys.
+	w.unsaved = false
 	if code, _ := w.send("POST /alerts/wrong", iotest.ErrReader(errors.New("the body was read"))); code != http.StatusNotFound {
 		t.Errorf("got %d", code)
 	}

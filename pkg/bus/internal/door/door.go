@@ -35,3 +35,22 @@ func Split(node, subject string) (c Caller, request string) {
 	name, request, _ := strings.Cut(rest, ".")
 	return Caller{Name: name, Personal: form == personal}, request
 }
+
+// serverReplies begins the subjects that the server makes for the answers to another account. No client may ask for an answer there.
+const serverReplies = "_R_."
+
+func back(node string) string { return "_dmonitor.back." + node + "." }
+
+// AllAnswers returns the pattern of the answers to the requests that a node has passed on.
+func AllAnswers(node string) string { return back(node) + serverReplies + ">" }
+
+// Via returns the subject on which a node gets the answers that belong on a request's reply subject; empty if it has none.
+func Via(node, reply string) string {
+	if reply == "" {
+		return ""
+	}
+	return back(node) + reply
+}
+
+// ReplyOf is the reverse of Via.
+func ReplyOf(node, subject string) string { return strings.TrimPrefix(subject, back(node)) }
