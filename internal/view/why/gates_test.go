@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,5 +51,16 @@ func TestLastGateOnlyCountsThePeopleListedBelowIt(t *testing.T) {
 	}
 	if got := a.ForPeople().Gates[0].Why; got != "notified 2 recipients; it is acknowledged" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestFirstReminderSaysWhyAParentStoppedCovering(t *testing.T) {
+	t.Parallel()
+	m := incident{Evidence: &Evidence{Remarks: []events.Remark{
+		{Kind: events.Suppressed, Event: events.Opened, Cause: events.ByParent, Reason: "gw is down"},
+		{Kind: events.Reminded, Code: remarkcode.First, Reason: "gw is down; but the host answers"},
+	}}}
+	if got, _ := m.whyNot(m.Remarks[0]); got != m.Remarks[1].Reason {
+		t.Error(got)
 	}
 }

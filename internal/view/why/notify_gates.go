@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -110,6 +111,10 @@ func (m *incident) dueAfterCover() bool {
 func (m *incident) whyNot(r events.Remark) (string, *events.Silence) {
 	if r.Cause == events.ByFor {
 		return m.waited(r), nil
+	}
+	isFirst := func(f events.Remark) bool { return f.Outage == r.Outage && f.Code == remarkcode.First }
+	if i := slices.IndexFunc(m.Remarks, isFirst); i >= 0 && r.Cause == events.ByParent {
+		return firstLine(m.Remarks[i].Reason), nil // It also says if the host has answered.
 	}
 	isPlanned := r.Cause == events.BySilence || r.Cause == events.ByMaintenance
 	if isPlanned {
