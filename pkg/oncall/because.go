@@ -63,8 +63,7 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 	if shift == nil {
 		return fmt.Sprintf("There is no rota %s, so %s.", name, rotatext.WithoutRota(c))
 	}
-	rota, _ := rotaOf(c, r.Address)
-	text := describe(&rota, name, shift, Until(c, r.Address, at), at)
+	text := describe(name, shift, Until(c, r.Address, at), at)
 	if len(shift.Away) > 0 {
 		text += " " + rotatext.Absent(shift.Away) + "."
 	}
@@ -76,15 +75,15 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 	return text
 }
 
-// describe says who is on call, to somebody who is notified because of that.
-func describe(r *events.Rota, rota string, shift *events.Shift, until, at time.Time) string {
+// describe says who is on call, to somebody who is notified because of that. Like all times in a mail, the turn's end is in UTC.
+func describe(rota string, shift *events.Shift, until, at time.Time) string {
 	switch {
 	case len(shift.People) == 0:
 		return fmt.Sprintf("Nobody is on call (%s), so everybody in that rota is notified.", rota)
 	case until.IsZero():
 		return fmt.Sprintf("You are on call (%s).", rota)
 	default:
-		return fmt.Sprintf("You are on call (%s) until %s.", rota, Clock(until, zoneOf(r, shift), at))
+		return fmt.Sprintf("You are on call (%s) until %s.", rota, Clock(until, "UTC", at))
 	}
 }
 
@@ -95,18 +94,6 @@ func Until(c events.Catalog, recipient string, at time.Time) time.Time {
 		return time.Time{}
 	}
 	return rota.Shifts(at, 1)[0].Until
-}
-
-// zoneOf returns the time zone in which the line of a shift is written.
-func zoneOf(r *events.Rota, s *events.Shift) string {
-	switch {
-	case s.Turn == nil:
-		return r.Zone
-	case s.Turn.Zone != "":
-		return s.Turn.Zone
-	default:
-		return s.Turn.Window.Zone
-	}
 }
 
 // Clock writes a moment as people in a time zone say it, seen from now: "Mon 09:00 CET", or with the date if it is further away.

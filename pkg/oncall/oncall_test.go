@@ -105,7 +105,7 @@ func TestBecauseUntil(t *testing.T) {
 	swap := events.Turn{Window: events.Window{From: at(t, "2026-11-04 18:00"), Until: at(t, "2026-11-05 09:00")}, People: []string{"ann@x.example"}}
 	c := catalog(map[string]events.Rota{"ops": {Turns: []events.Turn{swap, weekly("ann@x.example", "ntfy/bob")}}})
 	now := at(t, "2026-11-04 03:00")
-	if got := Because(c, []events.Recipient{{Address: "rota/ops"}}, "ann@x.example", true, now, now); got != "You are on call (ops) until Mon 09:00 CET." {
+	if got := Because(c, []events.Recipient{{Address: "rota/ops"}}, "ann@x.example", true, now, now); got != "You are on call (ops) until Mon 08:00 UTC." {
 		t.Error(got)
 	}
 }

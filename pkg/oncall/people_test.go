@@ -64,11 +64,11 @@ func TestBecause(t *testing.T) {
 		at     time.Time
 		want   string
 	}{
-		{"ann@x.example", night, "You are on call (ops) until Mon 09:00 CET."},
+		{"ann@x.example", night, "You are on call (ops) until Mon 08:00 UTC."},
 		{"boss@x.example", night.Add(15 * time.Minute), "It is still DOWN, and nobody has acknowledged it within 15 min."},
 		{"desk@x.example", at(t, "2026-11-03 08:00"), "It began outside the hours in which you are notified."},
 		{"desk@x.example", at(t, "2026-11-04 09:00"), "It began outside the hours in which you are notified."},
-		{"ntfy/bob", at(t, "2026-11-09 09:00"), "You are on call (ops) until Mon 16 Nov 09:00 CET. It began before your turn."},
+		{"ntfy/bob", at(t, "2026-11-09 09:00"), "You are on call (ops) until Mon 16 Nov 08:00 UTC. It began before your turn."},
 		{"eve@x.example", night, ""},
 	} {
 		if got := Because(c, all, x.person, true, night, x.at); got != x.want {

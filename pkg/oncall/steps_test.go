@@ -142,7 +142,7 @@ func TestNotificationsNameThePersonAndTheStep(t *testing.T) {
 	start := at(t, "2026-11-10 03:00")
 	c := crew(nil, []events.Absence{{Person: "ann", From: start, Until: start.Add(time.Hour)}}, events.Recipient{Address: "rota/ops"})
 	got := Because(c, c.Recipients, "call/bob", true, start, start.Add(5*time.Minute))
-	if want := "You are on call (ops) until Tue 04:00 CET. ann is away. Nobody has acknowledged it within 5 min after your first step. This is step 3 of bob."; got != want {
+	if want := "You are on call (ops) until Tue 03:00 UTC. ann is away. Nobody has acknowledged it within 5 min after your first step. This is step 3 of bob."; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -195,15 +195,16 @@ func (d *Dashboard) describe(o events.Order, done bus.Done) string {
 	}
 }
 
+// describeSilence names durations, because only the browser knows the zone of the page's other times.
 func describeSilence(kind events.OrderKind, s *events.Silence, now time.Time) string {
 	pattern := reach.ShownPattern(s.Pattern)
 	if kind == events.OrderLift {
 		return "Removed the silence of " + pattern + "."
 	}
 	if kind == events.OrderPlan {
-		return "Planned a silence of " + pattern + " from " + clock(s.From, now) + " until " + clock(s.Until, now) + "."
+		return "Planned a silence of " + pattern + " for " + events.Span(s.Until.Sub(s.From)) + ". It begins in " + timeUntil(s.From, now) + "."
 	}
-	return "Silenced " + pattern + " until " + clock(s.Until, now) + ". The checks go on."
+	return "Silenced " + pattern + " for " + events.Span(s.Until.Sub(s.From)) + ". The checks go on."
 }
 
 // formOrder returns the order in a form, without what it is about.

@@ -33,5 +33,5 @@ func (d *Dashboard) aboutReminders(by *events.Remark, what string) string {
 	if by.Ends.IsZero() {
 		return "No more reminders for " + what + "."
 	}
-	return "A reminder comes at " + clock(by.Ends, d.now()) + ", unless it is over by then."
+	return "A reminder comes in " + timeUntil(by.Ends, d.now()) + ", unless it is over by then."
 }

@@ -58,7 +58,7 @@ func TestRemindMe(t *testing.T) {
 		s.until("/check/"+c.String(), "acknowledged by ann: for 1 h")
 	}
 	s.until("/outage/"+down[0].Outage, "acknowledged by ann until")
-	if body := s.with("/", ann).body; strings.Count(body, "Acknowledge for good</button>") != 2 || !strings.Contains(body, "A reminder comes at") {
+	if body := s.with("/", ann).body; strings.Count(body, "Acknowledge for good</button>") != 2 || !strings.Contains(body, "A reminder comes in ") {
 		t.Errorf("the overview:\n%s", body)
 	}
 	s.post("/do/acknowledge", url.Values{"host": {"b"}}, ann)

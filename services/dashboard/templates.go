@@ -29,12 +29,11 @@ func templates(now func() time.Time) *template.Template {
 func timeFunctions(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
 		"age":   func(t time.Time) string { return inOneUnit(now().Sub(t)) },
-		"until": func(t time.Time) string { return events.Span(max(t.Sub(now()).Round(time.Minute), time.Minute)) },
+		"until": func(t time.Time) string { return timeUntil(t, now()) },
 		"clock": func(t time.Time) string { return clock(t, now()) },
 		"second": func(t time.Time) string {
 			return strings.Replace(clock(t, now()), t.Local().Format("15:04"), t.Local().Format("15:04:05"), 1)
 		},
-		"window": func(w events.Window) string { return window(w, now()) },
 	}
 }
 
@@ -51,6 +50,7 @@ var functions = template.FuncMap{
 		return assets()[name].address
 	},
 	"iso":      func(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.0Z") },
+	"weekly":   weekly,
 	"span":     inOneUnit,
 	"took":     took,
 	"long":     events.Span,
@@ -217,6 +217,11 @@ func inOneUnit(d time.Duration) string {
 
 func took(m events.Millis) string { return board.Took(m.Duration()) }
 
+// timeUntil says how long it is until a time, in whole minutes.
+func timeUntil(t, now time.Time) string {
+	return events.Span(max(t.Sub(now).Round(time.Minute), time.Minute))
+}
+
 // clock formats a time in this host's zone. The page's script converts it to the reader's.
 func clock(t, now time.Time) string {
 	t = t.Local()
@@ -242,19 +247,9 @@ func onlySaw(r events.Round) string {
 	return "only " + strings.Join(sites, " and ") + " reported DOWN" + output
 }
 
-func window(w events.Window, now time.Time) string {
-	text := fmt.Sprintf("%s to %s", clock(w.From, now), clock(w.Until, now))
-	if len(w.Days) > 0 {
-		zone := w.Zone
-		if zone == "" {
-			zone = "UTC"
-		}
-		text = fmt.Sprintf("%s at %s (%s) for %s", strings.Join(w.Days, ", "), w.At, zone, inOneUnit(w.For.Duration()))
-	}
-	if w.Because != "" {
-		text += ": " + w.Because
-	}
-	return text
+// weekly describes a window that repeats, as its file does.
+func weekly(w events.Window) string {
+	return fmt.Sprintf("%s at %s (%s) for %s", strings.Join(w.Days, ", "), w.At, cmp.Or(w.Zone, "UTC"), inOneUnit(w.For.Duration()))
 }
 
 func percent(s board.Strip) string {
@@ -269,7 +264,7 @@ func percent(s board.Strip) string {
 }
 
 func slotText(s board.Slot) string {
-	text := s.From.Local().Format("2 Jan 15:04")
+	text := s.From.Local().Format("2 Jan 15:04 MST")
 	if s.Until.Sub(s.From) > time.Hour {
 		text = s.From.UTC().Format("2 Jan")
 	}
