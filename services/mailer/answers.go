@@ -248,10 +248,11 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 	}
 	a.m.log.Info().Msgf("%s is acknowledged by %s, in the channel", is.Check, is.By.By)
 	a.m.drills.noteAnswer(ctx, proved.Recipient, drill.ByButton, answer.Time)
+	left := a.m.stillEscalating(proved.Recipient, is)
 	if is.Alert != nil { // The reply follows the message with its title.
-		return "Acknowledged the alert about " + is.Host + ". No more reminders for it.", nil
+		return left + "Acknowledged the alert about " + is.Host + ". No more reminders for it.", nil
 	}
-	return "Acknowledged " + is.Check.String() + ". No more reminders for this outage.", nil
+	return left + "Acknowledged " + is.Check.String() + ". No more reminders for this outage.", nil
 }
 
 // handleBundle acknowledges all outages of a message.
@@ -269,7 +270,7 @@ func (a *answers) handleBundle(ctx context.Context, recipient string, answer bus
 	}
 	a.m.log.Info().Msgf("%s acknowledged %s, in the channel", answer.By, events.Count(acknowledged, "outage"))
 	a.m.drills.noteAnswer(ctx, recipient, drill.ByButton, answer.Time)
-	return "Acknowledged " + events.Count(acknowledged, "outage") + ". No more reminders.", nil
+	return a.m.stillEscalating(recipient, all...) + "Acknowledged " + events.Count(acknowledged, "outage") + ". No more reminders.", nil
 }
 
 // failed records that a source can't be read, and reports it if that lasts, or won't pass by itself.

@@ -1,6 +1,7 @@
 package mailer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,13 +124,7 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 			message.Previous[outage] = channels.InThread(r.channel, first)
 		}
 	}
-	n := letter.Notify(message.Items, o, message.Previous)
-	if r.program == "" && channels.Sounds(r.channel) {
-		n = forSleepers(message.Items, n)
-	}
-	if r.program == "" && channels.ReadsReplies(r.channel, channels.Settings(r.settings)) && c.m.allReadReplies() {
-		n = c.m.withCode(n)
-	}
+	n := c.write(message, r, o)
 	if !h.still() {
 		return answer, &outbox.Failure{Fault: outbox.Withdrawn, Text: "another mailer sends it"}
 	}
@@ -147,6 +142,28 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		return answer, &outbox.Failure{Fault: outbox.Withdrawn, Text: refusal.Text, Unclear: true}
 	}
 	return answer, c.notAccepted(recipient, refusal)
+}
+
+// write returns a message in the form for its channel.
+func (c *channelSender) write(message *outbox.Send, r route, o letter.Options) events.Notification {
+	if r.program != "" {
+		return letter.Notify(message.Items, o, message.Previous)
+	}
+	settings := channels.Settings(r.settings)
+	if first := &message.Items[0]; channels.AcknowledgesAtOnce(r.channel, settings) {
+		o.Earlier = c.m.open(first.Recipient, first.Outage.Check)
+	}
+	n := letter.Notify(message.Items, o, message.Previous)
+	if channels.IsShort(r.channel) {
+		n = letter.Short(n, message.Items, cmp.Or(c.m.catalog.Load(), &events.Catalog{}), o)
+	}
+	if channels.Sounds(r.channel) {
+		n = forSleepers(message.Items, n)
+	}
+	if channels.ReadsReplies(r.channel, settings) && c.m.allReadReplies() {
+		n = c.m.withCode(n)
+	}
+	return n
 }
 
 // notAccepted records that a service hasn't accepted a notification, and returns the failure for the outbox. After a final refusal the

@@ -19,18 +19,25 @@ func isFirst(i *letter.Item, now time.Time) bool {
 		!letter.IsLate(i.Notice, now)
 }
 
+// hasFresh reports whether a message is the first word about an outage that has just begun.
+func hasFresh(items []letter.Item, now time.Time) bool {
+	return slices.ContainsFunc(items, func(i letter.Item) bool {
+		return i.Outage.Event == events.Opened && isFirst(&i, now) && now.Sub(i.Outage.Time) < freshFor
+	})
+}
+
 // withNewestWhere returns the items with what the arbiters have found out since their events. A message with the fresh notice of an outage
 // reads nothing, so that notification never waits. If the diagnoses aren't read, only first notices keep their events' sentences: a later
 // one could repeat what has been refuted.
 func (m *Mailer) withNewestWhere(ctx context.Context, items []letter.Item, now time.Time) []letter.Item {
-	refreshed, fresh := slices.Clone(items), false
+	refreshed := slices.Clone(items)
 	var opened []*events.Outage
 	for n := range refreshed {
 		if i := &refreshed[n]; i.Outage.Event == events.Opened {
-			opened, fresh = append(opened, &i.Outage), fresh || isFirst(i, now) && now.Sub(i.Outage.Time) < freshFor
+			opened = append(opened, &i.Outage)
 		}
 	}
-	if len(opened) > 0 && !fresh {
+	if len(opened) > 0 && !hasFresh(items, now) {
 		ctx, cancel := context.WithTimeout(ctx, m.timing.diagnosis)
 		defer cancel()
 		err := store.NewDiagnoses(m.bus).Refresh(ctx, opened)

@@ -32,7 +32,7 @@ type services struct {
 // stateIn finds what happened to the host. Some services get a sign before it.
 var (
 	stateIn  = regexp.MustCompile(`\b(WAS DOWN|DOWN|UP)\b`)
-	outageIn = regexp.MustCompile(`outage(?:": ?"| )([0-9a-f]{16})\b`)
+	outageIn = regexp.MustCompile(`(?:outage": ?"|/outage/|/ack/)([0-9a-f]{16})\b`) // A short message has the id only in its links.
 	corrects = regexp.MustCompile(`"correction": ?true|repeats the current state`)
 )
 
@@ -199,6 +199,7 @@ func TestKillRoundsWithChannels(t *testing.T) {
 	t.Parallel()
 	s, v := newStage(t, nodesOfStage, 1), newServices(t)
 	for _, a := range s.nodes[:holders(len(s.nodes))] {
+		rig.Write(t, filepath.Join(a.Etc(), "cluster.yaml"), "url: https://monitor.example.com\n")
 		for name, text := range v.files() {
 			path := filepath.Join(a.Etc(), "alert.d", name)
 			rig.Write(t, path+"~", text) // Only a whole file with the right mode may be read.

@@ -27,7 +27,11 @@ func (o Options) answerPage(token string) string {
 	if o.Page == "" || token == "" {
 		return ""
 	}
-	return strings.TrimSuffix(o.Page, "/") + "/ack/" + token
+	address := strings.TrimSuffix(o.Page, "/") + "/ack/" + token
+	if o.Query != nil {
+		address += "?" + o.Query(token)
+	}
+	return address
 }
 
 // named returns the outages that the action of a letter is for: those of its lines and, with them, the others of its host. alone says
@@ -60,6 +64,14 @@ func (o Options) named(lines []*outageLine, alone bool) (all []events.Notice) {
 // and none without a majority, because the nodes have to store the list.
 func (o Options) answerAll(lines []*outageLine, alone bool) (token string, outages int) {
 	all := o.named(lines, alone)
+	for _, x := range o.earlier(lines) {
+		if len(all) < events.MaxBundled {
+			other := all[0]
+			other.Outage.Outage = x.Outage
+			other.Outage.Check = x.Check
+			all = append(all, other)
+		}
+	}
 	if o.Answer == nil || len(all) < 2 || o.Uncommitted != "" || o.Page == "" && !o.Channel {
 		return "", 0
 	}
@@ -81,7 +93,7 @@ func answers(lines []*outageLine, o Options) (ask string, out []fact, forAll boo
 
 // offerAnswer says how to acknowledge the outage of a letter with one notice, with the others that it names.
 func (v *view) offerAnswer(n events.Notice, o Options) {
-	token, outages := o.answerAll(fold([]Item{{Notice: n}}), true)
+	token, outages := o.answerAll(linesOf([]Item{{Notice: n}}), true)
 	if token == "" {
 		token, outages = o.answer(n), 0
 	}

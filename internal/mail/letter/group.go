@@ -65,7 +65,7 @@ func WriteGroup(items []Item, o Options) Letter {
 	slices.Sort(ids)
 	sum := sha256.Sum256([]byte(strings.Join(ids, "\n")))
 	l := blank(hex.EncodeToString(sum[:16]), items[0].Recipient, o)
-	lines := fold(items)
+	lines := linesOf(items)
 	for _, x := range lines {
 		l.Extra = append(l.Extra, Header{headerCheck, line(x.check)})
 		id := messageID(events.NoticeID(x.outage, events.Opened, items[0].Recipient))
@@ -108,6 +108,7 @@ func WriteGroup(items []Item, o Options) Letter {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}
 	s.Wheres, s.Rows = wheresAndRows(lines, o.Now)
+	s.Wheres = append(o.extent(), s.Wheres...)
 	for _, x := range lines {
 		if x.state() == stillDown && x.acknowledged == nil && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
@@ -128,7 +129,7 @@ func latest(lines []*outageLine) (of []*outageLine) {
 		case !known:
 			at[x.check] = len(of)
 			of = append(of, x)
-		case of[i].hasEnded(): // fold sorts what has ended by time.
+		case of[i].hasEnded(): // linesOf sorts what has ended by time.
 			of[i] = x
 		}
 	}
@@ -172,8 +173,8 @@ type outageLine struct {
 	items          []Item // all that are about the outage
 }
 
-// fold makes one line of each outage: first what is down, then what has ended, each in the order of the events.
-func fold(items []Item) []*outageLine {
+// linesOf makes one line of each outage: first what is down, then what has ended, each in the order of the events.
+func linesOf(items []Item) []*outageLine {
 	by := map[string]*outageLine{}
 	var all []*outageLine
 	for i := range items {

@@ -46,7 +46,10 @@ type Options struct {
 	Host        *Host  // how the host is that the letter is about; nil: that isn't known, or it is about several
 	// Answer returns the token with which the recipient of some notices can acknowledge all their outages on the page, or in a channel,
 	// without a login; empty: there is none. The same notices must have the same token. It may be nil.
-	Answer func(...events.Notice) string
+	Answer  func(...events.Notice) string
+	Query   func(token string) string // returns the query of the token's address; may be nil
+	Extent  string                    // see Extent.Sentence
+	Earlier []Open                    // set if the button opens no page: then it is also for the recipient's other outages
 
 	acknowledged *events.Remark // as in Item
 	correction   bool           // likewise

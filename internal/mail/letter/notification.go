@@ -20,7 +20,7 @@ func Notify(items []Item, o Options, previous map[string]string) events.Notifica
 	o.Channel, items = true, current(items)
 	var lines []*outageLine
 	if items[0].Bulletin == nil && items[0].Trouble == nil {
-		lines = fold(items)
+		lines = linesOf(items)
 	}
 	all, outages := o.answerAll(lines, len(items) == 1)
 	if each := o.Answer; each != nil { // The text needs the same token, and asking for it may take a moment.
@@ -118,6 +118,7 @@ func withIncident(s events.Subject, items []Item) events.Subject {
 // outageSubject describes the outage of a line, as the letter about this outage alone would. One of several has its own text and links.
 func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 	o.Host = nil
+	o.Earlier = nil
 	last, own := cmp.Or(x.closed, x.opened), WriteGroup(x.items, o)
 	s := events.Subject{
 		Kind: string(last.Event), Outage: x.outage, Host: cleanName(last.Host), Test: cleanName(last.Test),

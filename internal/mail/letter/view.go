@@ -81,8 +81,9 @@ func newView(n events.Notice, o Options) view {
 		v.describeRemark(ev, *n.Remark, o)
 	}
 	v.Sentences = append(v.Sentences, o.Host.describe(n, ev.Event.Ends() || !o.Closed.IsZero())...)
+	v.Wheres = o.extent()
 	if w := whereOf(&ev); w != nil {
-		v.Wheres = []fact{sayWhere(w.Text, "", !o.Closed.IsZero())}
+		v.Wheres = append(v.Wheres, sayWhere(w.Text, "", !o.Closed.IsZero()))
 	}
 	if r := o.acknowledged; r != nil {
 		v.Sentences = append(v.Sentences, "The outage was "+acknowledgement(r)+".")

@@ -1,6 +1,7 @@
 package channels
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -188,6 +189,9 @@ func Send(ctx context.Context, channel string, s Settings, n events.Notification
 		c.Text, c.titleOnly = "", true
 		if len(c.Subjects) == 1 { // Only the text names the other outages.
 			c.Acknowledge, c.Answer = "", ""
+		}
+		if len(c.Subjects) == 1 && IsShort(channel) { // The title of a short message has the plugin's output.
+			c.Title = cmp.Or(c.Subjects[0].Title, c.Title)
 		}
 		reference, f = v.send(ctx, c)
 	}

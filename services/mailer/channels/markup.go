@@ -50,9 +50,9 @@ func (m markup) body(c *call, most int) string {
 			parts, left = append(parts, s), left-size
 		}
 	}
-	news, details, _ := strings.Cut(strings.TrimSpace(c.Text), "\n\n")
-	if news = oneLine(calm(news)); news != c.Title {
-		add(fit(news, left/2, m.size, m.escape))
+	news, details := c.paragraphs()
+	if news = calm(news); news != c.Title {
+		add(fit(news, left/2, m.size, m.escapeLines))
 	}
 	for _, a := range c.linked() {
 		add(m.link(safeURL.Replace(a.address), m.escape(a.label)))
@@ -77,6 +77,9 @@ func (m markup) body(c *call, most int) string {
 	}
 	return strings.Join(parts, m.newline)
 }
+
+// escapeLines is escape for a text of several lines.
+func (m markup) escapeLines(s string) string { return strings.ReplaceAll(m.escape(s), "\n", m.newline) }
 
 // runbooks returns each runbook of a message whose outages have different ones.
 func (c *call) runbooks() (all []action) {

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access/link"
 )
 
 // ntfy publishes to a topic. The notification's id is the message's sequence id, so a message that is sent again replaces itself.
@@ -72,7 +74,7 @@ func sendNtfy(ctx context.Context, c *call) (string, *Failure) {
 	if c.calm() {
 		message["priority"] = min(message["priority"].(int), 3)
 	}
-	if page := c.Links["page"]; page != "" {
+	if page := c.tap(); page != "" {
 		message["click"] = page
 	}
 	if len(actions) > 0 {
@@ -99,7 +101,7 @@ func (c *call) ntfyActions() (all []object) {
 		runbook = []object{{"action": "view", "label": "Runbook", "url": to}}
 	}
 	for _, a := range c.takeButtons(maxNtfyActions - len(runbook)) {
-		button := object{"action": "http", "label": a.label, "url": a.address, "method": http.MethodPost, "clear": true}
+		button := object{"action": "http", "label": a.label, "url": fromPush(a.address), "method": http.MethodPost, "clear": true}
 		if c.answersHere() {
 			button["url"], button["body"] = withoutLogin(c.ntfyAnswers()), a.token
 		}
@@ -107,6 +109,14 @@ func (c *call) ntfyActions() (all []object) {
 	}
 	all = append(all, runbook...)
 	return all
+}
+
+// fromPush marks an address, so that the node reports no success while the recipient's other outages escalate.
+func fromPush(address string) string {
+	if strings.Contains(address, "?") {
+		return address + "&" + link.Push + "=1"
+	}
+	return address + "?" + link.Push + "=1"
 }
 
 // ntfySilence is how long a server may say nothing. It sends a sign of life every 45 seconds, unless it is configured otherwise.

@@ -20,10 +20,10 @@ var gotify = service{
 	success: []string{"id"},
 	send: func(ctx context.Context, c *call) (string, *Failure) {
 		message := object{
-			"title": fit(c.Title, maxTitle, inCharacters, asIs), "message": c.plain(10000, inBytes), "priority": c.priority(8, 5),
-			"extras": object{"client::notification": object{"click": object{"url": c.Links["page"]}}},
+			"title": fit(c.Title, maxTitle, inCharacters, asIs), "message": c.plainWithRunbook(10000, inBytes), "priority": c.priority(8, 5),
+			"extras": object{"client::notification": object{"click": object{"url": c.tap()}}},
 		}
-		if c.Links["page"] == "" {
+		if c.tap() == "" {
 			delete(message, "extras")
 		}
 		_, f := c.do(ctx, request{url: c.at("message"), header: map[string]string{"X-Gotify-Key": c.values["token"]}, body: message})
@@ -42,8 +42,8 @@ var pushbullet = service{
 	},
 	success: []string{"iden"},
 	send: func(ctx context.Context, c *call) (string, *Failure) {
-		push := object{"type": "note", "title": fit(c.Title, maxTitle, inCharacters, asIs), "body": c.plain(4000, inCharacters), "guid": c.ID}
-		if page := c.Links["page"]; page != "" {
+		push := object{"type": "note", "title": fit(c.Title, maxTitle, inCharacters, asIs), "body": c.plainWithRunbook(4000, inCharacters), "guid": c.ID}
+		if page := c.tap(); page != "" {
 			push["type"], push["url"] = "link", page
 		}
 		if d := c.values["device"]; d != "" {

@@ -82,9 +82,9 @@ func (c *call) pushoverMessage() request {
 	}
 	message := form(
 		"token", c.values["token"], "user", c.values["user"], "device", c.values["device"], "sound", c.values["sound"],
-		"title", fit(c.Title, maxTitle, inCharacters, asIs), "message", c.plain(1024, inCharacters), "priority", strconv.Itoa(priority),
+		"title", fit(c.Title, maxTitle, inCharacters, asIs), "message", c.plainWithRunbook(1024, inCharacters), "priority", strconv.Itoa(priority),
 	)
-	if page := c.Links["page"]; page != "" && len(page) <= 512 {
+	if page := c.tap(); page != "" && len(page) <= 512 {
 		message.Set("url", page)
 	}
 	if priority == emergency {

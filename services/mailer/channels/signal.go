@@ -32,7 +32,7 @@ const noSignal = "a number in to has no Signal: correct it"
 // sendSignal makes a request for each number and group. The server takes only one group at a time, and one wrong number must not keep
 // the message from the others.
 func sendSignal(ctx context.Context, c *call) (string, *Failure) {
-	text := c.sign() + fit(c.Title, maxTitle, inBytes, asIs) + "\n" + c.plain(1700, inBytes) // Signal makes a longer one an attachment, from 2000 bytes.
+	text := c.sign() + fit(c.Title, maxTitle, inBytes, asIs) + "\n" + c.plainWithRunbook(1700, inBytes) // Signal makes a longer one an attachment, from 2000 bytes.
 	var chains [][]step
 	for to := range strings.SplitSeq(c.values["to"], ",") {
 		if to = strings.TrimSpace(to); to == "" {

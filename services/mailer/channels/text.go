@@ -76,11 +76,11 @@ func isFlagHalf(r rune) bool { return r >= 0x1f1e6 && r <= 0x1f1ff }
 // asIs is for services that show a text as it is.
 func asIs(s string) string { return s }
 
-// plain returns the text without the title, for services that show the title by itself. Lines end where a mail's do, so the first
-// paragraph becomes one: phones break it where it fits. However short it gets, it keeps the address that acknowledges it.
+// plain returns the text without the title, for services that show the title by itself. However short it gets, it keeps the
+// address that acknowledges it.
 func (c *call) plain(most int, size func(string) int) string {
-	news, details, _ := strings.Cut(strings.TrimSpace(c.Text), "\n\n")
-	if text := strings.TrimSpace(oneLine(news) + "\n\n" + details); text != "" {
+	news, details := c.paragraphs()
+	if text := strings.TrimSpace(news + "\n\n" + details); text != "" {
 		return c.fitWithLinks(text, most, size)
 	}
 	return c.fitWithLinks(c.Title, most, size)

@@ -1,0 +1,103 @@
+package letter
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// maxExtents is of how many tests a message names the extent.
+const maxExtents = 3
+
+// Open is an open outage, which an earlier message may have been about.
+type Open struct {
+	events.Check
+	Outage     string
+	Title      string // of an alert
+	Opened     time.Time
+	Escalates  bool // the recipient is notified of it, and it is neither acknowledged nor suppressed
+	SamePeople bool // it has the same recipients as the message's first outage
+}
+
+// Extent is the tests of a message that are down on several hosts of a group. Each row has all such outages, whatever their causes.
+type Extent []fold.Row
+
+// ExtentOf returns the extent of a message's open outages.
+func ExtentOf(c *events.Catalog, items []Item, open []Open) Extent {
+	own := map[string]bool{}
+	for i := range items {
+		own[items[i].Outage.Outage] = true
+	}
+	var checks []fold.Outage
+	for _, x := range open {
+		if _, runs := c.Checks[x.Check]; runs {
+			checks = append(checks, fold.Outage{Check: x.Check, ID: x.Outage, Opened: x.Opened})
+		}
+	}
+	var extent Extent
+	for _, r := range fold.Rows(c, checks) {
+		inMessage := slices.ContainsFunc(r.Outages, func(o fold.Outage) bool { return own[o.ID] })
+		if inMessage && r.Folded() && r.Group != "" {
+			extent = append(extent, r)
+		}
+	}
+	return extent[:min(len(extent), maxExtents)]
+}
+
+// Others returns the same tests on the groups' other hosts.
+func (e Extent) Others(c *events.Catalog) (all []events.Check) {
+	for _, r := range e {
+		down := r.Hosts()
+		for host := range c.Groups[r.Group] {
+			if _, isDown := slices.BinarySearch(down, host); !isDown {
+				all = append(all, events.Check{Host: host, Test: r.Name()})
+			}
+		}
+	}
+	return all
+}
+
+// Sentence returns "health is DOWN on all 15 hosts of @api.", or nothing. If latest is nil, it claims nothing about the other hosts.
+func (e Extent) Sentence(c *events.Catalog, latest fold.Latest, now time.Time) string {
+	if len(e) == 0 {
+		return ""
+	}
+	var parts []string
+	for _, r := range e {
+		measured := fold.Measure(c, r.Outages, latest, now)
+		parts = append(parts, r.Name()+" is DOWN on "+r.Where(measured))
+		if rest := r.Rest(measured); rest != "" {
+			parts = append(parts, rest)
+		}
+	}
+	return line(strings.Join(parts, "; ")) + "."
+}
+
+// extent returns the line of a mail that names the extent, if there is one.
+func (o Options) extent() []fact {
+	if o.Extent == "" {
+		return nil
+	}
+	return []fact{{"Extent", o.Extent}}
+}
+
+// earlier returns the outages of other messages that the button of this one acknowledges, too.
+func (o Options) earlier(lines []*outageLine) (all []Open) {
+	if !slices.ContainsFunc(lines, (*outageLine).answerable) {
+		return nil
+	}
+	own := map[string]bool{}
+	for _, x := range lines {
+		own[x.outage] = true
+	}
+	for _, x := range o.Earlier {
+		ofOwnHost := o.Host != nil && x.Host == o.Host.Name // The message has those anyway.
+		if x.Escalates && x.SamePeople && !own[x.Outage] && !ofOwnHost {
+			all = append(all, x)
+		}
+	}
+	return all
+}

@@ -1,0 +1,218 @@
+package letter
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Limits of a short message.
+const (
+	shortCause = 100 // bytes of a plugin's output in the title
+	shortNotes = 3
+)
+
+// short collects a short message.
+type short struct {
+	Options
+	catalog *events.Catalog
+	zone    *time.Location
+	title   string
+	text    []string
+}
+
+// Short returns what Notify has returned, with a title and a text for a push or a chat. The text has no empty line, and all its times are in
+// the recipient's zone. Messages about no outage stay whole, because no link's page has their details.
+func Short(n events.Notification, items []Item, c *events.Catalog, o Options) events.Notification {
+	if items[0].Bulletin != nil || items[0].Trouble != nil {
+		return n
+	}
+	o.Channel = true
+	o.correction = n.Correction
+	items = current(items)
+	lines := linesOf(items)
+	s := short{Options: o, catalog: c, zone: reach.Zone(*c, n.Recipient), title: n.Title}
+	if len(lines) == 1 {
+		s.one(lines[0])
+	} else {
+		s.many(lines)
+	}
+	if n.Answer != "" {
+		s.nameEarlier(lines)
+	}
+	s.asides(items, lines)
+	if lines[0].answerable() && n.Subjects[0].Acknowledge == "" {
+		s.insteadOfPage(lines)
+	}
+	s.notes(lines)
+	if n.Outage != "" && n.Links["page"] != "" && o.Uncommitted == "" { // The votes that the text leaves out are on the outage's page.
+		n.Links = maps.Clone(n.Links)
+		n.Links["page"] = overview(o.Page) + "outage/" + n.Outage
+	}
+	n.Title = s.title
+	n.Text = strings.Join(s.text, "\n")
+	return n
+}
+
+// add adds a line, unless it is empty.
+func (s *short) add(parts ...string) {
+	if l := line(strings.Join(parts, " ")); l != "" {
+		s.text = append(s.text, l)
+	}
+}
+
+func (s *short) clock(t time.Time) string {
+	if s.Now.Sub(t).Abs() < 20*time.Hour {
+		return t.In(s.zone).Format("15:04 MST")
+	}
+	return t.In(s.zone).Format("2 Jan 15:04 MST")
+}
+
+// one describes the only outage of a message.
+func (s *short) one(x *outageLine) {
+	if ev := x.opened; ev != nil {
+		s.title = x.state() + " " + brief(ev.Alert.TitleOr(ev.Test)) + " on " + shorten(cleanName(ev.Host), maxSubject)
+		if output := firstOutput(*ev); output != "" && !x.alert {
+			s.title += ": " + shorten(strings.TrimPrefix(output, string(events.Fail)+" "), shortCause)
+		}
+	}
+	if x.hasEnded() {
+		s.add(s.ended(x))
+	} else {
+		s.lasting(x)
+	}
+	s.add(s.Extent)
+	if s.Host != nil {
+		host := *s.Host
+		host.Running = false
+		s.add(host.describe(x.items[0].Notice, x.hasEnded())...)
+	}
+}
+
+func (s *short) lasting(x *outageLine) {
+	ev := x.opened
+	if end := x.end(); end.IsZero() {
+		v := view{ShowSite: events.HaveSites(ev.Votes)}
+		s.add("Since", s.clock(ev.Opened)+",", v.share(*ev, events.Down)+".")
+	} else {
+		s.add("Its latest outage ended at", s.clock(end)+".")
+	}
+	if x.state() == stateFlapping {
+		s.add("It is flapping:", events.Cut(x.remark.Reason, maxReason)+".")
+	}
+	if x.alert {
+		s.add(firstOutput(*ev))
+	}
+	if r := x.acknowledged; r != nil {
+		s.add("It was", acknowledgedBy(r), "at", s.clock(r.Time)+".", firstLineOf(r.Reason))
+	}
+	if isEndless(ev) {
+		s.add(endless(ev))
+	}
+}
+
+func acknowledgedBy(r *events.Remark) string { return "acknowledged by " + firstLineOf(r.By) }
+
+// end returns when the outage ended; zero: it lasts.
+func (x *outageLine) end() time.Time {
+	if x.closed != nil {
+		return x.closed.Time
+	}
+	return x.ended
+}
+
+func (s *short) ended(x *outageLine) string {
+	ev := cmp.Or(x.closed, x.opened)
+	period := "It was DOWN from " + s.clock(ev.Opened) + " to " + s.clock(x.end())
+	switch {
+	case x.state() == "STEADY":
+		return "It is no longer flapping, and has been UP since " + s.clock(x.end()) + "."
+	case x.removed && x.alert && ev.Alert.Manual:
+		return period + "."
+	case x.removed && x.alert:
+		return period + ". Its sender has not resolved it, so the problem may still exist."
+	case x.removed:
+		return period + ", when it was removed from the configuration. No node checks it any more."
+	case ev.Gap != nil:
+		return period + " at the latest: dmonitor did not run from " + s.clock(ev.Gap.From) + "."
+	default:
+		return period + "."
+	}
+}
+
+// nameEarlier says what else the message's button acknowledges.
+func (s *short) nameEarlier(lines []*outageLine) {
+	var names []string
+	for _, x := range s.earlier(lines) {
+		if x.Title == "" {
+			names = append(names, x.Check.String())
+		} else {
+			names = append(names, x.Host+": "+brief(x.Title))
+		}
+	}
+	if len(names) > 0 {
+		s.add("Also not acknowledged:", few(names)+".")
+	}
+}
+
+// asides says why the message comes now, or to this recipient.
+func (s *short) asides(items []Item, lines []*outageLine) {
+	var all []string
+	isEscalated := func(x *outageLine) bool { return x.answerable() && x.notice.Due.After(x.opened.Time) }
+	if !slices.ContainsFunc(lines, func(x *outageLine) bool { return !isEscalated(x) }) {
+		all = append(all, "Nobody has acknowledged yet.")
+	}
+	notices := make([]events.Notice, len(items))
+	for i := range items {
+		notices[i] = items[i].Notice
+	}
+	oldest := slices.MinFunc(notices, func(a, b events.Notice) int { return Due(a).Compare(Due(b)) })
+	if IsLate(oldest, s.Now) {
+		all = append(all, "This message is "+events.Span(s.Now.Sub(Due(oldest)))+" late.")
+	}
+	if s.Uncommitted != "" {
+		all = append(all, "It was "+withoutMajority+", so you may get it twice.")
+	}
+	s.add(slices.Concat(all, instead(notices...), corrects(s.Options))...)
+}
+
+// insteadOfPage adds what a link's page would have, to a message without a link.
+func (s *short) insteadOfPage(lines []*outageLine) {
+	if w := commonWhere(lines); w != nil {
+		s.add(sayWhere(w.Text, "", false).sentence())
+	}
+	s.add("To acknowledge:", ackCommand(*lines[0].opened))
+}
+
+// notes adds the notes of what is still down. They come last, because a service may cut the text.
+func (s *short) notes(lines []*outageLine) {
+	var texts []string
+	about := map[string][]string{}
+	for _, x := range lines {
+		if x.hasEnded() {
+			continue
+		}
+		for _, text := range slices.Compact([]string{x.opened.Note, x.notice.HostNote}) {
+			if line(text) != "" && about[text] == nil {
+				texts = append(texts, text)
+			}
+			about[text] = append(about[text], x.name)
+		}
+	}
+	for _, text := range texts[:min(len(texts), shortNotes)] {
+		if names := about[text]; len(names) < len(lines) {
+			text = "Note on " + few(names) + ": " + text
+		}
+		for l := range strings.Lines(events.Cut(clean(text), maxNote)) {
+			s.add(l)
+		}
+	}
+	if more := len(texts) - shortNotes; more > 0 {
+		s.add("The web page has", events.Count(more, "more note")+".")
+	}
+}

@@ -1,0 +1,67 @@
+package mailer
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/mailer/channels"
+)
+
+// Two of four hosts fail, and one other was run since. The second mail says just that, and the second push's button is for both outages.
+func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
+	t.Parallel()
+	b, push, ring := bustest.New(t, 1).Bus(0), newNtfyServer(t), bustest.NewRing(t)
+	in := &smtptest.Inbox{}
+	in.Serve(t)
+	now := time.Now()
+	files := events.Contribution{Node: "osaka-1", Time: now, Recipients: []events.Recipient{{Address: "ntfy/oncall", Edited: now}, {Address: "ops@example.com", Edited: now}}}
+	for _, host := range []string{"a", "b", "c", "d"} {
+		run := events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+		files.Checks = append(files.Checks, events.Definition{Run: run, Interval: events.Millis(time.Hour), Agree: 2, Edited: now})
+		files.Hosts = append(files.Hosts, events.HostFile{Host: host, Groups: []string{"api"}, Edited: now})
+	}
+	if err := b.PutContribution(t.Context(), files); err != nil {
+		t.Fatal(err)
+	}
+	fine := files.Checks[2].Check
+	testkit.Eventually(t, "a result is stored", func() (stored bool) {
+		_ = b.Publish(&events.Result{ID: events.JobID(fine, "fra", now), Node: "fra", Site: "fra", Check: fine, Status: events.OK, Started: now})
+		_ = b.ResultsOf(t.Context(), fine, time.Time{}, func(bus.Arrived) error { stored = true; return nil })
+		return stored
+	})
+	patient := quick()
+	patient.diagnosis = patience
+	patient.Courtesy = patience
+	m, _ := startMailer(t, patient, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
+		push.read(ring, &list{all: map[string]events.Problem{}}), func(o *Options) { o.Page = "https://monitor.example.com" })
+	var buttons []string
+	for i := range 2 {
+		began := now.Add(-freshFor)
+		commit(t, b, outageOf(files.Checks[i].Check, "r1", events.Opened, began, began), 0)
+		in.Wait(t, i+1)
+		testkit.Eventually(t, "the push has come", func() bool { push.with(func() { buttons = push.buttons }); return len(buttons) > i })
+	}
+	for i, mail := range in.Wait(t, 2) {
+		text := strings.Join(strings.Fields(smtptest.Parse(t, mail.Data).Text), " ")
+		for _, later := range []string{"ssh is DOWN on 2 of 4 hosts of @api; 1 of the other 2 answered", "?sent="} {
+			if strings.Contains(text, later) != (i == 1) {
+				t.Errorf("only the second mail should have %q; mail %d is\n%s", later, i+1, text)
+			}
+		}
+	}
+	for i, want := range []string{"Still escalating: 1 other outage. Acknowledged a/ssh", "Acknowledged 2 outages"} {
+		reply := answered(t, func() (string, error) {
+			return newAnswers(m).handle(t.Context(), []string{"ntfy/oncall"}, channels.Answer{Token: buttons[i], Time: time.Now()})
+		})
+		if !strings.HasPrefix(reply, want) {
+			t.Errorf("got %q, want %q", reply, want)
+		}
+	}
+}

@@ -1,0 +1,32 @@
+package outbox
+
+import (
+	"slices"
+
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Open lists all open outages, by check, for a message to a recipient about a check. It only informs the message's words and buttons.
+func (s *State) Open(recipient string, about events.Check) (all []letter.Open) {
+	if s.catalog == nil {
+		return nil
+	}
+	key := fold(recipient)
+	audience := s.catalog.RecipientsOf(about)
+	for _, t := range s.topics {
+		x := t.last()
+		if x == nil || !t.isCheck() || x.over() {
+			continue
+		}
+		isHers := func(r *row) bool { return r.key == key && r.story == x && (r.arrived() || r.pending()) }
+		one := letter.Open{Check: t.check, Outage: x.id, Opened: x.began, Title: s.alerts[t.check].Title}
+		if slices.ContainsFunc(t.rows, isHers) {
+			one.Escalates = s.book.Standing(t.check, x.id, s.now).Wakes
+			one.SamePeople = slices.Equal(s.catalog.RecipientsOf(t.check), audience)
+		}
+		all = append(all, one)
+	}
+	slices.SortFunc(all, func(a, b letter.Open) int { return a.Compare(b.Check) })
+	return all
+}
