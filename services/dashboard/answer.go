@@ -3,11 +3,13 @@ package dashboard
 import (
 	"errors"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/access/link"
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -42,12 +44,20 @@ type answerData struct {
 	Drill *drill.Drill // the address is for a drill, instead of Outage and By
 
 	Closing bool   // the request was to close alerts
-	Closed  string // what has come of that
+	Done    string // what has come of a form
+	Failed  string // or why nothing has
 
 	Several    bool           // the address is for a bundle
 	Bundle     []bus.Answered // its outages, instead of Outage and By
 	Open, Left int            // how many of them are open, and how many of those nobody has acknowledged for good
 	Ends       time.Time      // when the first acknowledgement of an open one ends; zero: none does
+
+	board.Offer
+	Rows    []answerRow // Own and Earlier, folded
+	Reading bool        // the board may lack other outages
+
+	sent string         // see link.Sent
+	zone *time.Location // the recipient's
 }
 
 // Title returns the page's first line.
@@ -61,7 +71,7 @@ func (a answerData) Title() string {
 		return drillTitle(a.Drill)
 	case a.Several && a.Open == 0:
 		return "These outages have ended"
-	case a.Several && slices.ContainsFunc(a.Bundle, func(o bus.Answered) bool { return o.Alert != nil }):
+	case a.Several && slices.ContainsFunc(a.Rows, func(r answerRow) bool { return r.First.Alert != nil }):
 		return events.Count(a.Open, "open outage")
 	case a.Several && a.Open == 1:
 		return "1 check is DOWN"
@@ -80,18 +90,16 @@ func (a answerData) Title() string {
 	}
 }
 
-// Output returns what a node that reports DOWN says about it.
-func (a answerData) Output() string {
-	for _, v := range a.Outage.Votes {
-		if v.Vote == events.Down && v.Output != "" {
-			return v.Output
-		}
-	}
-	return ""
-}
+// Clock formats a time in the recipient's zone. The page has no script that could ask the browser.
+func (a answerData) Clock(t time.Time) string { return t.In(a.zone).Format("2 Jan 15:04 MST") }
 
-// UTC formats a time for readers without a script, whose zone nobody knows.
-func (answerData) UTC(t time.Time) string { return t.UTC().Format("2 Jan 15:04 UTC") }
+// Address returns the link with another beginning, such as remindPath.
+func (a answerData) Address(beginning string) string {
+	if a.sent == "" {
+		return beginning + a.Token
+	}
+	return beginning + a.Token + "?" + url.Values{link.Sent: {a.sent}}.Encode()
+}
 
 // answer shows an outage to somebody who was notified of it and, after a POST, acknowledges it.
 func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
@@ -101,6 +109,7 @@ func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
 
 func (d *Dashboard) showAnswer(w http.ResponseWriter, r *http.Request, code int, data answerData) {
 	data.Token = r.PathValue("token")
+	data.sent = r.URL.Query().Get(link.Sent)
 	d.show(w, code, frame{View: "answer", Title: data.Title(), Now: d.now(), Root: root(r), Data: data})
 }
 
@@ -118,35 +127,24 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 		return unanswered(http.StatusForbidden, "This link is not valid: it is incomplete, or was made for somebody who is no longer notified, or with another cluster key.")
 	}
 	if drill.IsID(a.Outage) {
-		return d.answeredDrill(r, catalog, a)
+		code, data = d.answeredDrill(r, catalog, a)
+	} else {
+		code, data = d.answeredForm(r, catalog, a)
 	}
-	code, data = d.answeredOutage(r, catalog, a)
-	if r.Method == http.MethodPost && code == http.StatusOK {
-		d.noteAnswer(detached(r), catalog, a.Recipient, drill.ByLink)
-	}
+	data.zone = reach.Zone(catalog, a.Recipient)
 	return code, data
 }
 
 func unanswered(code int, why string) (int, answerData) { return code, answerData{Problem: why} }
 
-// answeredOutage is answered for the valid token of an outage or a bundle.
-func (d *Dashboard) answeredOutage(r *http.Request, catalog events.Catalog, a key.Answer) (code int, data answerData) {
-	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: d.now()}
-	if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, remindPath) {
-		if code, why := d.mayRemind(r); why != "" {
-			return unanswered(code, why)
-		}
-		given.For = time.Hour
-	}
-	if a.Bundle {
-		return d.answeredBundle(r, given)
-	}
+// answeredOutage reads the outage of a token or, after a POST, acknowledges it.
+func (d *Dashboard) answeredOutage(r *http.Request, given bus.Answer) (code int, data answerData) {
 	var is bus.Answered
 	var err error
 	if r.Method == http.MethodPost {
 		is, err = d.bus.Answer(detached(r), given)
 	} else {
-		is, err = d.bus.FindOutage(r.Context(), a.Outage)
+		is, err = d.bus.FindOutage(r.Context(), given.Outage)
 	}
 	data = answerData{Outage: is.Outage, As: given.By, By: is.By}
 	switch {
@@ -159,14 +157,14 @@ func (d *Dashboard) answeredOutage(r *http.Request, catalog events.Catalog, a ke
 	case errors.Is(err, bus.ErrNotFound) && is.Event.Ends():
 		return http.StatusGone, data
 	case !errors.Is(err, bus.ErrNotFound), d.bus.Majority(r.Context()) != nil: // An outage that isn't committed can't be acknowledged.
-		d.log.Warn().Err(err).Msgf("%s can't acknowledge an outage now", a.Recipient)
+		d.log.Warn().Err(err).Msgf("%s can't acknowledge an outage now", given.By)
 		return unanswered(http.StatusServiceUnavailable, cantStore)
 	default:
 		return unanswered(http.StatusGone, "This outage has ended.")
 	}
 }
 
-// answeredBundle is answered for the valid token of a bundle.
+// answeredBundle does the same for a bundle.
 func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, data answerData) {
 	var all []bus.Answered
 	var err error

@@ -24,6 +24,12 @@ func (a answerData) OpenAlerts() (n int) {
 	return n
 }
 
+// ClosesAlone reports whether an outage is one of several alerts that the token can close.
+func (a answerData) ClosesAlone(id string) bool {
+	isIt := func(is bus.Answered) bool { return is.Outage.Outage == id && is.Alert != nil }
+	return a.Open > 1 && slices.ContainsFunc(a.Bundle, isIt)
+}
+
 // closeAnswered closes the alerts of a token: all of them, or the one in the field outage. Then it shows them.
 func (d *Dashboard) closeAnswered(w http.ResponseWriter, r *http.Request) {
 	code, data := d.closedByToken(r)
@@ -32,8 +38,7 @@ func (d *Dashboard) closeAnswered(w http.ResponseWriter, r *http.Request) {
 }
 
 func (d *Dashboard) closedByToken(r *http.Request) (code int, data answerData) {
-	reading := r.Clone(r.Context())
-	reading.Method = http.MethodGet
+	reading := asReading(r)
 	code, data = d.answered(reading)
 	if data.Problem != "" || data.Drill != nil {
 		return code, data
@@ -44,24 +49,21 @@ func (d *Dashboard) closedByToken(r *http.Request) (code int, data answerData) {
 		d.log.Warn().Err(err).Msgf("%s can't close alerts now", data.As)
 		return http.StatusServiceUnavailable, answerData{Problem: cantStore}
 	case len(closed) == 0:
-		data.Closed = "Nothing was closed, because no such alert is open. The outage of a check ends when the check recovers."
+		data.Failed = "Nothing was closed, because no such alert is open. The outage of a check ends when the check recovers."
 		return http.StatusGone, data
 	}
 	d.log.Info().Msgf("%s closed %s, through the link in a notification", data.As, events.Count(len(closed), "alert"))
 	if code, after := d.answered(reading); code == http.StatusOK {
 		data = after
 	}
-	data.Closed = alertdesk.Summary(closed)
+	data.Done = alertdesk.Summary(closed)
 	return http.StatusOK, data
 }
 
-// outages returns those that the page is about; with an id, only that one.
+// outages returns those of the token; with an id, only that one.
 func (a answerData) outages(id string) (all []events.Outage) {
-	if !a.Several {
-		a.Bundle = []bus.Answered{{Committed: bus.Committed{Outage: a.Outage}}}
-	}
-	for i := range a.Bundle {
-		all = append(all, a.Bundle[i].Outage)
+	for _, is := range a.own() {
+		all = append(all, is.Outage)
 	}
 	return slices.DeleteFunc(all, func(o events.Outage) bool { return id != "" && o.Outage != id })
 }

@@ -57,7 +57,7 @@ func TestAnswer(t *testing.T) {
 	// From the browser without a referrer, and from the web app of a notification service.
 	for _, from := range []map[string]string{{"Origin": "null", "Sec-Fetch-Site": "same-origin"}, {"Origin": "https://ntfy.sh", "Sec-Fetch-Site": "cross-site"}} {
 		got := s.send(http.MethodPost, own, from)
-		if got.code != http.StatusOK || !strings.Contains(got.body, "Acknowledged by ops@example.com") || strings.Contains(got.body, "<form") || got.header.Get("Access-Control-Allow-Origin") != "*" {
+		if got.code != http.StatusOK || !strings.Contains(got.body, "Acknowledged by ops@example.com") || strings.Contains(got.body, ">Acknowledge ") || got.header.Get("Access-Control-Allow-Origin") != "*" {
 			t.Errorf("from %v: got %d %v\n%s", from, got.code, got.header, got.body)
 		}
 	}
@@ -73,7 +73,7 @@ func TestAnswer(t *testing.T) {
 	_, err = s.bus.Propose(context.Background(), end, last.Seq)
 	must(t, err)
 	for method, code := range map[string]int{http.MethodGet: http.StatusOK, http.MethodPost: http.StatusGone} {
-		if got := s.send(method, own, nil); got.code != code || !strings.Contains(got.body, "www.example.com/ssh is UP again") || strings.Contains(got.body, "<form") {
+		if got := s.send(method, own, nil); got.code != code || !strings.Contains(got.body, "www.example.com/ssh is UP again") || strings.Contains(got.body, ">Acknowledge ") {
 			t.Errorf("after the end, %s: got %d\n%s", method, got.code, got.body)
 		}
 	}
@@ -131,7 +131,7 @@ func TestAnswerBundle(t *testing.T) {
 		t.Fatal("opening the address has acknowledged an outage")
 	}
 	for range 2 {
-		if got := s.send(http.MethodPost, address, nil); got.code != http.StatusOK || strings.Count(got.body, "acknowledged by ops@example.com") != 2 || strings.Contains(got.body, "<form") {
+		if got := s.send(http.MethodPost, address, nil); got.code != http.StatusOK || strings.Count(got.body, "acknowledged by ops@example.com") != 2 || strings.Contains(got.body, ">Acknowledge ") {
 			t.Errorf("got %d\n%s", got.code, got.body)
 		}
 	}

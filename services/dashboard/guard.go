@@ -134,7 +134,9 @@ func receiveBody(w http.ResponseWriter, r *http.Request) bool {
 // over plain HTTP.
 func (d *Dashboard) ownForms(next http.Handler) http.Handler {
 	protection := http.NewCrossOriginProtection()
-	protection.AddInsecureBypassPattern("POST " + answerPath + "{token}") // No cookie counts there: whoever knows the address may answer.
+	for _, beginning := range []string{answerPath, remindPath, closePath} { // No cookie counts there: whoever knows the address may answer.
+		protection.AddInsecureBypassPattern("POST " + beginning + "{token}")
+	}
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, http.StatusForbidden, "This form was not sent from a page of this dmonitor, so nothing was done. If it was, the web server in "+
 			"front hides its name: let it hand on the Host header, as docs/guides/https.md shows.")

@@ -1,0 +1,151 @@
+package dashboard
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access/link"
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	views "github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// mostAnswerRows is how many rows a link's page shows, and how many outages of each.
+const mostAnswerRows = 50
+
+// answerRow is one open outage on a link's page, or several equal ones.
+type answerRow struct {
+	fold.Row
+	First       board.Span // of the oldest outage. All have its notes, its runbook and its kind of acknowledgement.
+	HostNote    string
+	Place, Also string // see fold.Row.Where and Rest
+}
+
+// Settled reports whether the row is acknowledged for good.
+func (r answerRow) Settled() bool { return views.ForGood(r.First.Acknowledged()) }
+
+// Listed returns the outages that the page lists in a folded row.
+func (r answerRow) Listed() []fold.Outage { return r.Outages[:min(len(r.Outages), mostAnswerRows)] }
+
+// Unlisted counts the others.
+func (r answerRow) Unlisted() int { return len(r.Outages) - len(r.Listed()) }
+
+// Shown returns the rows for which the page has room.
+func (a answerData) Shown() []answerRow {
+	shown, _ := fold.Limit(a.Rows, mostAnswerRows, answerRow.Kind)
+	return shown
+}
+
+// Unshown counts the outages of the other rows.
+func (a answerData) Unshown() (n int) {
+	_, left := fold.Limit(a.Rows, mostAnswerRows, answerRow.Kind)
+	for i := range left {
+		n += len(left[i].Outages)
+	}
+	return n
+}
+
+// Ended returns the token's outages that are over.
+func (a answerData) Ended() []bus.Answered {
+	return slices.DeleteFunc(slices.Clone(a.Bundle), func(is bus.Answered) bool { return !is.Event.Ends() })
+}
+
+// own returns the outages that the token is for.
+func (a answerData) own() []bus.Answered {
+	if a.Several || a.Outage.Outage == "" {
+		return a.Bundle
+	}
+	return []bus.Answered{{Committed: bus.Committed{Outage: a.Outage}, By: a.By}}
+}
+
+// addRows adds what the board knows about the token's outages, and the other outages that the link offers.
+func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData) {
+	made := link.Made(d.ring(), r.PathValue("token"), r.URL.Query().Get(link.Sent))
+	l := board.Link{Recipient: recipient, Made: made, Outages: map[string]bool{}}
+	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
+		for _, is := range data.own() { // The board may not have them yet.
+			l.Outages[is.Outage.Outage] = true
+			b.Outage(&is.Outage)
+			if is.By != nil {
+				b.Remark(*is.By)
+			}
+		}
+		data.Offer = b.Offer(l, d.now())
+		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), d.now())
+	})
+	data.Reading = !ready
+	if len(data.Earlier) > 0 {
+		data.includeEarlier()
+	}
+}
+
+// includeEarlier makes the page one about all its rows, even if the token's own outage is long over.
+func (a *answerData) includeEarlier() {
+	a.Bundle = a.own()
+	a.Several = true
+	a.Problem = ""
+	a.Open = 0
+	a.Left = 0
+	for i := range a.Rows {
+		row := &a.Rows[i]
+		a.Open += len(row.Outages)
+		if row.Settled() {
+			continue
+		}
+		a.Left += len(row.Outages)
+		if by := row.First.Acknowledged(); by != nil {
+			a.Ends = moment.Sooner(a.Ends, by.Ends)
+		}
+	}
+}
+
+func answerRows(b *board.Board, spans []board.Span, now time.Time) (rows []answerRow) {
+	catalog := b.Known()
+	byID := map[string]*board.Span{}
+	var open []fold.Outage
+	for i := range spans {
+		s := &spans[i]
+		byID[s.Outage] = s
+		apart := fmt.Sprintln(s.Note, s.Runbook)
+		if by := s.Acknowledged(); by != nil {
+			apart += fmt.Sprintln(by.By, by.Ends.IsZero())
+		}
+		open = append(open, fold.Outage{
+			Check: s.Check, ID: s.Outage, Opened: s.Opened, Output: s.LatestOutput(), Alert: s.Alert, ReportedBy: s.ReportedBy, Apart: apart,
+		})
+	}
+	extents := fold.Measure(&catalog, open, nil, now)
+	for _, r := range fold.Rows(&catalog, open) {
+		row := answerRow{Row: r, First: *byID[r.Outages[0].ID], Place: r.Where(extents), Also: r.Rest(extents)}
+		if note := catalog.Hosts[row.First.Host].Note; note != row.First.Note {
+			row.HostNote = note
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// chosen returns the outages of the row that has an outage; with the empty id, all that the link offers.
+func (a answerData) chosen(id string) (all []events.Bundled) {
+	for i := range a.Rows {
+		outages := a.Rows[i].Outages
+		if id != "" && !slices.ContainsFunc(outages, func(o fold.Outage) bool { return o.ID == id }) {
+			continue
+		}
+		for _, o := range outages {
+			all = append(all, events.Bundled{Outage: o.ID, Check: o.Check})
+		}
+	}
+	if id != "" {
+		return all
+	}
+	for _, is := range a.Ended() { // Its check may be about to fail again.
+		all = append(all, events.Bundled{Outage: is.Outage.Outage, Check: is.Check})
+	}
+	return all
+}
