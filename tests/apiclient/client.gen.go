@@ -617,6 +617,18 @@ type CheckName struct {
 // CheckState blind: too few nodes can run it. suspected: too few report DOWN for an outage. pending: it has no result yet.
 type CheckState string
 
+// Comment defines model for Comment.
+type Comment struct {
+	By   string    `json:"by"`
+	Text string    `json:"text"`
+	Time time.Time `json:"time"`
+}
+
+// CommentRequest defines model for CommentRequest.
+type CommentRequest struct {
+	Text string `json:"text"`
+}
+
 // Delivery defines model for Delivery.
 type Delivery struct {
 	// After The time of the delivery before it about the same check.
@@ -817,11 +829,14 @@ type Outage struct {
 	Agree int `json:"agree"`
 
 	// Alert What another tool or a person has reported.
-	Alert  *Alert     `json:"alert,omitempty"`
-	Ended  *time.Time `json:"ended,omitempty"`
-	Host   string     `json:"host"`
-	Id     string     `json:"id"`
-	Opened time.Time  `json:"opened"`
+	Alert *Alert `json:"alert,omitempty"`
+
+	// Comments Only of a single outage, the oldest first.
+	Comments *[]Comment `json:"comments,omitempty"`
+	Ended    *time.Time `json:"ended,omitempty"`
+	Host     string     `json:"host"`
+	Id       string     `json:"id"`
+	Opened   time.Time  `json:"opened"`
 
 	// ReportedBy Only of an alert: the file in inbound.d, or the person.
 	ReportedBy *string `json:"reported_by,omitempty"`
@@ -1929,6 +1944,9 @@ type AddAbsenceJSONRequestBody = AbsenceRequest
 // AddSwapJSONRequestBody defines body for AddSwap for application/json ContentType.
 type AddSwapJSONRequestBody = SwapRequest
 
+// AddCommentJSONRequestBody defines body for AddComment for application/json ContentType.
+type AddCommentJSONRequestBody = CommentRequest
+
 // ResolveAlertsJSONRequestBody defines body for ResolveAlerts for application/json ContentType.
 type ResolveAlertsJSONRequestBody = ResolveRequest
 
@@ -2239,6 +2257,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /outages/{id} (the `GetOutage` operationId).
 	GetOutage(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddCommentWithBody Comment on an outage, which may have ended.
+	//
+	// A comment notifies nobody, and changes no acknowledgement.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+	AddCommentWithBody(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AddComment Comment on an outage, which may have ended.
+	//
+	// A comment notifies nobody, and changes no acknowledgement.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+	AddComment(ctx context.Context, id string, body AddCommentJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ResolveAlertsWithBody Close alerts of other tools and of people.
 	//
@@ -2903,6 +2939,44 @@ func (c *Client) ListOutages(ctx context.Context, params *ListOutagesParams, req
 // Corresponds with GET /outages/{id} (the `GetOutage` operationId).
 func (c *Client) GetOutage(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetOutageRequest(c.Server, id)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddCommentWithBody Comment on an outage, which may have ended.
+//
+// A comment notifies nobody, and changes no acknowledgement.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+func (c *Client) AddCommentWithBody(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddCommentRequestWithBody(c.Server, id, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AddComment Comment on an outage, which may have ended.
+//
+// A comment notifies nobody, and changes no acknowledgement.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+func (c *Client) AddComment(ctx context.Context, id string, body AddCommentJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAddCommentRequest(c.Server, id, body)
 	if err != nil {
 		return nil, err
 	}
@@ -4916,6 +4990,53 @@ func NewGetOutageRequest(server string, id string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewAddCommentRequest calls the generic AddComment builder with application/json body
+func NewAddCommentRequest(server string, id string, body AddCommentJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := runtime.JSONMarshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAddCommentRequestWithBody(server, id, "application/json", bodyReader)
+}
+
+// NewAddCommentRequestWithBody constructs an http.Request for the AddComment method, with any body, and a specified content type
+func NewAddCommentRequestWithBody(server string, id string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := "/outages/" + pathParam0 + "/comments"
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewResolveAlertsRequest calls the generic ResolveAlerts builder with application/json body
 func NewResolveAlertsRequest(server string, body ResolveAlertsJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -5768,6 +5889,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /outages/{id} (the `GetOutage` operationId).
 	GetOutageWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*GetOutageResponse, error)
+
+	// AddCommentWithBodyWithResponse Comment on an outage, which may have ended.
+	//
+	// A comment notifies nobody, and changes no acknowledgement.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+	AddCommentWithBodyWithResponse(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddCommentResponse, error)
+
+	// AddCommentWithResponse Comment on an outage, which may have ended.
+	//
+	// A comment notifies nobody, and changes no acknowledgement.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+	AddCommentWithResponse(ctx context.Context, id string, body AddCommentJSONRequestBody, reqEditors ...RequestEditorFn) (*AddCommentResponse, error)
 
 	// ResolveAlertsWithBodyWithResponse Close alerts of other tools and of people.
 	//
@@ -7308,6 +7447,54 @@ func (r GetOutageResponse) ContentType() string {
 	return ""
 }
 
+type AddCommentResponse struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON201 the response for an HTTP 201 `application/json` response
+	JSON201 *Comment
+	// JSONDefault the response for an HTTP default `application/json` response
+	JSONDefault *Error
+}
+
+// GetJSON201 returns the response for an HTTP 201 `application/json` response
+func (r AddCommentResponse) GetJSON201() *Comment {
+	return r.JSON201
+}
+
+// GetJSONDefault returns the response for an HTTP default `application/json` response
+func (r AddCommentResponse) GetJSONDefault() *Error {
+	return r.JSONDefault
+}
+
+// GetBody returns the raw response body bytes
+func (r AddCommentResponse) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AddCommentResponse) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AddCommentResponse) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AddCommentResponse) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 type ResolveAlertsResponse struct {
 	Body         []byte
 	HTTPResponse *http.Response
@@ -8307,6 +8494,36 @@ func (c *ClientWithResponses) GetOutageWithResponse(ctx context.Context, id stri
 		return nil, err
 	}
 	return ParseGetOutageResponse(rsp)
+}
+
+// AddCommentWithBodyWithResponse Comment on an outage, which may have ended.
+//
+// A comment notifies nobody, and changes no acknowledgement.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+func (c *ClientWithResponses) AddCommentWithBodyWithResponse(ctx context.Context, id string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AddCommentResponse, error) {
+	rsp, err := c.AddCommentWithBody(ctx, id, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddCommentResponse(rsp)
+}
+
+// AddCommentWithResponse Comment on an outage, which may have ended.
+//
+// A comment notifies nobody, and changes no acknowledgement.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /outages/{id}/comments (the `AddComment` operationId).
+func (c *ClientWithResponses) AddCommentWithResponse(ctx context.Context, id string, body AddCommentJSONRequestBody, reqEditors ...RequestEditorFn) (*AddCommentResponse, error) {
+	rsp, err := c.AddComment(ctx, id, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAddCommentResponse(rsp)
 }
 
 // ResolveAlertsWithBodyWithResponse Close alerts of other tools and of people.
@@ -9544,6 +9761,39 @@ func ParseGetOutageResponse(rsp *http.Response) (*GetOutageResponse, error) {
 			return nil, err
 		}
 		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
+		var dest Error
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSONDefault = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseAddCommentResponse parses an HTTP response from a AddCommentWithResponse call
+func ParseAddCommentResponse(rsp *http.Response) (*AddCommentResponse, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AddCommentResponse{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 201:
+		var dest Comment
+		if err := runtime.JSONUnmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON201 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && true:
 		var dest Error
