@@ -28,12 +28,17 @@ func Groups[T any, K comparable](all []T, key func(T) K) (groups [][]T) {
 }
 
 // List joins names: "fra, nyc and sgp". It shortens a long list.
-func List(names []string) string {
+func List(names []string) string { return list(names, mostNamed) }
+
+// Few is List for a text that must be short: it has four names at most.
+func Few(names []string) string { return list(names, 4) }
+
+func list(names []string, most int) string {
 	switch n := len(names); {
 	case n < 2:
 		return strings.Join(names, "")
-	case n > mostNamed:
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNamed-1], ", "), n-mostNamed+1)
+	case n > most:
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), n-most+1)
 	default:
 		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 	}
