@@ -68,7 +68,7 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 // readLogsOf reads all logs at once. It adds the beats, the rounds, the details of the latest results and their diagnosis to data.
 func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	c, at, outages := data.Check, d.now(), board.New()
-	known := graph.Past{Now: at}
+	known := graph.Past{Now: at.Local()}
 	if data.Definition != nil {
 		known.Interval = data.Definition.Interval.Duration()
 	}
@@ -147,5 +147,6 @@ func (c *checkData) addGraphs(known *graph.Past, period string) {
 	for _, n := range c.Nodes {
 		known.Nodes = append(known.Nodes, n.Node)
 	}
-	c.Period, c.ResponseTimes, c.Phases, c.Values = known.Period, known.ResponseTimes(), known.Phases(), known.Values(c.Steps)
+	known.Steps = c.Steps
+	c.Period, c.ResponseTimes, c.Phases, c.Values = known.Period, known.ResponseTimes(), known.Phases(), known.Values()
 }

@@ -14,12 +14,13 @@ import (
 
 // slowReads has the answers that take long with many checks.
 type slowReads struct {
-	totals  slow[*views.Totals]
-	hours   slow[views.Unstored]
-	outages slow[[]views.Outage]
-	months  slow[*month]
-	served  slow[*shifts.Report]
-	audit   slow[[]store.AuditEntry]
+	totals    slow[*views.Totals]
+	hours     slow[views.Unstored]
+	outages   slow[[]views.Outage]
+	months    slow[*month]
+	served    slow[*shifts.Report]
+	audit     slow[[]store.AuditEntry]
+	timelines slow[sharedTimeline]
 }
 
 // filter is the form above a list: which checks, and since when.

@@ -24,6 +24,7 @@ type glance struct {
 	News    bool        `json:"news"`             // an important change, to be shown at once
 	Changed time.Time   `json:"changed,omitzero"` // the last such change: a page that was asked for before it has missed it
 	Time    time.Time   `json:"time"`
+	Opened  string      `json:"opened,omitempty"` // names the outages that are new since the last event, for a screen reader
 }
 
 // live sends an event at once when something changes, and otherwise every liveEvery.
@@ -40,10 +41,16 @@ func (d *Dashboard) live(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("X-Accel-Buffering", "no") // otherwise nginx would buffer the events
 	news := false
+	var arrivals board.Arrivals
 	for !d.isStranger(r) { // after a session has ended, the page must not seem live
 		last, changed := d.watch.changed()
 		g := glance{News: news, Changed: last, Time: d.now()}
-		d.watch.withBoard(r.Context(), func(b *board.Board) { g.State, g.Summary = b.Summary(g.Time) })
+		d.watch.withBoard(r.Context(), func(b *board.Board) {
+			g.State, g.Summary = b.Summary(g.Time)
+			if !b.Unread() { // After a restart, old outages would seem new.
+				g.Opened = arrivals.Look(b)
+			}
+		})
 		data, err := json.Marshal(g)
 		if err == nil {
 			_ = out.SetWriteDeadline(time.Now().Add(liveWait)) // if that isn't supported here, the server's deadline applies

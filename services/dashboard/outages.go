@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/history/timeline"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,8 +18,10 @@ type outagesData struct {
 	Lines   []pastOutage
 	Pager   pager
 	Count   int
-	Total   time.Duration // of all that the filter selects
+	Total   time.Duration // for which at least one of them was open
 	Longest time.Duration
+
+	Timeline *sharedTimeline // nil: the list is empty, or nobody has filtered it
 }
 
 // Title returns the title of the browser's tab.
@@ -65,6 +68,10 @@ func (d *Dashboard) outages(r *http.Request) (any, error) {
 	}
 	data.Reading = !known
 	data.choose(all, d.now())
+	isFiltered := data.Pattern != "" || data.State != "" || r.URL.Query().Has("since")
+	if isFiltered && data.Count > 0 {
+		data.Timeline = d.timelineOf(&data)
+	}
 	data.Lines, data.Pager = paged(r.URL, data.Lines)
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		for i, line := range data.Lines {
@@ -88,7 +95,9 @@ func (data *outagesData) choose(all []views.Outage, at time.Time) {
 		if open {
 			line.For = at.Sub(o.Opened)
 		}
-		data.Lines, data.Total, data.Longest = append(data.Lines, line), data.Total+line.For, max(data.Longest, line.For)
+		data.Lines = append(data.Lines, line)
+		data.Longest = max(data.Longest, line.For)
 	}
 	data.Count = len(data.Lines)
+	data.Total = timeline.Total(forTimeline(data.Lines), at)
 }

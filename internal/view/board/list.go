@@ -67,15 +67,18 @@ func (b *Board) List(s Search, now time.Time) List {
 	l := List{Search: s, Nodes: b.columns(now), Grouped: len(b.catalog.Groups) > 0}
 	sections, rows := b.sections(&l, now), 0
 	for _, one := range sections {
+		if s.IsWall() {
+			one.worstFirst()
+		}
 		rows += max(1, len(one.found)) // a heading without checks takes room, too
 	}
-	l.Pages = max(1, (rows+RowsPerPage-1)/RowsPerPage)
+	l.Pages = max(1, (rows+s.perPage()-1)/s.perPage())
 	l.Page = min(max(1, s.Page), l.Pages)
-	line, from := b.lines(l.Nodes, now), (l.Page-1)*RowsPerPage
+	line, from := b.lines(l.Nodes, now), (l.Page-1)*s.perPage()
 	for _, one := range sections {
 		n := len(one.found)
-		if from < max(1, n) && from+RowsPerPage > 0 {
-			for _, f := range one.found[max(0, from):min(n, from+RowsPerPage)] {
+		if from < max(1, n) && from+s.perPage() > 0 {
+			for _, f := range one.found[max(0, from):min(n, from+s.perPage())] {
 				one.Lines = append(one.Lines, line(f.Check, f.state))
 			}
 			one.found = nil

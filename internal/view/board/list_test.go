@@ -67,7 +67,7 @@ func TestSearch(t *testing.T) {
 	b.Silence(events.Silence{ID: "s", Pattern: "@web/http", From: noon, Until: noon.Add(time.Hour)})
 	for search, want := range map[board.Search]string{
 		{}:                       "@web: web2/http web2/ssh web10/ssh @db: db1/ssh : lone/ssh old/ssh",
-		{Flat: true}:             ": db1/ssh lone/ssh old/ssh web2/http web2/ssh web10/ssh",
+		{Flat: true}:             ": web10/ssh db1/ssh lone/ssh old/ssh web2/http web2/ssh",
 		{Host: "web2"}:           "@web: web2/http web2/ssh",
 		{Find: "@WEB"}:           "@web: db1/ssh web2/http web2/ssh web10/ssh",
 		{Find: "@web/http"}:      "@web: web2/http",

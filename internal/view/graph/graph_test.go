@@ -44,7 +44,7 @@ func TestAxes(t *testing.T) {
 		"0 50 100 %":     {Value: 20, Unit: "%", Warn: "90"},
 		"0 1 2 3":        {Value: 3, Crit: "1000"}, // It would flatten the curve.
 	} {
-		if got := strings.Replace(axis(lastRun(0, v).Values(nil)[0]), "1000k", "1M", 1); got != want {
+		if got := strings.Replace(axis(lastRun(0, v).Values()[0]), "1000k", "1M", 1); got != want {
 			t.Errorf("%+v: %s, want %s", v, got, want)
 		}
 	}
@@ -70,8 +70,9 @@ func TestThresholds(t *testing.T) {
 		{0, "", "", "$.queue > 0", "fail Fails up to 0"},
 		{100, "", "", "$.queues < 100", " "},
 	} {
-		steps := []board.WebStep{{Conditions: []board.WebCondition{{Rule: c.rule}}}}
-		p := lastRun(0, events.Perf{Label: "$.queue", Value: c.value, Warn: c.warn, Crit: c.crit}).Values(steps)[0]
+		past := lastRun(0, events.Perf{Label: "$.queue", Value: c.value, Warn: c.warn, Crit: c.crit})
+		past.Steps = []board.WebStep{{Conditions: []board.WebCondition{{Rule: c.rule}}}}
+		p := past.Values()[0]
 		if got := string(p.Status) + " " + p.Rules; got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
@@ -99,7 +100,7 @@ func TestDay(t *testing.T) {
 	if got := fmt.Sprint(times.Outages); got != "[{ 99.6% 0.4% Down for 1 s {97.0% 1 s }} { 0.0% 25.0% Down for 12 h {12.5% 12 h }}]" {
 		t.Error(got)
 	}
-	if v := p.Values(nil); len(v) != 1 || v[0].Words != "load: 1 to 6" || strings.Count(v[0].Band, "z") != 2 {
+	if v := p.Values(); len(v) != 1 || v[0].Words != "load: 1 to 6" || strings.Count(v[0].Band, "z") != 2 {
 		t.Errorf("%+v", v)
 	}
 }
@@ -114,7 +115,7 @@ func FuzzValues(f *testing.F) {
 		}
 		p := lastRun(0, events.Perf{Value: a, Unit: unit, Warn: warn, Crit: crit})
 		p.Runs = append(p.Runs, lastRun(0, events.Perf{Value: b, Unit: unit, Warn: warn, Crit: crit}).Runs...)
-		for _, plot := range p.Values(nil) {
+		for _, plot := range p.Values() {
 			drawn := plot.Lines[0].Path + plot.Band
 			for _, m := range append(plot.Ticks, plot.Limits...) {
 				drawn += m.At

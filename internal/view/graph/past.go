@@ -28,6 +28,7 @@ type Past struct {
 	Hours    []events.Summary // oldest first
 	Days     []events.Summary // oldest first, with today
 	Outages  []board.Span     // newest first
+	Steps    []board.WebStep  // of a web check; its conditions give values their thresholds
 }
 
 func (p *Past) from() time.Time { return p.Now.Add(-p.Period.Length) }
@@ -72,7 +73,7 @@ func (p *Past) ResponseTimes() Plot {
 		}
 		all = append(all, s)
 	}
-	plot, _ := p.draw(all, "s", nil, tallSteps)
+	plot, _ := p.draw(all, "s", p.responseLimits(), tallSteps)
 	var words []string
 	for _, l := range plot.Lines {
 		words = append(words, l.words())
@@ -81,10 +82,10 @@ func (p *Past) ResponseTimes() Plot {
 	return plot
 }
 
-// Values returns a graph for each value of the performance data, events.MaxValues at most. The conditions of a web check give its values
-// their thresholds.
-func (p *Past) Values(steps []board.WebStep) (all []Plot) {
-	for _, v := range p.kinds() {
+// Values returns a graph for each value of the performance data that no other graph shows, events.MaxValues at most.
+func (p *Past) Values() (all []Plot) {
+	kinds := slices.DeleteFunc(p.kinds(), p.isRepeated)
+	for _, v := range kinds[:min(len(kinds), events.MaxValues)] {
 		s := series{points: p.pointsOfRuns(func(r board.Measured) (float64, bool) { return numberIn(r, v) })}
 		if p.Period.Of != "" {
 			s.points = p.pointsOfSummaries(func(s *events.Summary) (point, bool) { return valueIn(s, v) })
@@ -92,7 +93,7 @@ func (p *Past) Values(steps []board.WebStep) (all []Plot) {
 		if len(s.points) == 0 {
 			continue
 		}
-		limits := append(limitsOf(v), limitsOfConditions(v, steps)...)
+		limits := p.limitsOf(v)
 		plot, u := p.draw([]series{s}, v.Unit, limits, lowSteps)
 		least := slices.MinFunc(s.points, func(a, b point) int { return cmp.Compare(a.least, b.least) }).least
 		most := slices.MaxFunc(s.points, func(a, b point) int { return cmp.Compare(a.most, b.most) }).most
@@ -109,8 +110,9 @@ func (p *Past) Values(steps []board.WebStep) (all []Plot) {
 
 // kinds returns the values with their newest thresholds. The summaries decide which are shown; without any, the results do.
 func (p *Past) kinds() (all []events.ValueSummary) {
+	most := events.MaxValues + len(responseLabels) + len(phaseLabels)
 	add := func(v events.ValueSummary) {
-		if len(all) < events.MaxValues && !slices.ContainsFunc(all, func(o events.ValueSummary) bool { return o.Label == v.Label }) {
+		if len(all) < most && !slices.ContainsFunc(all, func(o events.ValueSummary) bool { return o.Label == v.Label }) {
 			all = append(all, v)
 		}
 	}
@@ -150,8 +152,7 @@ func (p *Past) latest(kind events.ValueSummary) (float64, bool) {
 
 // pointsOfRuns returns one point for each turn of the nodes, or for several if they are too close together.
 func (p *Past) pointsOfRuns(number func(board.Measured) (float64, bool)) (points []point) {
-	const mostPoints = 240
-	step, n := max(p.Interval, p.Period.Length/mostPoints), 0.0
+	step, n := p.step(), 0.0
 	for _, r := range p.Runs {
 		v, ok := number(r)
 		if !ok {

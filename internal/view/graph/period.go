@@ -17,16 +17,14 @@ type Period struct {
 	Of     events.Period // the summaries that it shows; empty: single results
 
 	every time.Duration // between two labels
-	unit  time.Duration
-	word  string
 }
 
 // Periods lists all periods, the shortest first.
 var Periods = []Period{
-	{"1h", "1 h", time.Hour, "", 15 * time.Minute, time.Minute, "min"},
-	{"24h", "24 h", day, events.Hour, 6 * time.Hour, time.Hour, "h"},
-	{"7d", "7 days", 7 * day, events.Hour, day, day, "d"},
-	{"90d", "90 days", 90 * day, events.Day, 15 * day, day, "d"},
+	{"1h", "1 h", time.Hour, "", 15 * time.Minute},
+	{"24h", "24 h", day, events.Hour, 6 * time.Hour},
+	{"7d", "7 days", 7 * day, events.Hour, day},
+	{"90d", "90 days", 90 * day, events.Day, 15 * day},
 }
 
 // youngHours is how many hours it takes until a graph of the day shows more than one of the last hour.

@@ -13,7 +13,7 @@ import (
 var phaseNames = [...]string{"name", "connection", "TLS", "answer"}
 
 // Phases returns the graph of the phases of successful runs, one on top of the other. It leaves out phases that no run had, and has no
-// lines if the plugin doesn't measure any.
+// lines if the plugin measures fewer than two: a single phase is the response time.
 func (p *Past) Phases() Plot {
 	var layers []series
 	var own [][]float64 // the times of each layer without those below
@@ -32,6 +32,9 @@ func (p *Past) Phases() Plot {
 		if len(times) > 0 && slices.Max(times) > 0 {
 			layers, own = append(layers, series{name: name, class: "phase" + strconv.Itoa(phase+1), points: points, filled: true}), append(own, times)
 		}
+	}
+	if len(layers) < 2 {
+		return Plot{}
 	}
 	plot, u := p.draw(layers, "s", nil, lowSteps)
 	var words []string

@@ -35,6 +35,7 @@ type Plot struct {
 	Band    string // the path of the area between the lowest and the highest numbers
 	Ticks   []Mark // of the vertical axis
 	Times   []Mark
+	Axis    Axis
 	Limits  []Mark
 	Outages []Shade
 
@@ -50,6 +51,7 @@ type Line struct {
 	Name, Class, Path string
 	Dots              string // the path of the points without neighbours
 	Area              string // of a phase: the path of the area between the phase before and this one
+	Readings          string // see readings
 	Last, Least, Most string
 	End               Mark // the name beside the curve; without a text if there is no room
 }
@@ -99,7 +101,7 @@ func (p *Past) draw(all []series, unitName string, limits []limit, steps int) (P
 	u := unitFor(unitName, max(-least, most))
 	axis := scaleFor(least*u.factor, most*u.factor, steps)
 	y := func(v float64) float64 { return axis.below(v * u.factor) }
-	plot := Plot{Unit: u.name, Times: p.times(), Outages: p.shades()}
+	plot := Plot{Unit: u.name, Times: p.times(), Axis: p.axis(), Outages: p.shades()}
 	for i := axis.first; i <= axis.last; i++ {
 		plot.Ticks = append(plot.Ticks, Mark{At: percent(100 * axis.below(float64(i)*axis.step)), Text: short(float64(i) * axis.step)})
 	}
@@ -117,7 +119,7 @@ func (p *Past) draw(all []series, unitName string, limits []limit, steps int) (P
 		byMean := func(a, b point) int { return cmp.Compare(a.mean, b.mean) }
 		last := s.points[len(s.points)-1].mean
 		plot.Lines, ends = append(plot.Lines, Line{
-			Name: s.name, Class: s.class, Path: p.path(s.points, y), Dots: p.path(lonely(s.points), y),
+			Name: s.name, Class: s.class, Path: p.path(s.points, y), Dots: p.path(lonely(s.points), y), Readings: p.readings(s, u),
 			Last: u.text(last), Least: u.text(slices.MinFunc(s.points, byMean).mean), Most: u.text(slices.MaxFunc(s.points, byMean).mean),
 		}), append(ends, 100*y(last))
 		area := p.band(s.points, y)
@@ -205,20 +207,6 @@ func nameEnds(lines []Line, at []float64) {
 		}
 		lines[i].End = Mark{At: percent(at[i]), Text: string(name)}
 	}
-}
-
-// times returns the labels of the horizontal axis. They count back from now, so they are right in every time zone.
-func (p *Past) times() []Mark {
-	all := []Mark{{At: "100%", Text: "now"}}
-	for n := 1; time.Duration(n)*p.Period.every <= p.Period.Length; n++ {
-		ago := time.Duration(n) * p.Period.every
-		m := Mark{At: percent(100 * p.x(p.Now.Add(-ago))), Text: fmt.Sprintf("%d %s ago", ago/p.Period.unit, p.Period.word)}
-		if n%2 == 1 {
-			m.Class = "minor"
-		}
-		all = append(all, m)
-	}
-	return all
 }
 
 // shades returns the outages of the period. They are the newest first, and so the newest get the room for labels.

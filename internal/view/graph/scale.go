@@ -13,11 +13,13 @@ type unit struct {
 	factor float64 // of a plugin's number
 }
 
+var secondsIn = map[string]float64{"us": 1e-6, "ms": 1e-3, "s": 1}
+
 var byteUnits = []string{"B", "KB", "MB", "GB", "TB", "PB"}
 
 // unitFor returns the unit in which numbers up to most are easy to read. Plugins count 1,024 bytes to the KB.
 func unitFor(name string, most float64) unit {
-	if seconds, ok := map[string]float64{"us": 1e-6, "ms": 1e-3, "s": 1}[name]; ok {
+	if seconds, ok := secondsIn[name]; ok {
 		most *= seconds
 		switch {
 		case most < 2:

@@ -24,7 +24,16 @@ const short = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-dig
 const exact = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
 const day = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
 const full = new Intl.DateTimeFormat("en-GB", { dateStyle: "full", timeStyle: "long" });
-const put = (el, text) => { if (el.textContent !== text) el.textContent = text; };
+const stamp = new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium" }); // 2026-12-24 18:00:00
+const put = (el, text) => rewrite(el.firstChild ?? el.appendChild(new Text()), text);
+const dated = (t, clock) => (Math.abs(Date.now() + ahead - t) < 72e6 ? "" : day.format(t) + " ") + clock.format(t);
+
+// announce has a screen reader say something.
+function announce(text) {
+  const line = $("announced").appendChild(document.createElement("p"));
+  line.textContent = text;
+  setTimeout(() => line.remove(), 60000);
+}
 
 function tick() {
   const now = Date.now() + ahead;
@@ -32,13 +41,14 @@ function tick() {
 }
 
 function localise(root) {
-  const now = Date.now() + ahead;
   for (const el of root.querySelectorAll("time.clock, time.second")) {
     const t = new Date(el.dateTime);
-    const clock = (el.className === "second" ? exact : short).format(t);
-    put(el, Math.abs(now - t) < 72e6 ? clock : day.format(t) + " " + clock);
+    put(el, dated(t, el.className === "second" ? exact : short));
     el.title = full.format(t);
   }
+  for (const el of root.querySelectorAll("time.stamp")) put(el, stamp.format(new Date(el.dateTime)));
+  for (const el of root.querySelectorAll(".zone")) put(el, short.resolvedOptions().timeZone);
+  for (const axis of root.querySelectorAll(".chart .times")) localiseAxis(axis);
 }
 
 // touched tells whether somebody has begun to fill in a form.
@@ -47,18 +57,20 @@ const touched = (el) => [...el.querySelectorAll("input:not([type=hidden]), selec
 
 // Looking again: the page is fetched as it was, and its parts are put in place of the old ones. One in which somebody is
 // typing stays as it is; a form that is half filled in goes over into the new one.
-let busy = false, more = false, looked = Date.now();
+let busy = false, more = false, looked = Date.now(), asked = 0;
 
 async function look() {
   if (busy) { more = true; return; }
   busy = true;
+  asked = Date.now();
   try {
     const answer = await fetch(location.href, { headers: { Accept: "text/html" }, signal: AbortSignal.timeout(silence) });
     if (answer.redirected) return location.reload(); // to where one logs in again
-    if (answer.ok) {
-      replace(new DOMParser().parseFromString(await answer.text(), "text/html"));
+    const next = new DOMParser().parseFromString(await answer.text(), "text/html");
+    if (answer.ok && next.body.dataset.view) { // A web server in front may answer in place of a node that is gone.
+      replace(next);
       looked = Date.now();
-      say(current());
+      say(true);
     }
   } catch { /* what is shown grows old, and the page says so */ }
   busy = false;
@@ -77,16 +89,18 @@ function replace(next) {
     if ("keep" in part.dataset && touched(part)) continue;
     for (const open of part.querySelectorAll("details[open]")) {
       const same = open.id && next.getElementById(open.id);
-      if (same && touched(open)) same.replaceWith(open);
+      const isForm = !open.querySelector("details"); // A row around a form is renewed like any other.
+      if (same && isForm && touched(open)) same.replaceWith(open);
       else if (same) same.open = true;
     }
     localise(fresh);
+    if (isSelected(part)) { patch(part, fresh); continue; }
     if (!part.contains(at)) { part.replaceWith(fresh); continue; }
     const before = twins(part, at).indexOf(at);
     part.replaceWith(fresh);
     twins(fresh, at)[before]?.focus({ preventScroll: true });
   }
-  document.title = next.title;
+  title = next.title;
   document.body.dataset.asked = next.body.dataset.asked;
   const icon = next.querySelector("link[rel=icon]");
   if (icon) document.querySelector("link[rel=icon]").href = icon.getAttribute("href");
@@ -98,23 +112,45 @@ function replace(next) {
 let heard = 0, tried = 0, stream;
 const tabs = navigator.locks && new BroadcastChannel("live " + root);
 
+// A page that has lost its node turns grey, and gets another headline and title.
+const lost = Object.assign(document.createElement("div"), { id: "lost", role: "alert" });
+lost.append(document.createElement("h1"), document.createElement("p"));
+put(lost.lastChild, "This page gets no news from its node, so there may be outages that it doesn’t show. It keeps trying.");
+let title = document.title;
+
 function say(on) {
-  if (!live || live.dataset.live === (on ? "on" : "off") && !live.hidden) return;
+  const headline = "Not live since " + dated(looked + ahead, short);
+  const shown = on ? title : headline + " · dmonitor";
+  if (document.title !== shown) document.title = shown;
+  put(lost.firstChild, headline);
+  if (on && lost.isConnected) {
+    lost.remove();
+    announce("Live again: " + title);
+  }
+  if (!on && !lost.isConnected) $("main").prepend(lost);
+  document.body.classList.toggle("lost", !on);
+  if (!live) return;
   live.hidden = false;
   live.dataset.live = on ? "on" : "off";
-  live.textContent = on ? "Live." : "Not live since " + short.format(Math.min(heard, looked));
-  live.setAttribute("role", "status");
+  put(live, on ? "Live." : headline);
 }
 
-// current tells whether what is shown is what is: it was looked at lately, and the stream would have told of news.
-const current = () => Date.now() - heard <= silence && (document.hidden || Date.now() - looked <= slow + silence);
+// current tells whether what is shown is what is: it was looked at just now, or lately and the stream would have told of news.
+let woke = 0; // when the tab became visible; it needs a moment to look
+
+function current() {
+  const age = Date.now() - looked;
+  const excused = document.hidden || Date.now() - woke < 3000;
+  return age <= 10000 || Date.now() - heard <= silence && (excused || age <= slow + silence);
+}
 
 function hear(glance) {
   heard = Date.now();
+  if (document.hidden) title = glance.summary + " · dmonitor";
   say(current());
+  if (glance.opened) announce(glance.opened);
   const missed = Date.parse(glance.changed) >= document.body.dataset.asked; // before the stream began, or while it was broken
   if (!document.hidden && (glance.news || missed || Date.now() - looked > slow)) look();
-  else if (document.hidden) document.title = glance.summary + " · dmonitor";
 }
 
 function listen() {
@@ -139,11 +175,16 @@ setInterval(() => {
   tick();
   if (quietView || !live) return;
   if (!current()) say(false);
+  const unheard = Date.now() - heard > silence / 2; // A web server in front may hold back the stream, and nothing else.
+  if (unheard && !document.hidden && !busy && Date.now() - asked > 4000) look();
   if (!document.hidden && !busy && document.querySelector("[data-soon]")) look(); // the server is still reading
   if (stream?.readyState === EventSource.CLOSED && Date.now() - tried > 5000) { listen(); look(); }
 }, 1000);
 
-document.addEventListener("visibilitychange", () => { if (!document.hidden && live && !quietView) look(); });
+document.addEventListener("visibilitychange", () => {
+  woke = Date.now();
+  if (!document.hidden && live && !quietView) look();
+});
 
 // Keys.
 const lines = () => [...document.querySelectorAll("main a.go")];
@@ -207,9 +248,8 @@ const here = document.querySelector(".top nav [aria-current]");
 if (here) new ResizeObserver(() => { here.parentNode.scrollLeft = here.offsetLeft - (here.parentNode.clientWidth - here.offsetWidth) / 2; }).observe(here.parentNode);
 
 localise(document);
-for (const el of document.querySelectorAll(".zone")) put(el, short.resolvedOptions().timeZone);
 tick();
 for (const el of document.querySelectorAll(".keys")) el.hidden = false;
 if (location.hash === "#find") $("find")?.focus();
 if (live && !quietView) begin();
-else if (document.body.dataset.view === "status") setInterval(look, 30000);
+else if (document.body.dataset.view === "status") setInterval(() => look().then(() => say(Date.now() - looked < 50000)), 30000);
