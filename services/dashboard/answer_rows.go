@@ -119,7 +119,7 @@ func answerRows(b *board.Board, spans []board.Span, now time.Time) (rows []answe
 			Check: s.Check, ID: s.Outage, Opened: s.Opened, Output: s.LatestOutput(), Alert: s.Alert, ReportedBy: s.ReportedBy, Apart: apart,
 		})
 	}
-	extents := fold.Measure(&catalog, open, nil, now)
+	extents := b.Extents(now)
 	for _, r := range fold.Rows(&catalog, open) {
 		row := answerRow{Row: r, First: *byID[r.Outages[0].ID], Place: r.Where(extents), Also: r.Rest(extents)}
 		if note := catalog.Hosts[row.First.Host].Note; note != row.First.Note {
