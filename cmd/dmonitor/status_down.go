@@ -55,7 +55,7 @@ func (s *status) printOutage(w io.Writer, o events.Outage, now time.Time) {
 
 func (s *status) printFolded(w io.Writer, row fold.Row, now time.Time) {
 	first := row.Outages[0]
-	fmt.Fprintf(w, "  DOWN   %s on %s  the first for %s, since %s%s\n",
+	fmt.Fprintf(w, "  DOWN   %s on %s  for up to %s, since %s%s\n",
 		row.Name(), row.Where(s.Extents), lasted(first.Opened, now, now), moment(first.Opened), s.behind(first.Check))
 	cause := row.Cause()
 	if first.Alert != nil {

@@ -36,6 +36,8 @@ func apiGroup(hosts int) events.Contribution {
 
 func databaseAlert() events.Outage {
 	o := opening(events.Check{Host: "db1", Test: "conn-1a2b3c4d"}, "")
+	o.Opened = o.Opened.Add(-time.Second)
+	o.Time = o.Opened
 	o.ReportedBy = "prometheus"
 	o.Alert = &events.Alert{Title: "Too many connections", Labels: []events.AlertLabel{{Name: "team", Value: "storage"}}}
 	return o
@@ -98,7 +100,7 @@ func TestAcknowledgeAllNamesWhatWasShown(t *testing.T) {
 	s.storm(6, 5)
 	s.post("/do/silence", url.Values{"pattern": {"api0"}, "for": {"1h"}}, ann)
 	page := s.see("/", ann, "6 outages on 6 hosts<span>, 5 not")
-	inOrder(t, page, "4 of 6 hosts of @api", "status 503 &lt;b&gt;", "Too many connections", `data-host="api0"`)
+	inOrder(t, page, "Too many connections", "4 of 6 hosts of @api", "status 503 &lt;b&gt;", `data-host="api0"`)
 
 	s.post("/do/silence", url.Values{"pattern": {"api1"}, "for": {"1h"}}, ann)
 	s.post("/do/acknowledge", url.Values{"check": {"api2/health"}}, s.logIn(tokens["editor"]))
@@ -160,7 +162,7 @@ func TestHugeGroupIsOneRowAndOnePress(t *testing.T) {
 	s.storm(5000, 5000)
 	page := s.see("/", ann, "5001 outages on")
 	outages, _, _ := strings.Cut(page, `id="troubles"`)
-	inOrder(t, outages, "all 5000 hosts of @api", "Too many connections")
+	inOrder(t, outages, "Too many connections", "all 5000 hosts of @api")
 	if len(outages) > 25_000 || len(page) > 120_000 {
 		t.Errorf("the page has %d bytes, %d of them up to the last outage", len(page), len(outages))
 	}

@@ -87,7 +87,7 @@ const mostBrief = 48
 
 // Cards is the open outages, folded or by host.
 type Cards struct {
-	First   []Card     // those that need somebody come first, and of them the newest
+	First   []Card     // those that need somebody come first; see foldedCards
 	Brief   []Card     // the next ones, in the same order
 	More    int        // outages on the cards that are left out
 	Hosts   int        // with outages, also behind others

@@ -50,7 +50,8 @@ func (b *Board) Extents(now time.Time) []events.Extent {
 	return fold.Measure(&b.catalog, open, func(c events.Check) []events.NodeVote { return b.Latest(c, now) }, now)
 }
 
-// foldedCards returns a card for each folded row, and one for each host with other outages.
+// foldedCards returns a card for each folded row, and one for each host with other outages. Usually the newest is the first. If a row is
+// folded, the oldest is: in a large outage, that one is the likely cause.
 func (b *Board) foldedCards(o Overview) []Card {
 	groups := o.Groups()
 	open := make([]fold.Outage, len(groups))
@@ -71,6 +72,9 @@ func (b *Board) foldedCards(o Overview) []Card {
 			inRows[one.Host] = true
 		}
 	}
+	if len(rowOf) > 0 {
+		slices.SortStableFunc(groups, func(x, y Group) int { return x.Opened.Compare(y.Opened) })
+	}
 	return gather(groups, func(g *Group) place {
 		switch {
 		case rowOf[g.Outage] != nil:
@@ -89,6 +93,9 @@ func (b *Board) handling(s *Span) string {
 	facts := []any{b.audience(s), failed, s.HasWait(), s.Flapping(), s.Withheld() != ""}
 	if by := s.Acknowledged(); by != nil {
 		facts = append(facts, by.By, by.Reason, by.Ends.IsZero())
+	}
+	if comment := s.LastComment(); comment != nil {
+		facts = append(facts, comment.Reason)
 	}
 	if q := s.Quiet; q != nil {
 		facts = append(facts, q.Cause, q.By, q.Because)
