@@ -41,6 +41,8 @@ type answerData struct {
 	As      string         // the recipient, or the person whose step it is
 	By      *events.Remark // how it is acknowledged
 
+	InSeries *bus.Answered // see seriesAnswer
+
 	Drill *drill.Drill // the address is for a drill, instead of Outage and By
 
 	Closing bool   // the request was to close alerts
@@ -81,6 +83,8 @@ func (a answerData) Title() string {
 		return a.Outage.Host + ": " + a.Outage.Alert.Title + " has ended"
 	case a.Outage.Alert != nil:
 		return a.Outage.Host + ": " + a.Outage.Alert.Title
+	case a.InSeries != nil: // It may be down again.
+		return a.Outage.Check.String() + " was DOWN"
 	case a.Outage.Event == events.Closed:
 		return a.Outage.Check.String() + " is UP again"
 	case a.Outage.Event == events.Removed:
@@ -146,7 +150,7 @@ func (d *Dashboard) answeredOutage(r *http.Request, given bus.Answer) (code int,
 	} else {
 		is, err = d.bus.FindOutage(r.Context(), given.Outage)
 	}
-	data = answerData{Outage: is.Outage, As: given.By, By: is.By}
+	data = answerData{Outage: is.Outage, As: given.By, By: is.By, InSeries: seriesAnswer(is)}
 	switch {
 	case err == nil && r.Method == http.MethodPost:
 		d.watch.done(bus.Done{Remark: is.By})
@@ -181,7 +185,7 @@ func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, dat
 		return http.StatusServiceUnavailable, answerData{Problem: cantStore}
 	}
 	open, acknowledged := bus.CountAnswered(all)
-	data = answerData{As: a.By, Several: true, Bundle: all, Open: open, Left: open - acknowledged}
+	data = answerData{As: a.By, Several: true, Bundle: all, Open: open, Left: open - acknowledged, InSeries: seriesAnswer(all...)}
 	for _, is := range all {
 		if is.Event == events.Opened && is.By != nil && !is.By.Ends.IsZero() {
 			data.Left, data.Ends = data.Left+1, moment.Sooner(data.Ends, is.By.Ends)
@@ -190,7 +194,7 @@ func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, dat
 	if r.Method != http.MethodPost {
 		return http.StatusOK, data
 	}
-	if open == 0 {
+	if open == 0 && data.InSeries == nil {
 		return http.StatusGone, data
 	}
 	for i := range all {

@@ -66,7 +66,8 @@ func TestAnswer(t *testing.T) {
 	}
 
 	end := o
-	end.Event, end.ID, end.Time = events.Closed, events.EventID(o.Outage, events.Closed), o.Time.Add(time.Second)
+	end.Event, end.ID, end.Time = events.Closed, events.EventID(o.Outage, events.Closed), o.Time.Add(-10*time.Minute)
+	end.Opened = end.Time.Add(-time.Minute)
 	end.Votes = []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Up, Status: events.OK, Time: end.Time}}
 	last, err := s.bus.LastOutage(context.Background(), ssh)
 	must(t, err)
