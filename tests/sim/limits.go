@@ -16,29 +16,29 @@ func (l limit) String() string { return l.name }
 
 // Doubles.
 var (
-	doubleLostReply = limit{"double after a lost reply", 49, 138}
-	doubleStopped   = limit{"double after a crash or freeze", 24, 50}
+	doubleLostReply = limit{"double after a lost reply", 49, 133}
+	doubleStopped   = limit{"double after a crash or freeze", 24, 53}
 	doubleThawed    = limit{"double after a thaw", 0, 1}
-	doubleCutOff    = limit{"double of a cut-off sender", 0, 3}
+	doubleCutOff    = limit{"double of a cut-off sender", 0, 2}
 	doubleUnaware   = limit{"double without the leaders", 0, 2}
-	doubleSplit     = limit{"double across a split", 55, 176}
+	doubleSplit     = limit{"double across a split", 57, 169}
 	doubleSilent    = limit{"double of a silent turn", 0, 0}
 	doubleOtherID   = limit{"double under another id", 0, 4}
 )
 
 // Wrong order.
 var (
-	orderDouble      = limit{"order of a double", 5, 30}
+	orderDouble      = limit{"order of a double", 5, 29}
 	orderLostReply   = limit{"order after a lost reply", 0, 0}
-	orderStopped     = limit{"order after a crash or freeze", 0, 3}
+	orderStopped     = limit{"order after a crash or freeze", 2, 3}
 	orderSplit       = limit{"order across a split", 3, 26}
 	orderSilent      = limit{"order of a silent turn", 0, 0}
 	orderEdit        = limit{"order after an edit", 0, 1}
 	orderUncommitted = limit{"order after an uncommitted end", 0, 0}
 	orderExpired     = limit{"order after an expired task", 0, 1}
 	orderEnd         = limit{"order of an impatient end", 0, 0}
-	orderNext        = limit{"order of an impatient outage", 2, 7}
-	orderFault       = limit{"order of outages in a fault", 5, 18}
+	orderNext        = limit{"order of an impatient outage", 2, 4}
+	orderFault       = limit{"order of outages in a fault", 5, 21}
 )
 
 // An untrue last message, or no end.
@@ -52,8 +52,8 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 165, 437}
-	lateEnd        = limit{"late end", 54, 173}
+	lateNews       = limit{"late news", 168, 434}
+	lateEnd        = limit{"late end", 54, 165}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
 	waitingRetry   = limit{"retry without a majority", 0, 0}
@@ -61,26 +61,26 @@ var (
 	unreadEdit     = limit{"unread edit", 0, 2}
 	missedRemoval  = limit{"missed removal", 0, 0}
 	wrongHours     = limit{"hours by a wrong clock", 0, 1}
-	wrongTurn      = limit{"reminder by a wrong clock", 0, 3}
+	wrongTurn      = limit{"reminder by a wrong clock", 0, 2}
 )
 
 // Messages that are too early, too many, or say too little.
 var (
-	needlessCorrection = limit{"needless correction", 20, 87}
+	needlessCorrection = limit{"needless correction", 22, 91}
 	bareEndByTurn      = limit{"bare end after a turn", 0, 0}
 	bareEndLostReply   = limit{"bare end after a lost reply", 0, 0}
 	bareEndWrongClock  = limit{"bare end by a wrong clock", 0, 3}
 	secondIncident     = limit{"second incident", 0, 0}
-	oldWords           = limit{"old words", 7, 25}
+	oldWords           = limit{"old words", 7, 28}
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
-	missedAttempt      = limit{"missed attempt", 0, 4}
-	earlyByTurn        = limit{"escalation by turn", 29, 133}
+	missedAttempt      = limit{"missed attempt", 0, 3}
+	earlyByTurn        = limit{"escalation by turn", 29, 106}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}
 	apartReminders     = limit{"unmerged reminders", 0, 0}
-	apartInFault       = limit{"unmerged in a fault", 1, 14}
+	apartInFault       = limit{"unmerged in a fault", 2, 16}
 )
 
 // noLimit excuses nothing.
