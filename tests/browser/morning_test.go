@@ -9,7 +9,6 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 )
 
@@ -48,10 +47,9 @@ func (b *tab) copiesTimeline(s *scene) {
 	b.want("an opened line stays open", `document.querySelector("#timeline [data-kind=sent] details").open`)
 	b.onPhoneAndWall("timeline")
 	eval[bool](b, `window.addEventListener("copy", (e) => { window.copied = e.clipboardData.getData("text/plain"); }), true`)
-	b.do("press the button", chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
-		_, err := cdp.Call(ctx, t, runtime.Evaluate, runtime.EvaluateParams{Expression: `document.getElementById("copy-timeline").click()`, UserGesture: new(true)})
-		return err
-	}))
+	at := eval[[]float64](b, `{ const el = document.getElementById("copy-timeline"); el.scrollIntoView({block: "center"});
+		const r = el.getBoundingClientRect(); [r.x + r.width / 2, r.y + r.height / 2] }`)
+	b.do("press the button", chromedp.MouseClickXY(at[0], at[1])) // A browser copies only after a real click.
 	want := regexp.MustCompile(`(?s)Times are in Asia/.*\n[\d-]{10} [\d:]{8}  DOWN db1.example.com/postgres: connection refused\n.*ticket 4711`)
 	if got := eval[string](b, `window.copied ?? ""`); !want.MatchString(got) {
 		b.t.Errorf("copied:\n%s", got)
