@@ -150,7 +150,7 @@ func (w walker) kindOf(t reflect.Type) string {
 		return "number"
 	case t == reflect.TypeFor[[]byte]():
 		return "string byte"
-	case t == reflect.TypeFor[map[string]string]():
+	case t == reflect.TypeFor[map[string]string](), t == reflect.TypeFor[map[string]time.Time]():
 		return "object"
 	case t == reflect.TypeFor[netip.Addr]():
 		return "string"
