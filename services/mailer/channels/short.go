@@ -37,7 +37,9 @@ func (c *call) tap() string {
 func (c *call) plainWithRunbook(most int, size func(string) int) string {
 	runbook := c.Links["runbook"]
 	end := "\nRunbook: " + runbook
-	if c.calm() || c.titleOnly || strings.Contains(c.Text, runbook) || size(end) > most/4 {
+	_, details := c.paragraphs() // They would have the runbook.
+	lacksIt := runbook != "" && details == "" && !c.titleOnly
+	if !lacksIt || c.calm() || size(end) > most/4 {
 		return c.plain(most, size)
 	}
 	return c.plain(most-size(end), size) + end
