@@ -96,7 +96,7 @@ func TestValidate(t *testing.T) {
 		`created: year 10000, want 1 to 9999`:                                                      notice(func(m *events.Notice) { m.Created = never }),
 		`runbook "ftp://x": want a URL that begins with http:// or https://`:                       notice(func(m *events.Notice) { m.Runbook = "ftp://x" }),
 		`host_note: control character U+0007 at byte 0`:                                            notice(func(m *events.Notice) { m.HostNote = "\a" }),
-		`remark: kind of remark "": want one of acknowledged, unacknowledged, suppressed, reminded, flapping, steady: unknown event`: notice(func(m *events.Notice) { m.Remark = &events.Remark{} }),
+		`remark: kind of remark "": want one of acknowledged, unacknowledged, suppressed, reminded, flapping, steady, commented: unknown event`: notice(func(m *events.Notice) { m.Remark = &events.Remark{} }),
 		`remark about db.example.com/ssh with an event of www.example.com/ssh`: notice(func(m *events.Notice) {
 			m.Remark = sampleRemark()
 			m.Remark.Host = "db.example.com"
