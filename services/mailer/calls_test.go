@@ -513,7 +513,7 @@ func TestCodeForSeveral(t *testing.T) {
 	}
 	codes, _ := phone.ReadReply(m.withCode(events.Notification{Recipient: "twilio/ann", Answer: m.answerToken(all[:2]...)}).Title)
 	answered(t, func() (bool, error) {
-		_, err := m.acknowledgeCodes(t.Context(), "twilio/ann", codes, time.Now())
+		_, err := m.acknowledgeCodes(t.Context(), "twilio/ann", codes, nil, time.Now())
 		return true, err
 	})
 	for i, want := range []string{"twilio/ann", "twilio/ann", ""} {

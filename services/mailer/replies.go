@@ -74,7 +74,7 @@ func (m *Mailer) awaitsReply(recipient string) (awaits bool) {
 
 // acknowledgeCodes acknowledges the outages and bundles that have one of these codes for a recipient. It returns the outages that are
 // acknowledged since the reply was written.
-func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes []string, at time.Time) (done []events.Bundled, err error) {
+func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes []string, sent []phone.Message, at time.Time) (done []events.Bundled, err error) {
 	last, err := m.bus.LastOutages(ctx)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	}
 	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Code: remarkcode.SMS, Time: at}
 	var all []bus.Answered
-	for _, answer.Outage = range m.answerable(last, recipient, at) {
+	for _, answer.Outage = range m.answerable(last, sent, at) {
 		if !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage})) {
 			continue
 		}
@@ -109,12 +109,10 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 }
 
 // answerable returns the ids of the outages that a reply can acknowledge. last has the last event of each check.
-func (m *Mailer) answerable(last map[events.Check]bus.Committed, recipient string, reply time.Time) (ids []string) {
-	m.ask(func(s *outbox.State, now time.Time) {
-		for _, message := range s.Messages(recipient, now) {
-			ids = append(ids, message.InSeries()...)
-		}
-	})
+func (m *Mailer) answerable(last map[events.Check]bus.Committed, sent []phone.Message, reply time.Time) (ids []string) {
+	for _, message := range sent {
+		ids = append(ids, message.InSeries()...)
+	}
 	for _, o := range last {
 		beganBefore := o.Opened.Before(reply.Add(time.Minute)) || moment.Ahead(o.Opened, m.now()) // Clocks differ, or were wrong.
 		if o.Event == events.Opened && beganBefore {

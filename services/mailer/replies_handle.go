@@ -87,7 +87,7 @@ func (r *reply) carryOut(ctx context.Context, codes []string) (response, error) 
 	}
 	var done []events.Bundled
 	for _, to := range r.reading {
-		some, err := r.m.acknowledgeCodes(ctx, to, codes, r.Time)
+		some, err := r.m.acknowledgeCodes(ctx, to, codes, r.messages, r.Time)
 		if err != nil {
 			return response{}, err
 		}
