@@ -32,7 +32,7 @@ func TestHeadStart(t *testing.T) {
 		name    string
 		earlier []Outage
 		plans   Plans
-		minutes time.Duration
+		minutes int
 	}{
 		{"a single outage has none", nil, Plans{}, 0},
 		{"pauses don't count", []Outage{down(8, 10), down(14, 17)}, Plans{}, 5},
@@ -58,7 +58,7 @@ func TestHeadStart(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			c.plans.Check = events.Check{Host: "www", Test: "ssh"}
 			got := HeadStart(append(c.earlier, Outage{Opened: at(20)}), c.plans, at(30))
-			if want := c.minutes * time.Minute; got != want {
+			if want := time.Duration(c.minutes) * time.Minute; got != want {
 				t.Errorf("got %v, want %v", got, want)
 			}
 		})
