@@ -80,7 +80,7 @@ func TestHostFails(t *testing.T) {
 	second := smtptest.Parse(t, in.Await(t, times.Host.Follow, 2)[1].Data)
 	recorded(5)
 	_, token, _ := strings.Cut(second.Text, "/ack/")
-	token, _, _ = strings.Cut(token, "\n")
+	token, _, _ = strings.Cut(token, "?sent=")
 	answer, err := ring.CheckAnswer(token, []string{"ops@example.com"}, time.Now())
 	if err != nil {
 		t.Fatalf("%v in:\n%s", err, second.Text)
