@@ -1,4 +1,4 @@
-// Package demo shows dmonitor on one machine: three real `dmonitor run` processes, a host that goes down, a shop that
+// Package demo shows dmonitor on one machine: three real `dmonitor run` processes, a host and a group that go down, a shop that
 // stays up, and an inbox, all on loopback and on free ports.
 //
 // Guarantees:

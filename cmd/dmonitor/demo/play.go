@@ -12,7 +12,7 @@ import (
 const helpText = `Now break something: type a letter and Enter.
   d  the host goes down, or up again      c  cut nyc off from the host, or reconnect it
   k  kill fra, or start it again          l  print a new link that logs in
-  q  quit (or Ctrl-C)`
+  g  the group comes back, or fails       q  quit (or Ctrl-C)`
 
 // Play starts the stage and plays the story. Then the user can break things by typing single letters, until ctx or the keys end, or the
 // user types "q". Play calls keys with the context that ends the reading.
@@ -29,13 +29,13 @@ func Play(ctx context.Context, o Options, keys func(context.Context) <-chan stri
 		return err
 	}
 	st := &story{stage: s, out: o.Out}
-	if err := st.play(ctx); err != nil {
+	if err := inOrder(ctx, st.play, st.groupFails); err != nil {
 		if ctx.Err() != nil {
 			return nil // The user interrupted it, which is no failure.
 		}
 		return err
 	}
-	o.Out.plain("\nfra is started again, and everything keeps running.\n")
+	o.Out.plain("\nfra is started again, and everything keeps running. The group is still down: look at the page.\n")
 	if err := s.printLinks(o.Out); err != nil {
 		return err
 	}
@@ -97,6 +97,8 @@ func (s *stage) obey(key string, out *Timeline) error {
 		}
 		out.logf("fra is killed (kill -9)")
 		return fra.kill()
+	case "g":
+		return s.toggleGroup(out)
 	case "l":
 		return s.printLinks(out)
 	case "":

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -43,6 +44,7 @@ type Options struct {
 type stage struct {
 	dir   string
 	host  *host.Host
+	group *host.Host
 	inbox *inbox.Inbox
 	nodes []*node
 	bus   *bus.Bus
@@ -81,6 +83,9 @@ func setUp(ctx context.Context, o Options) (s *stage, err error) {
 		return s, err
 	}
 	if err := s.startShop(); err != nil {
+		return s, err
+	}
+	if err := s.startGroup(); err != nil {
 		return s, err
 	}
 	if err := s.startNodes(o.Binary); err != nil {
@@ -148,6 +153,8 @@ func (s *stage) startNodes(binary string) error {
 		return err
 	}
 	s.page = "http://" + ports[2]
+	files := shop.Files(s.shop)
+	maps.Copy(files, s.groupFiles())
 	s.onStop(s.stopNodes)
 	for i, name := range nodeNames {
 		n := &node{
@@ -155,7 +162,7 @@ func (s *stage) startNodes(binary string) error {
 			listen: ports[each*i], client: ports[each*i+1], http: ports[each*i+2],
 			members: strings.Join(members, ","), smtp: s.inbox.SMTPAddr(), page: s.page,
 		}
-		if err := n.configure(clusterKey, s.host.HTTPAddr(), shop.Files(s.shop)); err != nil {
+		if err := n.configure(clusterKey, s.host.HTTPAddr(), files); err != nil {
 			return err
 		}
 		if err := n.start(); err != nil {

@@ -22,6 +22,7 @@ type story struct {
 	out      *Timeline
 	measured []delays
 	downAt   time.Time
+	acts     int // number of acts played so far
 	events   int // number of outage events expected so far
 	mails    int // number of mails expected so far
 }
@@ -46,10 +47,11 @@ func (s *story) play(ctx context.Context) error {
 		{"A node is killed, and the host goes down again", s.killAndDown},
 		{"The host is back once more", func(ctx context.Context) error { return s.hostUp(ctx, running(s.nodes)) }},
 	}
-	for i, act := range acts {
-		s.out.act(i+1, act.title)
+	for _, act := range acts {
+		s.acts++
+		s.out.act(s.acts, act.title)
 		if err := act.play(ctx); err != nil {
-			return fmt.Errorf("%d. %s: %w", i+1, act.title, s.explain(err))
+			return fmt.Errorf("%d. %s: %w", s.acts, act.title, s.explain(err))
 		}
 	}
 	if err := s.checkWhere(); err != nil {
@@ -343,11 +345,20 @@ func Once(ctx context.Context, o Options) error {
 		return err
 	}
 	defer s.tearDown()
-	if err = (&story{stage: s, out: o.Out}).play(ctx); err == nil {
-		err = s.visit(ctx)
-	}
+	st := &story{stage: s, out: o.Out}
+	err = inOrder(ctx, st.play, s.visit, st.groupFails)
 	if errors.Is(err, context.Canceled) {
 		return fmt.Errorf("the story was interrupted: %w", err)
 	}
 	return err
+}
+
+// inOrder runs the parts until one fails.
+func inOrder(ctx context.Context, parts ...func(context.Context) error) error {
+	for _, part := range parts {
+		if err := part(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
