@@ -10,6 +10,8 @@
 //
 // While a node of 1.0.0 runs, it demands only the first. If it fails, the nodes' logs are in .cache/far.
 //
+// TestGroupFails has a cluster of its own, in which 15 hosts fail at once: three mails, the extent, and one press.
+//
 //	make test-far
 //	make test-far TESTFLAGS="-run TestFar/backup"   # one step
 //	make test-far COMMIT=13e2ff08                   # or PROGRAM=path/to/dmonitor
