@@ -130,12 +130,14 @@ func (s *State) isThirdOfGroup(r *row) bool {
 	return earlier >= 2 && s.now.Sub(latest) <= s.Timing.Storm.First
 }
 
-// precedes reports whether an open outage was committed before that of a row, and has a notice for the same recipient.
+// precedes reports whether an open outage was committed shortly before that of a row, and has a notice for the same recipient.
 func (s *State) precedes(x *story, r *row) bool {
 	if x == nil || x.over() || x.seq >= r.story.seq {
 		return false
 	}
-	return s.rows[x.noticeID(1, r.to)] != nil
+	interval := s.catalog.Checks[x.topic.check].Interval.Duration()
+	isRecent := s.now.Sub(x.heard) <= interval+s.Timing.Storm.First
+	return isRecent && s.rows[x.noticeID(1, r.to)] != nil
 }
 
 // paused is what a row's last record for a storm has said.

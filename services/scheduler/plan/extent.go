@@ -41,7 +41,7 @@ type measurement struct {
 // Jobs returns the jobs that are due now because of a committed event.
 func (e *Extent) Jobs(p *Plan, groups events.Groups, o *events.Outage, now time.Time) (jobs []events.Job) {
 	d := p.definition(o.Check)
-	if o.Event != events.Opened || d == nil {
+	if o.Event != events.Opened || d == nil || runsSoon(d) {
 		return nil
 	}
 	if e.failed == nil {

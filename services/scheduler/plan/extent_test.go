@@ -13,7 +13,7 @@ func TestExtent(t *testing.T) {
 	t.Parallel()
 	checks := []events.Definition{definition("quick", "http", time.Second), definition("outside", "http", time.Minute)}
 	for _, host := range []string{"a", "b", "c", "D", "db"} {
-		checks = append(checks, definition(host, "http", time.Minute), definition(host, "ssh", time.Minute))
+		checks = append(checks, definition(host, "http", time.Minute), definition(host, "ssh", time.Minute), definition(host, "ping", time.Second))
 	}
 	groups := events.Groups{
 		"api": {"a": true, "b": true, "c": true, "d": true, "quick": true},
@@ -32,6 +32,7 @@ func TestExtent(t *testing.T) {
 		"hosts of different groups": {{0, "a", "http", ""}, {1, "db", "http", ""}, {2, "outside", "http", ""}},
 		"alerts":                    {{0, "a", "load-alert", ""}, {1, "b", "load-alert", ""}},
 		"two groups share a run":    {{0, "b", "http", ""}, {1, "c", "http", "D/http db/http a/http"}},
+		"a quick test fails first":  {{0, "a", "ping", ""}, {0, "b", "ping", ""}, {1, "a", "http", ""}, {2, "b", "http", "D/http c/http"}},
 		"once a minute": {
 			{0, "a", "http", ""}, {1, "b", "http", "D/http c/http"}, {2, "a", "ssh", ""}, {60, "b", "ssh", ""}, {61, "a", "ssh", "D/ssh c/ssh"},
 		},
