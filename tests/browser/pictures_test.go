@@ -3,9 +3,11 @@
 package browser
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -21,9 +23,7 @@ func TestPictures(t *testing.T) {
 	b := newTab(t, 1280, 900)
 	b.enter(s)
 	b.awaitOutage(s)
-	folder := artefacts
 	if *pictures != "" {
-		folder = *pictures
 		b.until("all recent results are there", `document.querySelector("#matrix tr:not([data-state=paused]) .lanes .off") === null`)
 	}
 	for _, p := range []struct {
@@ -44,9 +44,28 @@ func TestPictures(t *testing.T) {
 		b.resize(p.width, p.height)
 		b.scheme(p.scheme)
 		b.open(s.url + p.page)
-		png := ask(b, "take a picture", chromedp.CaptureScreenshot())
-		s.must(os.MkdirAll(folder, 0o755))
-		s.must(os.WriteFile(filepath.Join(folder, p.name+".png"), png, 0o644))
+		s.storePicture(b, p.name)
 	}
 	b.wantNoErrors()
+}
+
+func TestLargeOutagePictures(t *testing.T) {
+	s := newScene(t, "fra", "nyc", "tokyo")
+	s.fleet("api", 15, slices.Repeat([]string{"HTTP 503 Service Unavailable"}, 15)...)
+	s.fleet("web", 12, slices.Repeat([]string{"HTTP 502 Bad Gateway"}, 9)...)
+	s.alert("db1.example.com", "disk-1a2b3c4d", "The disk fills up")
+	b := newTab(t, 1280, 560)
+	b.enter(s)
+	b.open(s.url + "/")
+	b.until("all outages are shown", `document.querySelector("h1").textContent.startsWith("25 outages")`)
+	s.storePicture(b, "large-outage")
+	b.wantNoErrors()
+}
+
+// storePicture stores the first screen of a page.
+func (s *scene) storePicture(b *tab, name string) {
+	folder := cmp.Or(*pictures, artefacts)
+	png := ask(b, "take a picture", chromedp.CaptureScreenshot())
+	s.must(os.MkdirAll(folder, 0o755))
+	s.must(os.WriteFile(filepath.Join(folder, name+".png"), png, 0o644))
 }
