@@ -16,13 +16,15 @@ func (s *Scheduler) runSiblings(ctx context.Context) (*bus.Subscription, error) 
 	var extent plan.Extent
 	sampled := s.sampledLog()
 	return bus.Subscribe(s.o.Bus, events.AllOutages, func(o events.Outage) {
+		var ofGroup []events.Job
+		if groups := s.groups.Load(); groups != nil { // Every node follows what is down, because it may be the next scheduler.
+			ofGroup = extent.Jobs(s.state.plan().Plan, *groups, &o, time.Now())
+		}
 		if !s.leading.Load() {
 			return
 		}
 		jobs := siblings.Jobs(s.state.plan().Plan, &o, time.Now())
-		if groups := s.groups.Load(); groups != nil {
-			jobs = append(jobs, extent.Jobs(s.state.plan().Plan, *groups, &o, time.Now())...)
-		}
+		jobs = append(jobs, ofGroup...)
 		if len(jobs) > 0 {
 			s.log.Debug().Str("host", o.Host).Int("jobs", len(jobs)).Msgf("%s was %s; running related checks now", o.Check, o.Event)
 		}

@@ -17,18 +17,24 @@ const (
 )
 
 // Extent finds out how far an outage reaches. When a second host of a group has an outage of the same test within one interval, that test
-// runs at once on the group's other hosts. These are ordinary runs, so each host still needs its own round.
+// runs at once on the group's other hosts. These are ordinary runs, so each host still needs its own round. Likewise, a second recovery makes
+// those hosts run that are still down. Otherwise their ends would trickle in for a whole interval, each in its own message.
 //
-// The zero value knows of no outage. A node that takes over as the scheduler begins like that, and the next two outages make it measure.
+// The zero value knows of no outage. If it misses an event, that check only runs at its interval.
 type Extent struct {
-	failed   map[groupTest]failure
+	down                map[events.Check]bool
+	outages, recoveries wave
+}
+
+// wave has the recent events of one direction, and the runs that they have caused.
+type wave struct {
+	latest   map[groupTest]hostEvent
 	measured map[string]measurement // by group, for extentPause
 }
 
 type groupTest struct{ group, test string }
 
-// failure is the latest outage of a test in a group.
-type failure struct {
+type hostEvent struct {
 	host string
 	at   time.Time
 }
@@ -40,25 +46,35 @@ type measurement struct {
 
 // Jobs returns the jobs that are due now because of a committed event.
 func (e *Extent) Jobs(p *Plan, groups events.Groups, o *events.Outage, now time.Time) (jobs []events.Job) {
+	delete(e.down, o.Check)
 	d := p.definition(o.Check)
-	if o.Event != events.Opened || d == nil || runsSoon(d) {
+	if o.Event == events.Removed || d == nil || runsSoon(d) {
 		return nil
 	}
-	if e.failed == nil {
-		e.failed = map[groupTest]failure{}
-		e.measured = map[string]measurement{}
+	if e.down == nil {
+		*e = Extent{down: map[events.Check]bool{}, outages: newWave(), recoveries: newWave()}
 	}
-	maps.DeleteFunc(e.measured, func(_ string, m measurement) bool { return now.Sub(m.at).Abs() >= extentPause })
+	w := &e.recoveries
+	if o.Event == events.Opened {
+		w = &e.outages
+		e.down[o.Check] = true
+	}
+	differs := func(c events.Check) bool { return e.down[c] != e.down[o.Check] }
+	maps.DeleteFunc(w.measured, func(_ string, m measurement) bool { return now.Sub(m.at).Abs() >= extentPause })
 	for _, group := range groupsOf(o.Host, groups) {
 		key := groupTest{group, o.Test}
-		before, known := e.failed[key]
-		e.failed[key] = failure{o.Host, now}
+		before, known := w.latest[key]
+		w.latest[key] = hostEvent{o.Host, now}
 		isSecond := known && before.host != o.Host && now.Sub(before.at).Abs() <= d.Interval.Duration()
-		if isSecond && e.mayMeasure(group) {
-			jobs = append(jobs, e.measure(p, groups, key, []string{before.host, o.Host}, now)...)
+		if isSecond && w.mayMeasure(group) {
+			jobs = append(jobs, w.measure(p, groups, key, differs, now)...)
 		}
 	}
 	return jobs
+}
+
+func newWave() wave {
+	return wave{latest: map[groupTest]hostEvent{}, measured: map[string]measurement{}}
 }
 
 // groupsOf returns the groups of a host that have a third host to ask. The smallest comes first, because it says the most about a cause.
@@ -72,32 +88,32 @@ func groupsOf(host string, groups events.Groups) (names []string) {
 	return names
 }
 
-func (e *Extent) mayMeasure(group string) bool {
-	_, done := e.measured[group]
-	return !done && len(e.measured) < extentGroups
+func (w *wave) mayMeasure(group string) bool {
+	_, done := w.measured[group]
+	return !done && len(w.measured) < extentGroups
 }
 
-// measure returns the jobs of a test for a group's hosts, apart from those that are known to be down.
-func (e *Extent) measure(p *Plan, groups events.Groups, of groupTest, down []string, now time.Time) (jobs []events.Job) {
+// measure returns the jobs of a test for the wanted hosts of a group.
+func (w *wave) measure(p *Plan, groups events.Groups, of groupTest, wanted func(events.Check) bool, now time.Time) (jobs []events.Job) {
 	m := measurement{at: now}
 	for i := 0; i < len(p.checks) && len(m.checks) < extentHosts; i++ {
 		d := &p.checks[i]
 		if d.Test != of.test || !groups.Has(of.group, d.Host) {
 			continue
 		}
-		if runsSoon(d) || slices.Contains(down, d.Host) || e.hasRun(d.Check) {
+		if runsSoon(d) || !wanted(d.Check) || w.hasRun(d.Check) {
 			continue
 		}
 		m.checks = append(m.checks, d.Check)
 		jobs = append(jobs, p.jobsNow(d, now)...)
 	}
-	e.measured[of.group] = m
+	w.measured[of.group] = m
 	return jobs
 }
 
 // hasRun reports whether a check has just run for another group of its host.
-func (e *Extent) hasRun(c events.Check) bool {
-	for _, m := range e.measured {
+func (w *wave) hasRun(c events.Check) bool {
+	for _, m := range w.measured {
 		if slices.Contains(m.checks, c) {
 			return true
 		}

@@ -40,7 +40,7 @@ func TestExtent(t *testing.T) {
 		var e Extent
 		for _, o := range outages {
 			now := epoch.Add(time.Duration(o.second) * time.Second)
-			jobs := e.Jobs(p, groups, event("D", o.test, events.Closed), now) // An end counts for nothing.
+			jobs := e.Jobs(p, groups, event("D", o.test, events.Closed), now) // One host's ends count for nothing.
 			var runs []string
 			for _, j := range append(jobs, e.Jobs(p, groups, event(o.host, o.test, events.Opened), now)...) {
 				runs = append(runs, j.Check.String())
@@ -49,6 +49,26 @@ func TestExtent(t *testing.T) {
 				t.Errorf("%s: after %d s %q runs, want %q", name, o.second, got, o.runs)
 			}
 		}
+	}
+}
+
+func TestSecondRecoveryRunsWhatIsStillDown(t *testing.T) {
+	t.Parallel()
+	var checks []events.Definition
+	groups := events.Groups{"api": {}}
+	for _, host := range []string{"a", "b", "c", "healthy"} {
+		checks = append(checks, definition(host, "http", time.Minute))
+		groups["api"][host] = true
+	}
+	p := planOf(checks, []string{"oslo"})
+	var e Extent
+	for _, host := range []string{"a", "b", "c"} {
+		e.Jobs(p, groups, event(host, "http", events.Opened), epoch)
+	}
+	first := e.Jobs(p, groups, event("a", "http", events.Closed), epoch.Add(time.Second))
+	second := e.Jobs(p, groups, event("b", "http", events.Closed), epoch.Add(2*time.Second))
+	if len(first) > 0 || len(second) != 1 || second[0].Host != "c" {
+		t.Errorf("the first recovery runs %v, and the second %v", first, second)
 	}
 }
 
