@@ -87,7 +87,8 @@ func (s *State) holdForStorm(p *parcel) bool {
 		}
 	}
 	until := storm.Until(s.Timing.Storm, s.now)
-	if until.IsZero() && s.isThirdOfGroup(p.rows[0]) {
+	hasGotOne := !storm.Over(s.Timing.Storm, s.now) // Notices may overtake each other, and the first message must not wait.
+	if until.IsZero() && hasGotOne && s.isThirdOfGroup(p.rows[0]) {
 		until = s.now.Add(s.Timing.Storm.First)
 	}
 	if p.leads || until.IsZero() {

@@ -139,6 +139,18 @@ func TestAGroupIsThreeMessages(t *testing.T) {
 	w.expect(n == 3 && w.arrivals(ann, began) == "0s 20s 27s", "%d messages at %s", n, w.arrivals(ann, began))
 }
 
+func TestTheFirstMessageOfAGroupNeverWaits(t *testing.T) {
+	w := newWorld(t, 1)
+	names := w.group(15)
+	w.down(names[0])
+	w.wait(2 * second)
+	w.down(names[1])
+	w.wait(2 * second)
+	clear(w.a.storms) // as if those two notices were still in the queue
+	w.down(names[2])
+	w.expect(w.lastMail().says() == "DOWN "+names[2], "%s waits", names[2])
+}
+
 func TestAnOldOutageOfAGroupMakesNoHostWait(t *testing.T) {
 	w := newWorld(t, 2)
 	names := w.group(3)
