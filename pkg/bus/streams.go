@@ -17,7 +17,7 @@ import (
 const (
 	outagesBytes   = 1 << 30
 	noticesBytes   = 256 << 20
-	noticesMemory  = 24 * time.Hour // within this time each id is queued only once; a mailer gives up after the same time
+	noticesMemory  = 24 * time.Hour // within this time each id is queued only once
 	troublesBytes  = 64 << 20       // a trouble that lists 200 blind checks has 50 KB
 	deliveryBytes  = 64 << 20
 	resultsAge     = 24 * time.Hour

@@ -18,6 +18,7 @@ type ailment string
 const (
 	diesForGood      ailment = "stays down"
 	crashLoop        ailment = "crashes again and again"
+	twoLoops         ailment = "crashes again and again, recovers, and begins anew"
 	flapsThenStays   ailment = "flaps, and then stays down"
 	flapsSlowly      ailment = "is down for long, again and again"
 	hostAnswers      ailment = "stays down behind a router whose check stays down"
@@ -29,6 +30,7 @@ const (
 
 var ailments = []ailment{
 	diesForGood, crashLoop, crashLoop, crashLoop, flapsThenStays, flapsSlowly, hostAnswers, outlastsParent, cutOff, restarts, afterMaintenance,
+	twoLoops, twoLoops,
 }
 
 // Service is one such story.
@@ -37,7 +39,7 @@ type Service struct {
 	ailment          ailment
 	app, ssh, router *host                    // the service, another check of its host, and that host's parent
 	delays           map[string]time.Duration // of each address
-	acknowledged     time.Time                // zero: nobody has
+	acknowledged     time.Time                // zero: nobody has since the service recovered
 	downtime
 }
 
@@ -82,6 +84,13 @@ func (s *Service) planAilment(from time.Time) {
 		s.takeDown(from, never, s.app)
 	case crashLoop:
 		s.crashes(from, s.end, pick(s.World, 45*time.Second, 90*time.Second, 3*time.Minute), 12*time.Second)
+	case twoLoops:
+		s.end = s.end.Add(15 * time.Minute)
+		from = s.crashes(from, soon.Add(5*time.Minute), 45*time.Second, 12*time.Second)
+		if s.chance(0.5) {
+			s.whenLed(s.bus.remarked, from, s.acknowledge)
+		}
+		s.crashes(from.Add(s.between(6*time.Minute, 10*time.Minute)), s.end, pick(s.World, 45*time.Second, 90*time.Second), 12*time.Second)
 	case flapsThenStays:
 		s.takeDown(s.crashes(from, soon, 20*time.Second, 20*time.Second), never, s.app)
 	case flapsSlowly:

@@ -25,10 +25,15 @@ type downtime struct {
 	least, most time.Duration
 	peak        time.Duration // of most
 	crashed     time.Time     // the last crash that most has
+	recovered   time.Time     // when it was last up for good; earlier messages are about something else
 	alone       bool          // somebody has acknowledged it, so each crash counts alone
 }
 
 func (s *Service) judgeService() {
+	if s.hasBeenUp(recoveredAfter + blur) {
+		s.downtime = downtime{peak: s.peak, recovered: s.now}
+		s.acknowledged = time.Time{}
+	}
 	s.countLeast()
 	s.countMost()
 	if time.Duration(len(s.bad))*judgeEvery >= badFor && s.acknowledged.IsZero() && !s.mayBeExcused() {
@@ -62,9 +67,6 @@ func (s *Service) countLeast() {
 }
 
 func (s *Service) countMost() {
-	if s.hasBeenUp(recoveredAfter + blur) {
-		s.most = 0
-	}
 	justAcknowledged := !s.acknowledged.IsZero() && !s.lasted(s.acknowledged, 2*judgeEvery)
 	s.alone = (s.alone || justAcknowledged) && !s.hasBeenUp(recoveredAfter-blur)
 	if !s.app.down {
@@ -161,8 +163,8 @@ func (s *Service) lastState(to string) (state string, arrived time.Time) {
 }
 
 func (s *Service) hasReached(to string) bool {
-	state, _ := s.lastState(to)
-	return state != ""
+	_, arrived := s.lastState(to)
+	return arrived.After(s.recovered)
 }
 
 // onlyKnowsOfFlapping reports whether somebody lacks the news that the service stays down. She gets none within a minute of another message.

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"flag"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -33,5 +34,12 @@ func TestQuietServicesAreNoticed(t *testing.T) {
 			}
 			t.Error("no story notices that")
 		})
+	}
+}
+
+// A short run of TestNoServiceStaysQuiet has no such story.
+func TestSecondCrashLoop(t *testing.T) {
+	for _, f := range NewService(uint64(slices.Index(ailments, twoLoops))).Run() {
+		t.Error(f)
 	}
 }

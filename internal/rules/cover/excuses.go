@@ -42,33 +42,20 @@ type Excuses struct {
 	behind   map[string][]string       // the hosts that name a host as a parent; nil: not needed yet
 	silences map[string]events.Silence
 	outages  map[events.Check][]past.Outage // oldest first; an open one has no end
-	former   map[string][]maintenance       // by host
-}
-
-// maintenance is the windows that a host had before its file was changed. People remove that file when their work is done.
-type maintenance struct {
-	windows []events.Window
-	until   time.Time
+	former   Former
 }
 
 // NewExcuses returns Excuses that know nothing.
 func NewExcuses() *Excuses {
 	return &Excuses{
 		checks: map[string][]events.Check{}, parents: map[events.Check]bool{},
-		silences: map[string]events.Silence{}, outages: map[events.Check][]past.Outage{}, former: map[string][]maintenance{},
+		silences: map[string]events.Silence{}, outages: map[events.Check][]past.Outage{}, former: Former{},
 	}
 }
 
 // Catalog replaces the configuration.
 func (e *Excuses) Catalog(c events.Catalog, now time.Time) {
-	same := func(a, b events.Window) bool {
-		return a.From.Equal(b.From) && a.Until.Equal(b.Until) && a.At == b.At && a.For == b.For && a.Zone == b.Zone && slices.Equal(a.Days, b.Days)
-	}
-	for host, h := range e.catalog.Hosts {
-		if len(h.Windows) > 0 && !slices.EqualFunc(h.Windows, c.Hosts[host].Windows, same) {
-			e.former[host] = last(append(e.former[host], maintenance{h.Windows, now}))
-		}
-	}
+	e.former.Note(&e.catalog, &c, now)
 	e.catalog, e.behind = c, nil
 	clear(e.checks)
 	clear(e.parents)
@@ -128,17 +115,8 @@ func (e *Excuses) silenced(c events.Check) (all []beat.Excuse) {
 
 // maintained returns the maintenance of a host between two times.
 func (e *Excuses) maintained(host string, from, to time.Time) (all []beat.Excuse) {
-	for _, m := range append(slices.Clone(e.former[host]), maintenance{e.catalog.Hosts[host].Windows, to}) {
-		for _, w := range m.windows {
-			for at := w.Next(from); !at.IsZero() && at.Before(m.until); {
-				end, ok := w.Covers(at)
-				if !ok {
-					break
-				}
-				all = append(all, beat.Excuse{Span: beat.Span{From: at, To: moment.Sooner(end, m.until)}, Why: "maintenance"})
-				at = w.Next(end)
-			}
-		}
+	for _, w := range e.former.Windows(&e.catalog, host, from, to) {
+		all = append(all, beat.Excuse{Span: beat.Span{From: w.From, To: w.Until}, Why: "maintenance"})
 	}
 	return all
 }

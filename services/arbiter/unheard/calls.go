@@ -81,7 +81,7 @@ func (w *Witness) verdictsOf(c *outageCase, s *story) []verdict {
 		maps.Copy(all, w.story(e.id).verdicts)
 	}
 	if c.repeated || s.isSuppressedBy(events.ByFlapping) {
-		maps.Copy(all, w.latestFlapNews(c.Check).verdicts)
+		maps.Copy(all, w.latestFlapNews(c.outage).verdicts)
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b verdict) int { return cmp.Or(a.at.Compare(b.at), strings.Compare(a.to, b.to)) })
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/pause"
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -39,17 +41,26 @@ func (w *Witness) endFlapping(r *events.Remark) {
 }
 
 // latestFlapNews returns what became of the notifications that a check is flapping now.
-func (w *Witness) latestFlapNews(check events.Check) *story {
-	news := w.flapping[check]
+func (w *Witness) latestFlapNews(o *outage) *story {
+	news := w.flapping[o.Check]
 	if news == nil {
 		return &story{}
 	}
-	maps.DeleteFunc(news.verdicts, func(_ string, v verdict) bool { return v.at.Before(news.ended) })
+	maps.DeleteFunc(news.verdicts, func(_ string, v verdict) bool { return v.at.Before(news.ended) || w.isOutdated(v, o) })
 	return &news.story
+}
+
+// isOutdated reports whether a verdict is about an earlier series, and says nothing about that of an outage. What has arrived counts until
+// mailers owe the news again. An incident stays open.
+func (w *Witness) isOutdated(v verdict, o *outage) bool {
+	knowsBeginning := !o.began.Before(w.settled)
+	isEarlier := o.began.Sub(v.at) > pause.Limit/2 // The clocks may differ.
+	stillCounts := v.accepted && (o.headStart < Patience || trait.OfRecipient(v.to).Incidents)
+	return knowsBeginning && isEarlier && !stillCounts
 }
 
 // isKnownFlapping reports whether flapping suppresses an outage, and somebody has heard that the check is flapping.
 func (w *Witness) isKnownFlapping(c *outageCase, s *story, now time.Time) bool {
 	flaps := s.isSuppressedBy(events.ByFlapping) && now.Before(s.suppression.Until)
-	return flaps && !c.heardAt(w.latestFlapNews(c.Check), now).IsZero()
+	return flaps && !c.heardAt(w.latestFlapNews(c.outage), now).IsZero()
 }

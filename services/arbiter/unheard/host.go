@@ -1,7 +1,6 @@
 package unheard
 
 import (
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
@@ -17,7 +16,7 @@ func (w *Witness) Troubled(t *events.Trouble) {
 	case t.Event == events.Ended:
 		w.blindUntil = t.Time
 	default:
-		w.blind = t.Checks
+		w.blind = *t
 		w.blindUntil = time.Time{}
 	}
 }
@@ -31,7 +30,7 @@ func (w *Witness) notUp(check events.Check) (all []cover.Down) {
 	if last := w.last[check]; last != nil {
 		all = append(all, cover.Down{Until: last.closed})
 	}
-	if slices.ContainsFunc(w.blind, func(b events.BlindCheck) bool { return b.Check == check }) {
+	if cover.MayBeBlind(&w.blind, check) {
 		all = append(all, cover.Down{Until: w.blindUntil})
 	}
 	return all

@@ -18,6 +18,12 @@ func TestAHostThatAnswersIsNotCutOff(t *testing.T) {
 		"ssh is down":     {func(w *world) { w.down(ssh) }, nil},
 		"ssh comes back":  {func(w *world) { w.down(ssh); w.until(5 * minute); w.up(ssh) }, []string{"22m0s www"}},
 		"ssh fails later": {func(w *world) { w.until(11 * minute); w.down(ssh); w.deliver(ssh, ann, events.Sent, "") }, []string{"17m0s www"}},
+		"ssh may be among the blind checks that aren't listed": {func(w *world) {
+			w.Troubled(&events.Trouble{TroubleKey: blind, Event: events.Began, Checks: []events.BlindCheck{{Check: gw}}, Total: 2})
+		}, nil},
+		"only another check is blind": {func(w *world) {
+			w.Troubled(&events.Trouble{TroubleKey: blind, Event: events.Began, Checks: []events.BlindCheck{{Check: gw}}, Total: 1})
+		}, []string{"17m0s www"}},
 		"ssh is blind for a while": {func(w *world) {
 			w.Troubled(&events.Trouble{TroubleKey: blind, Event: events.Began, Checks: []events.BlindCheck{{Check: ssh}}})
 			w.until(30 * minute)

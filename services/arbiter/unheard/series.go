@@ -94,14 +94,10 @@ func (w *Witness) noteAnswer(r *events.Remark, now time.Time) {
 	}
 }
 
-// forgetAnswers drops the old answers that belong to no running series.
+// forgetAnswers drops the answers that no longer count.
 func (w *Witness) forgetAnswers(now time.Time) {
 	for check, all := range w.answers {
-		limit := now.Add(-pause.Memory)
-		if o := w.last[check]; o != nil && o.goesOn(now) {
-			limit = moment.Earlier(limit, o.began)
-		}
-		w.answers[check] = slices.DeleteFunc(all, func(r events.Remark) bool { return r.Time.Before(limit) })
+		w.answers[check] = slices.DeleteFunc(all, func(r events.Remark) bool { return now.Sub(r.Time) > pause.Memory })
 		if len(w.answers[check]) == 0 {
 			delete(w.answers, check)
 		}

@@ -133,3 +133,40 @@ func TestLastingOutageAfterFlapping(t *testing.T) {
 	w.suppressFor(events.ByFlapping, 5*minute)
 	w.want(hour, "10m0s www")
 }
+
+func TestSecondCrashLoopNeedsItsOwnNews(t *testing.T) {
+	w := newWorld(t, to(ann))
+	w.flapped(events.Sent, "", w.now)
+	w.until(20 * minute)
+	flaps := func() { w.suppressFor(events.ByFlapping, 5*minute) }
+	w.crashes(40*minute, flaps)
+	w.flapped(events.Sent, "", w.now)
+	w.crashes(hour, flaps)
+	w.want(hour, "35m15s www", "40m0s")
+}
+
+func TestACallAboutAnEarlierSeriesIsNoFirstRound(t *testing.T) {
+	w := newWorld(t, after(10*minute, callAnn), to(chat))
+	w.Acknowledgeable([]string{callAnn})
+	w.flapped(events.Sent, "", w.now)
+	w.Delivered(&events.Delivery{
+		Notice: "call", Outage: "earlier", Remark: events.RemarkID("earliest", events.Flapping, 1), Event: events.Opened, Check: www,
+		Recipient: callAnn, Outcome: events.Failed, Answer: "nobody answered the call", Time: w.now,
+	}, w.now)
+	w.until(20 * minute)
+	w.down(www)
+	w.suppressFor(events.ByFlapping, 5*minute)
+	w.until(25 * minute)
+	w.remark(events.Remark{Kind: events.Reminded})
+	w.deliver(www, chat, events.Sent, "")
+	w.want(29 * minute)
+}
+
+func TestAnAcknowledgementEndsAfterADay(t *testing.T) {
+	w := newWorld(t, to(ann))
+	w.until(minute)
+	w.crashes(2 * minute)
+	w.remark(events.Remark{Kind: events.Acknowledged})
+	w.crashes(25 * hour)
+	w.want(25*hour, "24h9m15s www")
+}

@@ -443,7 +443,7 @@ func TestLateEvents(t *testing.T) {
 	w.Read(map[events.Check]Logged{gw: {&old, 2}})
 	w.until(10 * minute)
 	w.Read(map[events.Check]Logged{{Host: "db", Test: "ssh"}: {&events.Outage{Event: events.Closed, Time: noon}, 9}}) // The others have expired.
-	w.want(hour, "5m55s gw", "10m0s") // A later outage of a series counts from the judgement before it.
+	w.want(hour, "5m55s gw", "10m0s")                                                                                 // A later outage of a series counts from the judgement before it.
 }
 
 func TestManyAreCounted(t *testing.T) {

@@ -19,7 +19,7 @@ type Witness struct {
 	checksOf map[string][]events.Check // by host; nil until a parent is looked up
 	calls    []string                  // that people can acknowledge
 
-	blind      []events.BlindCheck
+	blind      events.Trouble
 	blindUntil time.Time // zero: they still are
 
 	last     map[events.Check]*outage // the latest one of each check

@@ -60,6 +60,19 @@ func TestRestartsThatWakeNobodyElse(t *testing.T) {
 			w.wait(2 * minute)
 			w.crash(3)
 		},
+		"after maintenance whose file is removed": func(w *world) {
+			w.down(www)
+			w.wait(minute)
+			window := events.Window{From: noon.Add(minute), Until: noon.Add(2 * hour)}
+			w.edit(func(c *events.Contribution) {
+				c.Hosts = []events.HostFile{{Host: "www", Windows: []events.Window{window}}}
+			})
+			w.wait(hour)
+			w.up(www)
+			w.edit(func(c *events.Contribution) { c.Hosts = nil })
+			w.wait(minute)
+			w.crash(1)
+		},
 		"acknowledged in a pause": func(w *world) {
 			w.crash(2)
 			w.acknowledge(www)
@@ -120,4 +133,24 @@ func TestRepliesAreAwaitedUntilTheSeriesEnds(t *testing.T) {
 	w.expect(w.a.MayAnswer(phone, noon), "nobody reads her replies in a pause")
 	w.wait(6 * minute)
 	w.expect(!w.a.MayAnswer(phone, noon), "her replies are still read")
+}
+
+func TestSecondCrashLoopIsNews(t *testing.T) {
+	w := newWorld(t, 2, to(ann), after(6*minute+10*second, boss))
+	w.crash(10)
+	w.acknowledge(www)
+	w.wait(10 * minute)
+	w.crash(7) // Less than five minutes in all.
+	w.wait(13 * minute)
+	w.crash(60)
+	w.want(ann, afterFlapping("48m0s FLAPPING www/ssh")...)
+	w.want(boss, "9m10s FLAPPING www/ssh", "49m10s FLAPPING www/ssh")
+}
+
+func TestRemindMeOfACrashLoop(t *testing.T) {
+	w := newWorld(t, 1)
+	w.crash(5)
+	w.acknowledgeFor(1, 10*minute)
+	w.crash(30)
+	w.want(ann, afterFlapping("23m0s FLAPPING www/ssh")...)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,6 +27,7 @@ type Book struct {
 	checks         map[events.Check]map[string]*outage // by id
 	hosts          map[string][]events.Check           // the checks with outages, by host
 	blind          blindness
+	former         cover.Former
 }
 
 // outage is one outage of a check.
@@ -56,7 +58,7 @@ func New(node string, flaps int) *Book {
 	return &Book{
 		by: node, flaps: flaps, parents: map[string][]events.Check{}, sameRecipients: map[events.Check]bool{}, silences: map[string]events.Silence{},
 		added: map[events.Check]time.Time{}, checks: map[events.Check]map[string]*outage{}, hosts: map[string][]events.Check{},
-		witnesses: map[string][]events.Check{},
+		witnesses: map[string][]events.Check{}, former: cover.Former{},
 	}
 }
 
@@ -68,6 +70,7 @@ func (b *Book) Catalog(c events.Catalog, now time.Time) {
 		}
 	}
 	maps.DeleteFunc(b.added, func(check events.Check, _ time.Time) bool { _, ok := c.Checks[check]; return !ok })
+	b.former.Note(&b.catalog, &c, now)
 	b.catalog = c
 	b.configured = nil
 	clear(b.parents)

@@ -131,7 +131,7 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 func (b *Book) dueCovered(c events.Check, x *outage, cov Cover, flappedWith *outage, now time.Time) (d Decision, next time.Time) {
 	var flapsAgainAt time.Time
 	if cov.Cause == events.ByFlapping {
-		flapsAgainAt = b.flapsAgainAt(c, flappedWith)
+		flapsAgainAt = b.flapsAgainAt(c, x, flappedWith)
 	}
 	if !flapsAgainAt.IsZero() && !now.Before(flapsAgainAt) {
 		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), time.Time{}
@@ -156,8 +156,11 @@ func (b *Book) Remind(c events.Check) time.Duration {
 	return def.Remind.Duration()
 }
 
-// flapsAgainAt returns when people are reminded that a check is flapping; zero: it has no reminders, or hasn't changed since they were notified.
-func (b *Book) flapsAgainAt(c events.Check, f *outage) time.Time {
+// flapsAgainAt returns when people are reminded that a check is flapping; zero: not during its open outage x.
+func (b *Book) flapsAgainAt(c events.Check, x, f *outage) time.Time {
+	if b.crashesAnew(c, x, f) {
+		return x.opened
+	}
 	if remind := b.Remind(c); remind > 0 && b.changed(c).After(f.flapped) {
 		return f.flapped.Add(remind)
 	}

@@ -14,8 +14,7 @@ import (
 // blindness is the latest time in which too few nodes could run some checks. They had no outage then, but their hosts haven't answered.
 type blindness struct {
 	during cover.Down
-	checks map[events.Check]bool
-	listed time.Time // when they were blind. No event says that one of them runs again while others don't.
+	listed events.Trouble // No event says that one of them runs again while others don't.
 }
 
 // Trouble adds the latest event about a problem of dmonitor itself. Only blind checks matter.
@@ -27,10 +26,7 @@ func (b *Book) Trouble(t *events.Trouble) {
 		b.blind.during.Until = moment.Sooner(b.blind.during.Until, t.Time)
 		return
 	}
-	b.blind = blindness{during: cover.Down{From: t.Began}, checks: map[events.Check]bool{}, listed: t.Time}
-	for _, c := range t.Checks {
-		b.blind.checks[c.Check] = true
-	}
+	b.blind = blindness{during: cover.Down{From: t.Began}, listed: *t}
 }
 
 // notUp returns when a check was down, blind, or not configured yet.
@@ -41,8 +37,8 @@ func (b *Book) notUp(c events.Check) (all []cover.Down) {
 			all = append(all, x.span())
 		}
 	}
-	hasRunSince := last != nil && last.closed.After(b.blind.listed)
-	if b.blind.checks[c] && !hasRunSince {
+	hasRunSince := last != nil && last.closed.After(b.blind.listed.Time)
+	if cover.MayBeBlind(&b.blind.listed, c) && !hasRunSince {
 		all = append(all, b.blind.during)
 	}
 	if added, isNew := b.added[c]; isNew {

@@ -16,8 +16,27 @@ func (b *Book) HeadStart(c events.Check, now time.Time) time.Duration {
 		return 0
 	}
 	_, outages := b.latestSeries(c)
-	plans := series.Plans{Catalog: b.catalog, Silences: slices.Collect(maps.Values(b.silences)), Windows: b.catalog.Hosts[c.Host].Windows, Check: c}
+	if len(outages) < 2 {
+		return 0
+	}
+	windows := b.former.Windows(&b.catalog, c.Host, outages[0].Opened, now)
+	plans := series.Plans{Catalog: b.catalog, Silences: slices.Collect(maps.Values(b.silences)), Windows: windows, Check: c}
 	return series.HeadStart(outages, plans, now)
+}
+
+// crashesAnew reports whether the delays have started anew since people were notified that a check is flapping, and the outages before the
+// open one, x, add up to staysDownAfter. If x counted, that news would put off the news that x stays down.
+func (b *Book) crashesAnew(c events.Check, x, flappedWith *outage) bool {
+	if x == flappedWith {
+		return false
+	}
+	ids, _ := b.latestSeries(c)
+	hasRecovered := !slices.Contains(ids, flappedWith.id)
+	wantsReminder := slices.ContainsFunc(ids, func(id string) bool {
+		ends := b.checks[c][id].acknowledge.Ends
+		return ends.After(flappedWith.flapped) && ends.Before(x.opened)
+	})
+	return (hasRecovered || wantsReminder) && b.HeadStart(c, x.opened) >= staysDownAfter
 }
 
 // Unanswered returns the ids of a check's outages that people can still acknowledge: the open one, and the others of a series that goes on.
