@@ -67,7 +67,12 @@ func answerCases() map[string]tieCase {
 	undone := events.Remark{Outage: tiedFailure.id(), Kind: events.Unacknowledged, Time: atSecond(300)}
 	otherUndone := undone
 	otherUndone.Outage = "another"
+	remindedAt := func(seconds int) notifications {
+		return append(bobAt(100), notificationAt(backtest.Reminder, "bob", seconds))
+	}
 	return map[string]tieCase{
+		"Bob then needs no reminder":   {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
+		"Bob lacks a later reminder":   {withRemarks(forAWhile), remindedAt(370), bobAt(300), false},
 		"Bob is spared":                {withRemarks(acknowledged), bobAt(100), nil, true},
 		"Bob waits for its end":        {withRemarks(forAWhile), bobAt(100), bobAt(300), true},
 		"Bob waits until it is undone": {withRemarks(acknowledged, undone), bobAt(100), bobAt(300), true},

@@ -12,11 +12,7 @@ import (
 
 // shifted returns when a message that only one side has is due on the other side, for each earlier message that a tie has moved.
 func (c comparison) shifted(n backtest.Notification) (times []time.Time) {
-	own := c.missing()
-	other := c.extra()
-	if slices.Contains(other, n) {
-		own, other = other, own
-	}
+	own, other := c.sidesOf(n)
 	for _, first := range own {
 		for _, moved := range other {
 			if n.Time.Sub(first.Time) > leeway && c.isMovedByTie(first, moved) {

@@ -46,6 +46,24 @@ func TestBacktestNamesTheDifferences(t *testing.T) {
 	}
 }
 
+// pastsThatFailed has the seeds of the edits whose examination once failed.
+var pastsThatFailed = []uint64{
+	1228, // A tie moved a call into the minute before a reminder, which was left out.
+	1312, // In a series, somebody was next in the rota only until the first attempt had ended.
+	1738, // The world took an acknowledgement for earlier than a notification of the second before.
+}
+
+func TestPastsThatFailedOnce(t *testing.T) {
+	if *seed != 0 || *pastSeed != 0 {
+		return
+	}
+	for _, s := range pastsThatFailed {
+		for _, wrong := range tryEdit(s, Stats{}) {
+			t.Errorf("%s (go test ./tests/sim -run TestBacktestNamesTheDifferences -past %d)", wrong, s)
+		}
+	}
+}
+
 var pastMustHappen = []string{
 	"down", "reminder", "end", "unchanged", "held: acknowledged", "held: as_warning", "held: flapping", "held: for", "held: maintenance",
 	"held: not_due", "held: parent", "held: silence", "held: unwanted", "effect: nobody", "effect: last_resort", "effect: too_short",

@@ -6,7 +6,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
 
@@ -27,6 +29,14 @@ func (c comparison) arrived() []backtest.Notification { return c.inboxes[c.failu
 // missing returns the messages that only the backtest has, and extra those that only the inboxes have.
 func (c comparison) missing() []backtest.Notification { return without(c.said, c.arrived()) }
 func (c comparison) extra() []backtest.Notification   { return without(c.arrived(), c.said) }
+
+// sidesOf returns the messages that only the side of one of them has, and those that only the other side has.
+func (c comparison) sidesOf(n backtest.Notification) (own, other []backtest.Notification) {
+	if slices.Contains(c.extra(), n) {
+		return c.extra(), c.missing()
+	}
+	return c.missing(), c.extra()
+}
 
 // settled returns what would have arrived if each close call had gone as in the backtest. All other differences stay.
 func (c comparison) settled() []backtest.Notification {
@@ -64,7 +74,51 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 // mayBeLeftOut reports whether a message was due together with something that makes it needless.
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
-		c.inheritsTie(n)
+		c.inheritsTie(n) || c.remindsOfMoved(n) || c.meetsFirstAttempt(n)
+}
+
+// remindsOfMoved reports whether the other side leaves out a reminder, because a tie has moved its recipient's last message into the minute
+// before it.
+func (c comparison) remindsOfMoved(n backtest.Notification) bool {
+	own, other := c.sidesOf(n)
+	return n.Kind == backtest.Reminder && slices.ContainsFunc(other, func(moved backtest.Notification) bool {
+		isJustBefore := moved.To == n.To && moved.Time.Before(n.Time) && n.Time.Sub(moved.Time) < time.Minute
+		return isJustBefore && slices.ContainsFunc(own, func(o backtest.Notification) bool { return c.isMovedByTie(o, moved) })
+	})
+}
+
+// meetsFirstAttempt reports whether somebody is due only until the first attempt has ended. Till then delays count from a minute later. In a
+// series that moment is in the past, and another person may have been next in the rota.
+func (c comparison) meetsFirstAttempt(n backtest.Notification) bool {
+	if n.Kind != backtest.Down || len(c.said) == 0 || !isNear(n.Time, c.said[0].Time) {
+		return false
+	}
+	catalog := c.world.fate.catalog(c.world.files)
+	isDueFrom := func(from time.Time) bool {
+		people, _ := oncall.DueNow(catalog, reach.Recipients(catalog, c.failure.check), from, n.Time)
+		return slices.ContainsFunc(people, func(p oncall.Person) bool { return p.Address == n.To })
+	}
+	from := n.Time.Add(-c.headStart(catalog, n.Time))
+	return !isDueFrom(from) && isDueFrom(from.Add(latest))
+}
+
+// headStart returns by how much the failures just before this one have shortened its delays by a moment.
+func (c comparison) headStart(catalog events.Catalog, at time.Time) time.Duration {
+	var outages []series.Outage
+	for _, f := range c.world.fate.failures {
+		if f.check != c.failure.check || f.from.After(at) {
+			continue
+		}
+		o := series.Outage{Opened: f.from, Closed: f.until}
+		for _, r := range c.world.bus.remarks {
+			if r.message.Outage == f.id() && !r.at.After(at) {
+				o.Remarks = append(o.Remarks, &r.message)
+			}
+		}
+		outages = append(outages, o)
+	}
+	plans := series.Plans{Catalog: catalog, Silences: c.world.fate.silences, Windows: c.hostFile().Windows, Check: c.failure.check}
+	return series.HeadStart(outages, plans, at)
 }
 
 // inheritsTie reports whether a message depends on a delay that began in an earlier failure, which had a close call.

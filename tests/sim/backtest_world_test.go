@@ -246,9 +246,7 @@ func (l *lived) answer(f *failure, a answer) {
 		r.Ends = l.now.Add(a.lasts)
 	}
 	l.putRemark(encoded(l.World, r))
-	if first, wasNotified := l.notified[f.id()]; wasNotified {
-		a.at, a.after = time.Time{}, l.now.Sub(first)
-	}
+	a.at = l.now
 	l.given[f.id()] = append(l.given[f.id()], a)
 }
 
@@ -257,9 +255,21 @@ func (l *lived) again() fate {
 	f := l.fate
 	f.failures = slices.Clone(f.failures)
 	for i := range f.failures {
-		f.failures[i].answers = l.given[f.failures[i].id()]
+		f.failures[i].answers = l.answersTo(f.failures[i].id())
 	}
 	return f
+}
+
+// answersTo returns what people have done about an outage. What has followed its first notification counts from that.
+func (l *lived) answersTo(outage string) []answer {
+	all := slices.Clone(l.given[outage])
+	first, wasNotified := l.notified[outage]
+	for i, a := range all {
+		if wasNotified && !a.at.Before(first) {
+			all[i] = answer{kind: a.kind, after: a.at.Sub(first), lasts: a.lasts}
+		}
+	}
+	return all
 }
 
 // history returns what the logs have afterwards.
