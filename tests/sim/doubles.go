@@ -136,9 +136,22 @@ func (j *judge) needsNoMajority(x *story, to string) {
 		onlyPaused := n.Remark == nil && n.Due.IsZero() && n.Waited.Failure == "" && (r.message.Storm || !r.message.Tried.IsZero())
 		return n.Recipient == to && n.Outage.Outage == x.id && r.at.Before(by) && !onlyPaused
 	})
-	if !j.excused(excuse, when(waits, waitingRetry), when(!j.sameNodes(from.Add(-recovery), by), waitingSplit)) {
+	isSplit := !j.sameNodes(from.Add(-recovery), by)
+	if !j.excused(excuse, when(waits, waitingRetry), when(isSplit, waitingSplit), when(j.isClaimedLate(x, to, by), lateNews)) {
 		j.broken(10, to, x.topic, by, "no notification of %s without a majority", x.id)
 	}
+}
+
+// isClaimedLate reports whether a notice has waited in a storm, and has arrived after a moment because the bus lost replies. The majority
+// was there all the time, so no turn was due.
+func (j *judge) isClaimedLate(x *story, to string, by time.Time) bool {
+	from := x.known[0]
+	hasMajority := slices.ContainsFunc(j.nodes, func(n *node) bool { return !n.offline.touch(from, by) })
+	wasPaused := slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool {
+		n := &r.message.Notice
+		return r.message.Storm && n.Recipient == to && n.Outage.Outage == x.id && r.at.Before(by)
+	})
+	return hasMajority && wasPaused && j.bus.shaky.touches(from, by) && j.toldBy(x, to, never)
 }
 
 // sameNodes reports whether each node has either been down from one moment until another, or heard all the others that haven't.

@@ -58,7 +58,7 @@ func (n *node) carryOut(e outbox.Effect) {
 	case outbox.Publish:
 		n.publish(a.Message)
 	case outbox.Find:
-		n.find(a, done)
+		n.find(a, n.asksAbout(a.Notices, done))
 	case outbox.ReadEvents:
 		n.later(w.latency(), func() { done.answered(n.readEvents(a)) })
 	case outbox.ReadRest:
@@ -174,6 +174,19 @@ func (n *node) publish(m events.Message) {
 		w.net.tell(n, ofDeliveries, outbox.Delivered{Delivery: encoded(w, *m)})
 	default:
 		w.wrong("%s can't publish %T", n.name, m)
+	}
+}
+
+// asksAbout counts a question about some notices as under way, until the reply that it returns is given.
+func (n *node) asksAbout(notices []string, done reply) reply {
+	for _, id := range notices {
+		n.asking[id]++
+	}
+	return func(r outbox.Result) {
+		for _, id := range notices {
+			n.asking[id]--
+		}
+		done(r)
 	}
 }
 

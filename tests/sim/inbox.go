@@ -74,8 +74,10 @@ func about(i *letter.Item) fact {
 }
 
 func (w *World) newMessage(n *node, s outbox.Send) *message {
+	last := s.Items[len(s.Items)-1].ID
+	stillAsks := s.Turn && n.asking[last] > 0 // A turn goes by its own question, also if a later one has got an answer.
 	m := &message{
-		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered || n.unfound[s.Items[len(s.Items)-1].ID], turn: s.Turn, items: s.Items, host: s.Host,
+		to: s.Items[0].Recipient, by: n, life: n.life, blind: n.unanswered || n.unfound[last] || stillAsks, turn: s.Turn, items: s.Items, host: s.Host,
 		noLog: w.now.Sub(n.unread[about(&s.Items[0]).topic]) < readingLasts, began: w.now, checked: never, arrived: never, replied: never, recorded: never,
 	}
 	w.post = append(w.post, m)

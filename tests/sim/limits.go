@@ -20,7 +20,7 @@ var (
 	doubleStopped   = limit{"double after a crash or freeze", 24, 53}
 	doubleThawed    = limit{"double after a thaw", 0, 1}
 	doubleCutOff    = limit{"double of a cut-off sender", 0, 2}
-	doubleUnaware   = limit{"double without the leaders", 0, 2}
+	doubleUnaware   = limit{"double without the leaders", 0, 3}
 	doubleSplit     = limit{"double across a split", 57, 169}
 	doubleSilent    = limit{"double of a silent turn", 0, 0}
 	doubleOtherID   = limit{"double under another id", 0, 4}
@@ -52,8 +52,8 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 168, 434}
-	lateEnd        = limit{"late end", 54, 165}
+	lateNews       = limit{"late news", 168, 468}
+	lateEnd        = limit{"late end", 54, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
 	waitingRetry   = limit{"retry without a majority", 0, 0}
@@ -75,7 +75,7 @@ var (
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
 	missedAttempt      = limit{"missed attempt", 0, 3}
-	earlyByTurn        = limit{"escalation by turn", 29, 106}
+	earlyByTurn        = limit{"escalation by turn", 29, 126}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}

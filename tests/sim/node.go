@@ -38,6 +38,7 @@ type node struct {
 type record struct {
 	unanswered bool                 // its last question to the leaders is
 	unfound    map[string]bool      // notices about which its last question is
+	asking     map[string]int       // how many of its questions about each notice are under way
 	unread     map[string]time.Time // when no copy of the log has last answered about a check or a trouble
 	starts     []time.Time
 	clockSteps []clockStep
@@ -51,6 +52,7 @@ type record struct {
 func newNode(w *World, number int) *node {
 	n := &node{w: w, number: number, name: fmt.Sprintf("n%d", number), announced: map[events.Check]events.Uncommitted{}}
 	n.unfound, n.unread = map[string]bool{}, map[string]time.Time{}
+	n.asking = map[string]int{}
 	if n.site = n.name; w.chance(0.3) {
 		n.skew = w.between(-maxSkew, maxSkew)
 	}
@@ -110,6 +112,7 @@ func (n *node) boot() {
 	n.up, n.frozen, n.dropped, n.waiting = true, false, false, nil
 	n.life++
 	n.starts = append(n.starts, n.w.now)
+	clear(n.asking)
 	n.killed.set(false, n.w.now)
 	n.startMailer()
 	n.w.disturb()

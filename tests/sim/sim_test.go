@@ -345,6 +345,10 @@ var failedOnce = []uint64{
 	74676285, 74676925,
 	// The judge lacked the limits of a reminder and of a bare end by a wrong clock.
 	70300091, 74676671, 74673422, 74674925, 74675797,
+	// The judge wanted a turn for a notice in a storm, although the bus had its majority and only lost replies.
+	80000048, 80001214, 80001393, 80003532,
+	// The judge took a turn for informed, because a later question about the same notice had got an answer.
+	80000076,
 }
 
 // The stories that once broke a rule break none.
