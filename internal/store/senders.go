@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/inbound"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
@@ -38,6 +39,8 @@ type Heard struct {
 	LastRequests
 	Routing Routing  `json:"routing,omitzero"`
 	Keys    []string `json:"keys,omitempty"` // hashes of its key and of former ones, the latest first; not in a Reception
+
+	Former inbound.FormerUse `json:"former,omitzero"` // not in a Reception
 }
 
 // LastRequests has the last request of a sender for each outcome.

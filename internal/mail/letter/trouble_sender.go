@@ -10,8 +10,8 @@ func describeSender(t events.Trouble, ended bool) sheet {
 		}
 	}
 	return sheet{
-		Title:     "SENDER uses a former key, so its alerts are refused (dmonitor)",
-		Sentences: []string{"The key of a sender in inbound.d has changed, and the sender still uses the old one."},
+		Title:     "SENDER used a former key, so alerts were refused (dmonitor)",
+		Sentences: []string{"A key in inbound.d has changed, and at least one request came with the old one."},
 		Facts: []fact{
 			{"Means", "nobody is notified of the alerts that come with that key"},
 			{"Do", t.Remedy(events.RoleUnknown)},

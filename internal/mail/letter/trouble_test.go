@@ -89,7 +89,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-link-ended":      plain(troubleOf(link, events.Ended, 2, "all nodes that are up reach each other"), nil),
 		"trouble-copy":            plain(troubleOf(behind, events.Began, 1, "the copy of OUTAGES on fra is behind"), nil),
 		"trouble-copy-ended":      plain(troubleOf(behind, events.Ended, 2, "no copy is behind"), nil),
-		"trouble-sender":          plain(troubleOf(sender, events.Began, 1, "inbound.d/prometheus still uses a former key, so its alerts are refused"), nil),
+		"trouble-sender":          plain(troubleOf(sender, events.Began, 1, "inbound.d/prometheus used a former key, so alerts were refused"), nil),
 		"trouble-sender-ended":    plain(troubleOf(sender, events.Ended, 2, "no node reports a former key any more, after 2 h"), nil),
 		"trouble-prober":          plain(prober, nil),
 		"trouble-node-removed":    plain(removed, nil),

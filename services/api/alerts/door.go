@@ -66,8 +66,7 @@ type Door struct {
 
 	mu       sync.Mutex // guards what follows
 	heard    map[string]store.Heard
-	unclear  map[string]string            // by sender: a hash of the id in its unclear request, if that came since the start
-	former   map[string]inbound.FormerUse // by sender
+	unclear  map[string]string // by sender: a hash of the id in its unclear request, if that came since the start
 	unsaved  bool
 	stranger store.Request
 }
@@ -90,7 +89,7 @@ type sender struct {
 
 // New returns a Door.
 func New(o Options) *Door {
-	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}, unclear: map[string]string{}, former: map[string]inbound.FormerUse{}}
+	d := &Door{o: o, metrics: newMetrics(o.Metrics), heard: map[string]store.Heard{}, unclear: map[string]string{}}
 	heard, err := store.LoadHeard(o.Data)
 	if err != nil {
 		o.Log.Warn().Err(err).Msg("ignored when the senders of alerts last reported")
@@ -119,7 +118,6 @@ func (d *Door) Run(ctx context.Context) error {
 				d.configure(catalog)
 			}
 			d.save()
-			d.askAboutFormerKeys(ctx)
 		case err := <-done:
 			d.save()
 			if ctx.Err() != nil {
@@ -127,6 +125,7 @@ func (d *Door) Run(ctx context.Context) error {
 			}
 			return err
 		}
+		d.askAboutFormerKeys(ctx)
 		shown, tick = d.report(shown), nil
 		if len(catalog.Inbound) > 0 {
 			tick = time.After(tendEvery)
@@ -254,6 +253,7 @@ func (d *Door) reception() store.Reception {
 	senders := map[string]store.Heard{}
 	for name, h := range d.heard {
 		h.Keys = nil
+		h.Former = inbound.FormerUse{}
 		senders[name] = h
 	}
 	return store.Reception{Node: d.o.Node, Entrance: entrance, Senders: senders, Stranger: d.stranger}

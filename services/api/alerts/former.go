@@ -2,7 +2,6 @@ package alerts
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -24,6 +23,15 @@ func (d *Door) rememberKeys(senders []inbound.Sender, before, next *keys) (owner
 		}
 		h := d.heard[s.Name]
 		if all := inbound.WithKey(d.heard[name].Keys, s.Hash); !slices.Equal(all, h.Keys) {
+			switch {
+			case !inbound.SimilarNames(name, s.Name):
+				h.Former = inbound.FormerUse{Predecessor: name}
+			case h.Former.Predecessor != "": // The sender's own former key replaces those of its predecessor.
+				all = inbound.WithKey(h.Keys[:min(len(h.Keys), 1)], s.Hash)
+				h.Former = inbound.FormerUse{}
+			case !d.formerUse(s.Name).Lasts(d.o.Now()): // Each change of the key has its own grace.
+				h.Former = inbound.FormerUse{}
+			}
 			h.Keys = all
 			d.heard[s.Name] = h
 			d.unsaved = true
@@ -32,7 +40,6 @@ func (d *Door) rememberKeys(senders []inbound.Sender, before, next *keys) (owner
 			owners[hash] = s.Name
 		}
 	}
-	maps.DeleteFunc(d.former, func(name string, _ inbound.FormerUse) bool { return next.limits[name] == nil })
 	return owners
 }
 
@@ -40,12 +47,20 @@ func (d *Door) rememberKeys(senders []inbound.Sender, before, next *keys) (owner
 func (d *Door) hearFormerKey(name string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.former[name] = d.formerUse(name).Again(d.o.Now())
+	d.setFormerUse(name, d.formerUse(name).Again(d.o.Now()))
+}
+
+// setFormerUse changes what formerUse returns, also after a restart. The caller holds the lock.
+func (d *Door) setFormerUse(name string, use inbound.FormerUse) {
+	h := d.heard[name]
+	h.Former = use
+	d.heard[name] = h
+	d.unsaved = true
 }
 
 // formerUse returns a sender's requests with former keys. The caller holds the lock.
 func (d *Door) formerUse(name string) inbound.FormerUse {
-	use := d.former[name]
+	use := d.heard[name].Former
 	use.Accepted = moment.Later(use.Accepted, d.heard[name].Accepted.Time)
 	return use
 }
@@ -60,9 +75,11 @@ func (d *Door) askAboutFormerKeys(ctx context.Context) {
 	accepted := store.LastAccepted(ctx, d.o.Bus)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for name, use := range d.former {
-		use.Accepted = moment.Later(use.Accepted, accepted[name])
-		d.former[name] = use
+	for name := range d.heard {
+		if use := d.formerUse(name); use.Lasts(d.o.Now()) && accepted[name].After(use.Accepted) {
+			use.Accepted = accepted[name]
+			d.setFormerUse(name, use)
+		}
 	}
 }
 
@@ -72,13 +89,23 @@ func (d *Door) formerKeyProblems() map[string]events.Problem {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	all := map[string]events.Problem{}
-	for name := range d.former {
+	for name := range d.keys.Load().files {
 		if use := d.formerUse(name); use.Lasts(d.o.Now()) {
-			p := senderProblem(problem.SenderUsesFormerKey, name, "", "still uses a former key, so its alerts are refused",
-				"give the sender its present key; run as root: dmonitor inbound "+name)
-			p.Since = use.First
-			all["former "+name] = p
+			all["former "+name] = formerKeyProblem(name, use)
 		}
 	}
 	return all
+}
+
+// formerKeyProblem says only what has happened: a sender that was repaired may have nothing to send.
+func formerKeyProblem(name string, use inbound.FormerUse) events.Problem {
+	what := "used a former key"
+	if use.Predecessor != "" {
+		what = "has replaced " + use.Predecessor + ", whose key was still used"
+	}
+	p := senderProblem(problem.SenderUsesFormerKey, name, "",
+		what+", so alerts were refused, first on "+use.First.UTC().Format("2006-01-02 at 15:04 UTC"),
+		"give the sender its present key, and send a test alert; run as root: dmonitor inbound "+name)
+	p.Since = use.First
+	return p
 }

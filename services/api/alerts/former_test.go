@@ -103,4 +103,66 @@ func TestThePresentKeyAtAnotherNodeEndsTheProblem(t *testing.T) {
 	there.post(newKey, plain)
 	here.askAboutFormerKeys(t.Context())
 	here.wantProblems(t, "afterwards", "")
+	here.restarted("tool").wantProblems(t, "after a restart", "")
+}
+
+func (w *world) restarted(sender string) *world {
+	w.save()
+	next := newWorld(Options{Data: w.o.Data})
+	next.only(sender)
+	return next
+}
+
+func TestOneRefusedAlertIsAProblemForADay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := withOldKey(Options{Data: t.TempDir()})
+		w.only("tool")
+		w.save()
+		w.post(key, plain)
+		at := time.Now().UTC().Format("2006-01-02 at 15:04")
+		time.Sleep(24 * time.Hour)
+		w = w.restarted("tool")
+		if p := w.report(nil)["former tool"]; !strings.Contains(p.Text, at) || !strings.Contains(p.Remedy, "test alert") {
+			t.Errorf("after a day and a restart: %+v", p)
+		}
+		time.Sleep(time.Hour)
+		w.wantProblems(t, "the sender has stopped", "")
+	})
+}
+
+func (w *world) changeKeyAgain(name string) {
+	w.configure(events.Catalog{Inbound: map[string]events.Inbound{name: {Name: name, KeyHash: beat.HashID(otherKey)}}})
+}
+
+func TestEachChangeOfAKeyHasItsGrace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := withOldKey(Options{Data: t.TempDir()})
+		w.only("tool")
+		w.post(key, plain)
+		time.Sleep(time.Hour)
+		w.post(newKey, plain)
+		w.changeKeyAgain("tool")
+		w.post(newKey, plain)
+		if p := w.report(nil)["former tool"]; !p.Since.Equal(time.Now()) {
+			t.Errorf("got %+v", p)
+		}
+	})
+}
+
+func TestAPredecessorsKeyCountsUntilTheNewSenderReports(t *testing.T) {
+	w := withOldKey(Options{Data: t.TempDir()})
+	w.only("grafana")
+	w.post(key, plain)
+	if p := w.report(nil)["former grafana"]; !strings.Contains(p.Text, "grafana has replaced tool") {
+		t.Errorf("it may be a rename, but got %+v", p)
+	}
+	w.post(newKey, plain)
+	w = w.restarted("grafana")
+	w.post(key, plain)
+	w.wantProblems(t, "the removed tool goes on", "")
+	w.changeKeyAgain("grafana")
+	w.post(key, plain)
+	w.wantProblems(t, "also after a change of the key", "")
+	w.post(newKey, plain)
+	w.wantProblems(t, "the sender's own former key", "former grafana")
 }
