@@ -38,6 +38,8 @@ type Credential struct {
 	KeyID   string                `json:"key"`
 	Issued  time.Time             `json:"issued"`
 	Expires time.Time             `json:"expires,omitzero"` // zero: never
+
+	Personal bool `json:"personal,omitempty"` // a credentials file that was made for a file in people.d
 }
 
 func (c Credential) isToken() bool { return c.Form != File }
@@ -149,7 +151,8 @@ func (p Present) accepts(c Credential) bool {
 		return false
 	}
 	_, hasFile := p.Catalog.Logins.Person(c.Name)
-	return hasFile || c.Form != PersonToken
+	needsFile := c.Form == PersonToken || c.Personal
+	return hasFile || !needsFile
 }
 
 // byEnd sorts credentials by their end, the soonest first.

@@ -13,7 +13,10 @@ import (
 
 // FromFile describes the credential of a credentials file.
 func FromFile(c key.Credential) expiry.Credential {
-	return expiry.Credential{Form: expiry.File, Kind: c.Kind, Name: c.Name, Site: c.Site, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires}
+	return expiry.Credential{
+		Form: expiry.File, Kind: c.Kind, Name: c.Name, Site: c.Site, KeyID: c.KeyID, Issued: c.Issued, Expires: c.Expires,
+		Personal: c.Basis == key.BasisPerson,
+	}
 }
 
 // OwnFile logs that the credentials with which this process connects expire soon, or have expired, until ctx ends. It logs that once on
