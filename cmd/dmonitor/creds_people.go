@@ -53,16 +53,22 @@ func (a *app) peopleFor(e proc.Env, name string) ([]events.Person, confdir.Probl
 	people, problems := confdir.People(os.DirFS(e.Config))
 	named := func(p events.Person) bool { return p.Name == name }
 	if !slices.ContainsFunc(people, named) {
-		people = append(people, a.peopleElsewhere(e)...)
+		elsewhere, _ := a.peopleElsewhere(e)
+		people = append(people, elsewhere...)
 	}
-	// A token has only whole seconds. One for a new file must be later than the removal of an earlier file of that name.
 	if i := slices.IndexFunc(people, named); i >= 0 {
-		select {
-		case <-time.After(min(people[i].Edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second)):
-		case <-a.ctx.Done():
-		}
+		a.awaitNextSecond(people[i].Edited)
 	}
 	return people, problems
+}
+
+// awaitNextSecond waits if a file was edited in this second. Tokens and credentials have only whole seconds, and those for a new file
+// must be later than the removal of an earlier file of that name.
+func (a *app) awaitNextSecond(edited time.Time) {
+	select {
+	case <-time.After(min(edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second)):
+	case <-a.ctx.Done():
+	}
 }
 
 // isPersonal reports whether new credentials are for a file in people.d, and says what that means.
@@ -70,14 +76,24 @@ func (a *app) isPersonal(e proc.Env, kind events.CredentialKind, name string) (b
 	if kind != events.CredentialOperator {
 		return false, nil
 	}
-	people, problems := a.peopleFor(e, name)
+	people, problems := confdir.People(os.DirFS(e.Config))
+	elsewhere, answered := a.peopleElsewhere(e)
+	people = append(people, elsewhere...)
+	slices.SortStableFunc(people, func(p, q events.Person) int { return q.Edited.Compare(p.Edited) }) // The newest copy is in force.
 	file := confdir.PersonFile(name)
 	person, hasFile := events.Logins{People: people}.Person(name)
 	switch {
 	case hasFile:
 		fmt.Fprintf(a.stderr, "note: %s (role %s) limits these credentials, and they end when it is removed\n", file, person.Role)
+		if person.Role == events.Viewer && !person.NamedViewer {
+			fmt.Fprintf(a.stderr, "note: to let %s acknowledge and silence with them, add \"role: operator\" to that file\n", name)
+		}
+		a.awaitNextSecond(person.Edited)
 	case problems.Cover(file):
 		return false, hintError{fmt.Errorf("%w: %w", proc.ErrUsage, problems.Err()), "repair the file; dmonitor validate checks it"}
+	case len(people) > 0 && !answered:
+		fmt.Fprintf(a.stderr, "note: no node answered, and %s isn't known here, so these credentials have the role operator on all hosts. "+
+			"If the file exists elsewhere, make new ones when a node answers\n", file)
 	case len(people) > 0:
 		fmt.Fprintf(a.stderr, "note: no node has the file %s, so these credentials have the role operator on all hosts\n", file)
 	}
@@ -86,15 +102,12 @@ func (a *app) isPersonal(e proc.Env, kind events.CredentialKind, name string) (b
 
 // peopleElsewhere returns the people that the cluster has. Without an answer it returns those that this node knew last: people need
 // tokens most when something is broken.
-func (a *app) peopleElsewhere(e proc.Env) (people []events.Person) {
+func (a *app) peopleElsewhere(e proc.Env) (people []events.Person, answered bool) {
 	all, err := a.liveContributions(e)
 	if err != nil {
 		all, _ = bus.RememberedIn(e.Data) // none before the first start
 	}
-	for _, c := range all {
-		people = append(people, c.Logins.People...)
-	}
-	return people
+	return events.Merge(all).Logins.People, err == nil
 }
 
 func (a *app) liveContributions(e proc.Env) ([]events.Contribution, error) {

@@ -220,3 +220,25 @@ func TestCredentialsAndThePersonsFile(t *testing.T) {
 	o.must("creds revoke operator ann")
 	o.await("older", "silences", "revoked")
 }
+
+func TestNewCredentialsSayWhatTheyAllow(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	says := func(name, want string) {
+		t.Helper()
+		if got := o.must("creds operator " + name + " -o " + t.TempDir() + "/creds"); !strings.Contains(got, want) {
+			t.Errorf("no %q in\n%s", want, got)
+		}
+	}
+	says("bob", "no node has the file people.d/bob")
+	o.write("people.d/ann", "notify: ann@example.com")
+	says("ann", `add "role: operator"`)
+
+	t.Log("The copy in force counts, not this node's.")
+	o.write("../git/people.d/ann", "role: operator")
+	o.must("apply --yes " + o.dir + "/git")
+	says("ann", "(role operator)")
+
+	o.env = append(o.env, "DMONITOR_CLIENT_LISTEN="+testkit.FreeAddr(t))
+	says("bob", "no node answered")
+}
