@@ -76,3 +76,6 @@ func (r Row) Cause() string {
 	}
 	return strings.Join(common, " ")
 }
+
+// SameCause reports whether two outputs of a check differ at most in measurements, addresses and ids.
+func SameCause(a, b string) bool { return causeOf(Outage{Output: a}) == causeOf(Outage{Output: b}) }

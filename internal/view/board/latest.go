@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -36,11 +36,10 @@ func (s Span) HasNewOutput() bool {
 	return latest != "" && !slices.ContainsFunc(s.Votes, func(v events.NodeVote) bool { return v.Output == latest })
 }
 
-// HasNewReason reports whether a node now fails in words that no node used when the outage opened. Numbers don't count.
+// HasNewReason reports whether a node now fails in words that no node used when the outage opened. Measurements don't count.
 func (s Span) HasNewReason() bool {
-	first := map[string]bool{}
-	for _, v := range downVotes(s.Votes) {
-		first[cause.Gist(v.Output, s.Host)] = true
-	}
-	return slices.ContainsFunc(s.Failing, func(v events.NodeVote) bool { return !first[cause.Gist(v.Output, s.Host)] })
+	first := downVotes(s.Votes)
+	return slices.ContainsFunc(s.Failing, func(now events.NodeVote) bool {
+		return !slices.ContainsFunc(first, func(then events.NodeVote) bool { return fold.SameCause(now.Output, then.Output) })
+	})
 }
