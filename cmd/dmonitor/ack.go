@@ -42,13 +42,13 @@ func (o *outagesArg) UnmarshalText(text []byte) error {
 func (o *outagesArg) one() bool { return o.check.Test != "" }
 
 // down returns the selected outages that can be acknowledged, by check.
-func (o *outagesArg) down(a *app, b *bus.Bus) ([]view.Outage, error) {
+func (o *outagesArg) down(a *app, b *bus.Bus, order events.Order) ([]view.Outage, error) {
 	if err := a.grant(b).MaySilence(o.pattern, ""); err != nil { // Otherwise the node would refuse some of the outages, and change others.
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 	defer cancel()
-	down, err := view.ToAcknowledge(ctx, b, o.pattern, time.Now())
+	down, err := view.ToAcknowledge(ctx, b, o.pattern, order, time.Now())
 	if err != nil {
 		return nil, unmatched(o.pattern, err)
 	}
@@ -103,7 +103,7 @@ func (c ackCmd) Run(a *app) error {
 		}
 		return err
 	}
-	down, err := c.Outages.down(a, b)
+	down, err := c.Outages.down(a, b, order)
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (c unackCmd) Run(a *app) error {
 		}
 		return err
 	}
-	down, err := c.Outages.down(a, b)
+	down, err := c.Outages.down(a, b, order)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package view
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/pause"
@@ -10,13 +11,61 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// ToAcknowledge lists the open outages that match a pattern. If there are none, it lists those that have only just ended: their checks may
-// be up between two crashes.
-func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, now time.Time) ([]Outage, error) {
+// ToAcknowledge lists the outages that an order with a pattern is about: the open ones, and the latest of each check that is up between
+// two crashes. A check that has failed only once counts as such if nothing is down, or for undoing.
+func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, order events.Order, now time.Time) ([]Outage, error) {
+	undo := order.Kind == events.OrderUnacknowledge
 	open, err := Outages(ctx, b, OutageFilter{Pattern: pattern, State: OutageOpen})
-	if err != nil || len(open) > 0 {
+	if err != nil {
+		return nil, err
+	}
+	ended, err := justEnded(ctx, b, pattern, open, now)
+	if err != nil || len(ended) == 0 && !undo {
 		return open, err
 	}
+	ends, answers, err := readSeries(ctx, b, now.Add(-pause.Memory))
+	if err != nil {
+		return nil, err
+	}
+	if len(open) > 0 && !undo {
+		ended = slices.DeleteFunc(ended, func(o Outage) bool { return len(ends[o.Check]) < 2 })
+	}
+	all := slices.Concat(open, ended)
+	for i, o := range all {
+		for _, by := range ends.Acknowledgements(o.Check, o.ID, answers[o.Check], now) {
+			if undo || by.Outage == o.ID { // Those of earlier outages are undone, too.
+				all[i].Acknowledged = by
+			}
+		}
+	}
+	return all, nil
+}
+
+// readSeries returns the latest series of each check, and its acknowledgements and their undoing.
+func readSeries(ctx context.Context, b *bus.Bus, since time.Time) (pause.Ends, map[events.Check][]events.Remark, error) {
+	ends := pause.Ends{}
+	err := b.Outages(ctx, since, func(o bus.Committed) error {
+		ends.Add(o.Outage)
+		return nil
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the outages: %w", err)
+	}
+	answers := map[events.Check][]events.Remark{}
+	err = b.Remarks(ctx, since, func(r events.Remark) error {
+		if r.Kind == events.Acknowledged || r.Kind == events.Unacknowledged {
+			answers[r.Check] = append(answers[r.Check], r)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the acknowledgements: %w", err)
+	}
+	return ends, answers, nil
+}
+
+// justEnded lists the latest outages of the checks that match a pattern, and were in a pause when the open outages were read.
+func justEnded(ctx context.Context, b *bus.Bus, pattern string, open []Outage, now time.Time) ([]Outage, error) {
 	matches, err := Matcher(ctx, b, pattern)
 	if err != nil {
 		return nil, err
@@ -25,21 +74,14 @@ func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, now time.Tim
 	if err != nil {
 		return nil, fmt.Errorf("read the outages: %w", err)
 	}
+	for _, o := range open {
+		delete(last, o.Check)
+	}
 	var log []bus.Committed
-	var ends []events.Outage
 	for c, o := range last {
 		if matches(c) && pause.GoesOn(&o.Outage, now) {
 			log = append(log, o)
-			ends = append(ends, o.Outage)
 		}
 	}
-	about, err := remarksSince(ctx, b, ends)
-	if err != nil {
-		return nil, fmt.Errorf("read the acknowledgements: %w", err)
-	}
-	all := OutagesIn(log)
-	for i, o := range all {
-		all[i].Acknowledged = events.AcknowledgedBy(o.ID, about[o.ID])
-	}
-	return all, nil
+	return OutagesIn(log), nil
 }

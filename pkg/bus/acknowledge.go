@@ -46,16 +46,16 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage, code stri
 	if err != nil {
 		return fail(err)
 	}
-	if undo {
-		by := events.AcknowledgedBy(r.Outage, all)
-		if by == nil {
-			return fail(ErrNotFound)
-		}
-		r.Kind, r.Step = events.Unacknowledged, by.Step
-	}
-	r.ID = events.RemarkID(r.Outage, r.Kind, r.Step)
 	ctx, stop := context.WithTimeout(ctx, callWait) // An operator is waiting, and ctx may allow as much time as a plugin takes.
 	defer stop()
+	if undo {
+		done, err := b.undoInSeries(ctx, r, all)
+		if err != nil {
+			return fail(err)
+		}
+		return done, nil
+	}
+	r.ID = events.RemarkID(r.Outage, r.Kind, r.Step)
 	return Done{Remark: &r}, b.PutRemark(ctx, r)
 }
 

@@ -57,3 +57,30 @@ func (b *Bus) findInSeries(ctx context.Context, id string, last Committed) (Answ
 }
 
 func (b *Bus) seriesSince() time.Time { return b.o.Clock.Now().Add(-pause.Memory) }
+
+// undoInSeries undoes the acknowledgements of a check's latest outage and of the others in its series: each keeps delays from adding up.
+// undoing names that outage, and all has the check's remarks.
+func (b *Bus) undoInSeries(ctx context.Context, undoing events.Remark, all []events.Remark) (Done, error) {
+	ends := pause.Ends{}
+	err := b.OutagesOf(ctx, undoing.Check, b.seriesSince(), func(o Committed) error {
+		ends.Add(o.Outage)
+		return nil
+	})
+	if err != nil {
+		return Done{}, err
+	}
+	answers := ends.Acknowledgements(undoing.Check, undoing.Outage, all, undoing.Time)
+	if len(answers) == 0 {
+		return Done{}, ErrNotFound
+	}
+	undoing.Kind = events.Unacknowledged
+	for _, by := range answers {
+		undoing.Outage = by.Outage
+		undoing.Step = by.Step
+		undoing.ID = events.RemarkID(by.Outage, undoing.Kind, by.Step)
+		if err := b.PutRemark(ctx, undoing); err != nil {
+			return Done{}, err
+		}
+	}
+	return Done{Remark: &undoing}, nil
+}

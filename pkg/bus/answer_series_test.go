@@ -58,4 +58,13 @@ func TestAcknowledgeInASeries(t *testing.T) {
 	if done, err := b.Do(ctx, order, nil); err != nil || done.Remark.Outage != last {
 		t.Errorf("an order in the pause: %+v, %v", done.Remark, err)
 	}
+	crash(time.Minute)
+	order.Kind = events.OrderUnacknowledge
+	_, err = b.Do(ctx, order, nil)
+	must(t, err)
+	for _, id := range []string{first, second, last} {
+		if is, err := b.FindOutage(ctx, id); err != nil || is.By != nil {
+			t.Errorf("after undoing it during a later outage: %+v, %v", is.By, err)
+		}
+	}
 }

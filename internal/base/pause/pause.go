@@ -44,6 +44,21 @@ func (e Ends) Has(c events.Check, outage string) bool {
 	return slices.ContainsFunc(e[c], func(o events.Outage) bool { return o.Outage == outage })
 }
 
+// Acknowledgements returns those that still hold of the earlier outages in a check's series, and then that of its latest outage.
+func (e Ends) Acknowledgements(c events.Check, latest string, remarks []events.Remark, now time.Time) (all []*events.Remark) {
+	for _, o := range e[c] {
+		by := events.AcknowledgedBy(o.Outage, remarks)
+		holds := by != nil && (by.Ends.IsZero() || by.Ends.After(now))
+		if holds && o.Outage != latest {
+			all = append(all, by)
+		}
+	}
+	if by := events.AcknowledgedBy(latest, remarks); by != nil {
+		all = append(all, by)
+	}
+	return all
+}
+
 // GoesOn reports whether the series of a check with this last event isn't over yet.
 func GoesOn(last *events.Outage, now time.Time) bool {
 	return last.Event == events.Opened || After(last, now)

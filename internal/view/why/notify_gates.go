@@ -44,6 +44,7 @@ func (m *incident) wanted() Gate {
 	switch {
 	case g.Why != "" && !notified && !m.dueAfterCover():
 		g.State, g.lead = Stopped, "not notified"
+		g.Why += m.lostFlapNews()
 		g.more = m.afterCover(suppressed >= 0 && mine[suppressed].Cause == events.ByFlapping)
 		if m.closed == nil {
 			g.lead = "not notified so far"
@@ -127,6 +128,9 @@ func (m *incident) whyNot(r events.Remark) (string, *events.Silence) {
 		why = string(r.Cause)
 	}
 	reasonHasEnd := isPlanned && r.Reason != ""
+	if r.Cause == events.ByFlapping && m.closed != nil && m.end.Before(r.Until) {
+		return why, nil // It didn't stay down.
+	}
 	if !r.Until.IsZero() && !reasonHasEnd {
 		why += ", until " + m.until(r.Until)
 	}

@@ -3,6 +3,7 @@ package why
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/pause"
@@ -31,11 +32,51 @@ func (m *incident) headStart() time.Duration {
 // addedUp says what the outages just before this one mean for its delays, if it has any.
 func (m *incident) addedUp() []string {
 	isDelayed := func(s oncall.Step) bool { return s.Delay+s.Wait > 0 }
+	if !slices.ContainsFunc(m.steps(), isDelayed) {
+		return nil
+	}
+	if by := m.earlierAnswer(); by != nil {
+		return []string{fmt.Sprintf("it counts alone, because %s acknowledged an earlier crash at %s", by.By, m.clock(by.Time))}
+	}
 	sum := m.headStart()
-	if sum == 0 || !slices.ContainsFunc(m.steps(), isDelayed) {
+	if sum == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("delays include %s of the outages just before it, and start anew after %s up", events.Span(sum), events.Span(pause.Limit))}
+}
+
+// earlierAnswer returns an acknowledgement of an earlier outage in the series that still holds; nil: there is none.
+func (m *incident) earlierAnswer() *events.Remark {
+	ends := pause.Ends{}
+	for _, o := range slices.Concat(m.Earlier, m.Outages) {
+		if !o.Opened.After(m.began) {
+			ends.Add(o)
+		}
+	}
+	all := ends.Acknowledgements(m.Check, m.outage(), m.Remarks, m.began)
+	if len(all) == 0 || all[0].Outage == m.outage() {
+		return nil
+	}
+	return all[0]
+}
+
+// lostFlapNews says, after a semicolon, who lacks the news that the check is flapping. That was sent during earlier outages.
+func (m *incident) lostFlapNews() string {
+	var lost []events.Delivery
+	for _, d := range m.Deliveries {
+		saysFlapping := strings.Contains(d.Remark, "-"+string(events.Flapping)+"-")
+		if !saysFlapping || d.Time.After(m.end) {
+			continue
+		}
+		lost = slices.DeleteFunc(lost, func(before events.Delivery) bool { return before.Recipient == d.Recipient })
+		if d.Outcome == events.Failed {
+			lost = append(lost, d)
+		}
+	}
+	if len(lost) == 0 || !m.onlyFlaps() {
+		return ""
+	}
+	return "; but FLAPPING did not reach " + few(recipients(lost)) + aside(lost[len(lost)-1].Answer)
 }
 
 // onlyFlaps reports whether flapping has suppressed the outage, and nothing else has. Its delays then count from its beginning.

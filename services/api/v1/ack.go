@@ -87,7 +87,7 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 			return reply{}, err
 		}
 	}
-	down, err := view.ToAcknowledge(ctx, s.o.Bus, r.Pattern, time.Now())
+	down, err := view.ToAcknowledge(ctx, s.o.Bus, r.Pattern, order, time.Now())
 	if err != nil {
 		return reply{}, err
 	}
