@@ -36,7 +36,7 @@ var mayRead = map[string][]string{
 		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go",
 		"pkg/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
 	},
-	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go"},
+	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go", "cmd/dmonitor/demo/group.go groupFails"},
 
 	// The rest are our own words. Add nothing that decides who is notified, or how a command exits.
 	"a mark in a result that pkg/events exports: other releases and programs read it, so it never changes": {
