@@ -72,6 +72,7 @@ func answerCases() map[string]tieCase {
 	}
 	return map[string]tieCase{
 		"Bob then needs no reminder":   {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
+		"Bob has only a reminder":      {nil, remindedAt(300), bobAt(300), false},
 		"Bob lacks a later reminder":   {withRemarks(forAWhile), remindedAt(370), bobAt(300), false},
 		"Bob is spared":                {withRemarks(acknowledged), bobAt(100), nil, true},
 		"Bob waits for its end":        {withRemarks(forAWhile), bobAt(100), bobAt(300), true},

@@ -15,12 +15,21 @@ func (c comparison) shifted(n backtest.Notification) (times []time.Time) {
 	own, other := c.sidesOf(n)
 	for _, first := range own {
 		for _, moved := range other {
-			if n.Time.Sub(first.Time) > leeway && c.isMovedByTie(first, moved) {
+			if c.countsFrom(first, n) && c.isMovedByTie(first, moved) {
 				times = append(times, n.Time.Add(moved.Time.Sub(first.Time)))
 			}
 		}
 	}
 	return times
+}
+
+// countsFrom reports whether a message may count from another one. It follows at once if earlier failures have used up its delay.
+func (c comparison) countsFrom(first, n backtest.Notification) bool {
+	if !isNear(first.Time, n.Time) {
+		return n.Time.After(first.Time)
+	}
+	hasDelay := !slices.Contains(c.dueAtOnce(n.Time), n.To)
+	return n.To != first.To && hasDelay && c.headStart(c.world.fate.catalog(c.world.files), n.Time) > 0
 }
 
 // followsTie reports whether the messages of two sides are the same one, which has moved with an earlier one.

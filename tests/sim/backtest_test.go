@@ -48,9 +48,13 @@ func TestBacktestNamesTheDifferences(t *testing.T) {
 
 // pastsThatFailed has the seeds of the edits whose examination once failed.
 var pastsThatFailed = []uint64{
-	1228, // A tie moved a call into the minute before a reminder, which was left out.
-	1312, // In a series, somebody was next in the rota only until the first attempt had ended.
-	1738, // The world took an acknowledgement for earlier than a notification of the second before.
+	1228, 2193, // A tie moved a call into the minute before a reminder, which was left out.
+	1312, 2196, // In a series, somebody was next in the rota only until the first attempt had ended.
+	1738, 2603, // The world took an acknowledgement for earlier than a notification of the second before.
+	2659, 3152, // A parent began to cover an outage before the last mailer had looked at it.
+	2823, // After a tie in the outage before, a reminder was somebody's first message.
+	3196, // A call waited for another check of its host until the outage was over.
+	3295, // An escalation whose delay was used up moved with the first notification.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {

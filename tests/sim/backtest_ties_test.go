@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
@@ -10,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // A backtest has one mailer and no latencies. If two things are due together, three real mailers may take them in another order: see the
@@ -65,6 +67,9 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 	if slices.ContainsFunc(instead, func(o backtest.Notification) bool { return c.isMovedByTie(n, o) || c.followsTie(n, o) }) {
 		return true
 	}
+	if c.isCoveredLate() {
+		return true
+	}
 	if n.Kind == backtest.End {
 		return c.endsTiedBeginning(n)
 	}
@@ -74,7 +79,49 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 // mayBeLeftOut reports whether a message was due together with something that makes it needless.
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
-		c.inheritsTie(n) || c.remindsOfMoved(n) || c.meetsFirstAttempt(n)
+		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n)
+}
+
+// isCoveredLate reports whether nobody was due at once, and a mailer that looked at the outage only later took it for behind its parent.
+// All of its delays count from another moment then.
+func (c comparison) isCoveredLate() bool {
+	const looksAfter = 21 * time.Second
+	return slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool {
+		r := &s.message
+		isFirstCover := r.Outage == c.failure.id() && r.Cause == events.ByParent && r.Step == 1
+		return isFirstCover && isNear(r.Time, c.failure.from.Add(looksAfter)) && len(c.dueAtOnce(c.failure.from)) == 0
+	})
+}
+
+// endsOtherFlapping reports whether a reminder is about a failure with which only the world began to flap. There, an earlier one was covered
+// late, and didn't count.
+func (c comparison) endsOtherFlapping(n backtest.Notification) bool {
+	beginsToFlap := slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool {
+		return s.message.Outage == c.failure.id() && s.message.Kind == events.Flapping
+	})
+	return n.Kind == backtest.Reminder && beginsToFlap && slices.ContainsFunc(c.world.fate.failures, func(f failure) bool {
+		wouldCount := f.check == c.failure.check && f.from.Before(c.failure.from) && c.failure.from.Sub(f.from) <= quiet.FlapsWithin
+		return wouldCount && comparison{world: c.world, failure: &f}.isCoveredLate()
+	})
+}
+
+func (c comparison) dueAtOnce(at time.Time) []string {
+	catalog := c.world.fate.catalog(c.world.files)
+	return reach.AtOnce(catalog, reach.Recipients(catalog, c.failure.check), at)
+}
+
+// ringsTooLate reports whether a call may have waited for a rival until its failure was over. No phone rings then.
+func (c comparison) ringsTooLate(n backtest.Notification) bool {
+	return strings.HasPrefix(n.To, "call/") && c.failure.until.Sub(n.Time) <= batch.DefaultWaits.Follow && c.hasRival(n)
+}
+
+// isFirstElsewhere reports whether a reminder is its recipient's first message on the other side. Whether a tie explains that she lacks
+// the one before is judged with that one.
+func (c comparison) isFirstElsewhere(n backtest.Notification) bool {
+	_, other := c.sidesOf(n)
+	return n.Kind == backtest.Reminder && slices.ContainsFunc(other, func(o backtest.Notification) bool {
+		return o.To == n.To && o.Kind == backtest.Down && isNear(o.Time, n.Time)
+	})
 }
 
 // remindsOfMoved reports whether the other side leaves out a reminder, because a tie has moved its recipient's last message into the minute
@@ -126,8 +173,7 @@ func (c comparison) inheritsTie(n backtest.Notification) bool {
 	if n.Kind != backtest.Down || c.failure.from.Sub(c.tiedAt) >= upForGood {
 		return false
 	}
-	catalog := c.world.fate.catalog(c.world.files)
-	return !slices.Contains(reach.AtOnce(catalog, reach.Recipients(catalog, c.failure.check), n.Time), n.To)
+	return !slices.Contains(c.dueAtOnce(n.Time), n.To)
 }
 
 // isTied reports whether the failure had a close call.
