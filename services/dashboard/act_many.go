@@ -106,7 +106,7 @@ func (d *Dashboard) acknowledgeOne(r *http.Request, o events.Order, id string, m
 		return oneOfMany{}, bus.ErrNotFound
 	}
 	if refusal := may(check); refusal != nil {
-		return oneOfMany{refusal: refusal}, nil
+		return oneOfMany{refusal: refusal}, nil //nolint:nilerr // an error would stop the outages that she may change
 	}
 	o.Check = &check
 	done, err := d.carryOut(r, o, nil)

@@ -199,6 +199,7 @@ func TestButtonForAllRows(t *testing.T) {
 
 	waits := events.Remark{ID: "w", Outage: opening(health(99), "").Outage, Kind: events.Suppressed, Step: 1, Event: events.Opened, Cause: events.ByFor, Until: time.Now().Add(time.Hour)}
 	b.Remark(waits)
+	b.Remark(events.Remark{ID: "f", Outage: databaseAlert().Outage, Kind: events.Suppressed, Step: 1, Event: events.Opened, Cause: events.ByFlapping, Reason: "it flaps"})
 	inOrder(t, render(), "Acknowledge all 59 shown")
 
 	c.Recipients = append(c.Recipients, events.Recipient{Address: "dba@example.com", Hosts: []string{"db*"}})
@@ -235,5 +236,18 @@ func TestSilenceWhatASearchFinds(t *testing.T) {
 		if all, err := s.bus.Silences(t.Context()); err != nil || len(all) != step.want {
 			t.Errorf("after %s has pressed: %v, %v", step.who, all, err)
 		}
+	}
+}
+
+func TestACommentKeepsTheRow(t *testing.T) {
+	t.Parallel()
+	s, _, tokens := peopleStage(t)
+	ann := s.logIn(tokens["operator"])
+	s.storm(3, 3)
+	s.see("/", ann, "4 outages on")
+	for i := range 3 {
+		text := fmt.Sprint("ticket ", i)
+		s.post("/do/comment", url.Values{"check": {health(i).String()}, "because": {text}}, ann)
+		inOrder(t, s.see("/", ann, "“"+text+"”"), "all 3 hosts of @api", "Add to the timeline", text)
 	}
 }

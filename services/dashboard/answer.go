@@ -56,6 +56,7 @@ type answerData struct {
 
 	board.Offer
 	Rows    []answerRow // Own and Earlier, folded
+	Proved  bool        // the link has its proof. Otherwise it is only for its own outages, and takes no comment
 	Reading bool        // the board may lack other outages
 
 	sent string         // see link.Sent

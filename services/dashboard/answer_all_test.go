@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access/link"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -103,16 +104,19 @@ func TestALinksPageHelpsWithTheRepair(t *testing.T) {
 	s, links := linkStage(t, "a")
 	o := s.sent("a", "refused")
 	s.diagnose(o.Check, o.Outage, "The port is closed.")
-	_, address := links(o)
+	address, plain := links(o)
 	help := []string{"<b>Note:</b>", ">Runbook</a>", "The port is closed.", `href="../check/a/ssh"`}
 	s.until(address, help...)
 	overPlainHTTP := map[string]string{"Origin": "null"}
-	for _, button := range []string{strings.Replace(address, answerPath, remindPath, 1), address + "?push=1"} {
+	for _, button := range []string{strings.Replace(address, answerPath, remindPath, 1), address + "&push=1"} {
 		if got := s.send(http.MethodPost, button, overPlainHTTP); got.code != http.StatusOK {
 			t.Errorf("got %d\n%s", got.code, got.body)
 		}
 	}
 	s.until(address, append(help, "Add the comment")...)
+	if got := s.post(plain, url.Values{fieldComment: {"hello"}}, nil); got.code != http.StatusForbidden || strings.Contains(got.body, "Add the comment") {
+		t.Errorf("a link without the proof gets %d\n%s", got.code, got.body)
+	}
 	before, _ := s.acknowledged(o)
 	for i := range 2 * mostLinkComments { // Each is sent twice.
 		if got := s.post(address, url.Values{fieldComment: {fmt.Sprint("ticket ", i/2)}}, nil); got.code != http.StatusOK {
@@ -135,5 +139,29 @@ func TestASilenceIsConfirmedWithoutAZone(t *testing.T) {
 		if got := describeSilence(kind, s, now); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestALinkCountsOnlyWhatHasComeToHer(t *testing.T) {
+	t.Parallel()
+	c, b, now := apiGroup(2), board.New(), time.Now()
+	c.Recipients[0].After = events.Millis(30 * time.Minute)
+	b.Catalog(events.Merge([]events.Contribution{c}))
+	b.Outage(new(opening(health(0), "")))
+	waits := opening(health(1), "")
+	b.Outage(&waits)
+	b.Remark(events.Remark{ID: "w", Outage: waits.Outage, Kind: events.Suppressed, Step: 1, Event: events.Opened, Cause: events.ByFor, Until: now.Add(2 * time.Hour)})
+	for after, want := range map[time.Duration]int{time.Minute: 0, time.Hour: 1} {
+		if got := b.Offer(board.Link{Recipient: "ops@example.com"}, now.Add(after)); got.Later != want || got.Foreign != 1-want {
+			t.Errorf("after %s: %+v", after, got)
+		}
+	}
+}
+
+func TestALinkSaysWhereItBreaksInHerZone(t *testing.T) {
+	t.Parallel()
+	spans := []board.Span{{Where: &events.Where{Text: "It expired at 2026-03-01 23:30 UTC."}}}
+	if got := answerRows(board.New(), spans, time.FixedZone("CET", 3600), time.Now())[0].Breaks; got != "It expired at 2026-03-02 00:30 CET." {
+		t.Error(got)
 	}
 }

@@ -125,6 +125,9 @@ func (d *Dashboard) answerEach(ctx context.Context, bundle events.Bundle, given 
 
 // TakesComment reports whether the page asks for a comment. Until the outages are acknowledged or over, the buttons matter more.
 func (a answerData) TakesComment() bool {
+	if !a.Proved {
+		return false
+	}
 	if a.Several {
 		return len(a.Bundle) > 0 && (a.Left == 0 || !a.Ends.IsZero())
 	}
@@ -138,10 +141,12 @@ func (d *Dashboard) commented(r *http.Request, a key.Answer, given bus.Answer) (
 	if len(data.own()) == 0 || text == "" {
 		return code, data
 	}
-	about := data.own()[0].Outage
-	comment := events.Remark{
-		Outage: about.Outage, Check: about.Check, Kind: events.Commented, Time: given.Time, By: given.By, Reason: text, Code: remarkcode.Plain,
+	if !data.Proved {
+		data.Failed = "This link can only acknowledge. Log in to comment."
+		return http.StatusForbidden, data
 	}
+	about := data.own()[0].Outage
+	comment := remarkcode.Comment(about.Check, about.Outage, given.By, text, given.Time)
 	if code, data.Failed = d.storeComment(detached(r), comment); data.Failed == "" {
 		data.Done = "Your comment is stored with the outage of " + about.Host + ": " + text
 	}
@@ -162,8 +167,6 @@ func (d *Dashboard) storeComment(ctx context.Context, comment events.Remark) (co
 	case len(before) >= mostLinkComments:
 		return http.StatusConflict, "This outage has many comments already. Log in to add yours."
 	}
-	comment.Step = 1 + comment.Time.Nanosecond()/1000 // Two people who write at once need different steps.
-	comment.ID = events.RemarkID(comment.Outage, comment.Kind, comment.Step)
 	if d.bus.PutRemark(ctx, comment) != nil {
 		return http.StatusServiceUnavailable, cantStore
 	}

@@ -8,7 +8,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access/link"
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -23,6 +25,7 @@ type answerRow struct {
 	fold.Row
 	First       board.Span // of the oldest outage. All have its notes, its runbook and its kind of acknowledgement.
 	HostNote    string
+	Breaks      string // where it breaks
 	Place, Also string // see fold.Row.Where and Rest
 }
 
@@ -76,9 +79,10 @@ func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData)
 			}
 		}
 		data.Offer = b.Offer(l, d.now())
-		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), d.now())
+		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), reach.Zone(b.Known(), recipient), d.now())
 	})
 	data.Reading = !ready
+	data.Proved = !made.IsZero()
 	if len(data.Earlier) > 0 {
 		data.includeEarlier()
 	}
@@ -104,7 +108,7 @@ func (a *answerData) includeEarlier() {
 	}
 }
 
-func answerRows(b *board.Board, spans []board.Span, now time.Time) (rows []answerRow) {
+func answerRows(b *board.Board, spans []board.Span, zone *time.Location, now time.Time) (rows []answerRow) {
 	catalog := b.Known()
 	byID := map[string]*board.Span{}
 	var open []fold.Outage
@@ -124,6 +128,9 @@ func answerRows(b *board.Board, spans []board.Span, now time.Time) (rows []answe
 		row := answerRow{Row: r, First: *byID[r.Outages[0].ID], Place: r.Where(extents), Also: r.Rest(extents)}
 		if note := catalog.Hosts[row.First.Host].Note; note != row.First.Note {
 			row.HostNote = note
+		}
+		if w := row.First.Where; w != nil {
+			row.Breaks = cause.InZone(w.Text, zone)
 		}
 		rows = append(rows, row)
 	}

@@ -68,7 +68,7 @@ func (d *Dashboard) outages(r *http.Request) (any, error) {
 	}
 	data.Reading = !known
 	data.choose(all, d.now())
-	isFiltered := data.Pattern != "" || data.State != "" || r.URL.Query().Has("since")
+	isFiltered := data.Pattern != "" || r.URL.Query().Has("since") // The overview links to a state, and a storm is no time to read all logs.
 	if isFiltered && data.Count > 0 {
 		data.Timeline = d.timelineOf(&data)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/timeline"
 	views "github.com/dmonitor/dmonitor/internal/view"
@@ -18,7 +19,9 @@ const (
 // sharedTimeline is the timeline of all outages in a list.
 type sharedTimeline struct {
 	Lines   []timeline.Line
-	Cut     bool // its beginning is left out
+	Count   int           // of the outages when the lines were read
+	Total   time.Duration // likewise
+	Cut     bool          // its beginning is left out
 	Reading bool
 	Failed  bool
 }
@@ -37,10 +40,11 @@ func forTimeline(lines []pastOutage) (all []timeline.Outage) {
 func (d *Dashboard) timelineOf(data *outagesData) *sharedTimeline {
 	outages := forTimeline(data.Lines[:min(len(data.Lines), mostInTimeline)])
 	lacksOutages := len(outages) < len(data.Lines)
+	count, total := data.Count, data.Total
 	read := func(ctx context.Context) (sharedTimeline, error) {
 		lines, err := views.Timeline(ctx, d.bus, outages, d.now())
 		first := max(0, len(lines)-mostLines)
-		return sharedTimeline{Lines: slices.Clone(lines[first:]), Cut: first > 0 || lacksOutages}, err
+		return sharedTimeline{Lines: slices.Clone(lines[first:]), Count: count, Total: total, Cut: first > 0 || lacksOutages}, err
 	}
 	key := strings.Join([]string{data.Since, data.State, data.Pattern}, " ")
 	t, known, err := d.slow.timelines.get(d.over, question[sharedTimeline]{key: key, read: read})

@@ -27,7 +27,7 @@ func TestTimelineOfFilteredOutages(t *testing.T) {
 	if strings.Contains(body, "db1") || strings.Contains(body, "<script>") || strings.Count(body, `data-kind="sent"`) != 1 {
 		t.Errorf("want no other host, no script, and one line of notifications:\n%s", body)
 	}
-	if strings.Contains(s.until("/outages", "4 outages"), "Copy as text") {
+	if strings.Contains(s.until("/outages", "4 outages")+s.until("/outages?state=ended", "4 outages", "state=ended#timeline"), "Copy as text") {
 		t.Error("the list reads all notifications, although nobody has asked for the timeline")
 	}
 }

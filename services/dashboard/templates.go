@@ -264,7 +264,7 @@ func percent(s board.Strip) string {
 }
 
 func slotText(s board.Slot) string {
-	text := s.From.Local().Format("2 Jan 15:04 MST")
+	text := s.From.UTC().Format("2006-01-02 15:04 MST") // The page's script converts it.
 	if s.Until.Sub(s.From) > time.Hour {
 		text = s.From.UTC().Format("2 Jan")
 	}

@@ -3,6 +3,7 @@ package mailer
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -29,6 +30,28 @@ func (m *Mailer) reader(recipient string) string {
 // answerToken returns the token with which the recipient of some notices can acknowledge their outages; empty without a cluster key.
 // For several outages it first stores their bundle, and returns nothing if that takes too long: the notification matters more.
 func (m *Mailer) answerToken(notices ...events.Notice) string {
+	return m.token(notices, func(b events.Bundle) bool { return m.putBundle(b, notices[0].Recipient, m.timing.Courtesy) })
+}
+
+// answerTokenAtOnce stores the bundle while the message is on its way. A lone push must not wait because its button is for earlier ones, too.
+func (m *Mailer) answerTokenAtOnce(notices ...events.Notice) string {
+	return m.token(notices, func(b events.Bundle) bool {
+		go m.putBundle(b, notices[0].Recipient, m.timing.call)
+		return true
+	})
+}
+
+func (m *Mailer) putBundle(b events.Bundle, recipient string, wait time.Duration) (stored bool) {
+	ctx, cancel := context.WithTimeout(context.Background(), wait)
+	defer cancel()
+	err := m.bus.Bundles().Put(ctx, b)
+	if err != nil {
+		m.log.Warn().Err(err).Msgf("the notification to %s has no link for all its outages, because their list can't be stored", recipient)
+	}
+	return err == nil
+}
+
+func (m *Mailer) token(notices []events.Notice, put func(events.Bundle) bool) string {
 	latest := slices.MaxFunc(notices, func(a, b events.Notice) int { return letter.Due(a).Compare(letter.Due(b)) })
 	a := key.Answer{Recipient: latest.Recipient, Outage: latest.Outage.Outage, Expires: letter.Due(latest).Add(key.AnswerLife)}
 	if len(notices) == 1 {
@@ -41,10 +64,7 @@ func (m *Mailer) answerToken(notices ...events.Notice) string {
 	for _, n := range notices {
 		bundle.Outages = append(bundle.Outages, events.Bundled{Outage: n.Outage.Outage, Check: n.Outage.Check})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), m.timing.Courtesy)
-	defer cancel()
-	if err := m.bus.Bundles().Put(ctx, bundle); err != nil {
-		m.log.Warn().Err(err).Msgf("the notification to %s has no link for all its outages, because their list can't be stored", a.Recipient)
+	if !put(bundle) {
 		return ""
 	}
 	a.Outage, a.Bundle = bundle.Name(), true

@@ -150,8 +150,12 @@ func (c *channelSender) write(message *outbox.Send, r route, o letter.Options) e
 		return letter.Notify(message.Items, o, message.Previous)
 	}
 	settings := channels.Settings(r.settings)
-	if first := &message.Items[0]; channels.AcknowledgesAtOnce(r.channel, settings) {
-		o.Earlier = c.m.open(first.Recipient, first.Outage.Check)
+	if channels.AcknowledgesAtOnce(r.channel, settings) {
+		o.Earlier = o.Open
+		isEarlier := func(x letter.Open) bool { return x.Escalates && x.Host != message.Items[0].Outage.Host }
+		if len(message.Items) == 1 && slices.ContainsFunc(o.Open, isEarlier) {
+			o.Answer = c.m.answerTokenAtOnce
+		}
 	}
 	n := letter.Notify(message.Items, o, message.Previous)
 	if channels.IsShort(r.channel) {

@@ -55,10 +55,8 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 		defer silence.Stop()
 		h.progress = func() { silence.Reset(told.ClaimFor); m.input(outbox.Progress{}) }
 	}
-	diagnosed := make(chan []letter.Item)
-	go func(now time.Time) { diagnosed <- m.withNewestWhere(attempt, message.Items, now) }(o.Now)
-	o = m.withOtherOutages(attempt, message.Items, o)
-	message.Items = <-diagnosed
+	message.Items = m.withNewestWhere(attempt, message.Items, o.Now)
+	o = m.withOtherOutages(message.Items, o)
 	var r outbox.Result
 	if first := &message.Items[0]; len(message.Items) == 1 && first.Outage.Event == events.Opened {
 		first.Warned = m.warningBefore(first.Outage)

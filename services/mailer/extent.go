@@ -5,9 +5,11 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access/link"
+	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -16,7 +18,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
-// mostOthers is of how many other hosts a message reads the results. No more are run to measure an extent.
+// mostOthers is of how many other hosts a mailer reads the results. No more are run to measure an extent.
 const mostOthers = 50
 
 // open returns what outbox.State.Open does.
@@ -29,33 +31,85 @@ func (m *Mailer) open(recipient string, about events.Check) (all []letter.Open) 
 
 // withOtherOutages adds what follows for a message from the other open outages: its extent, and a link that offers them. Programs and incident
 // managers get a message for each outage, and no more than that outage.
-func (m *Mailer) withOtherOutages(ctx context.Context, items []letter.Item, o letter.Options) letter.Options {
+func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options) letter.Options {
 	catalog := m.catalog.Load()
 	first := &items[0]
 	opens := slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Event == events.Opened })
-	if catalog == nil || !opens || channels.HasNoPauses(channelOf(first.Recipient)) {
+	if catalog == nil || first.Outage.Outage == "" || !m.running.Load() || channels.HasNoPauses(channelOf(first.Recipient)) {
 		return o
 	}
-	open := m.open(first.Recipient, first.Outage.Check)
-	if slices.ContainsFunc(open, func(x letter.Open) bool { return x.Outage != first.Outage.Outage }) {
+	o.Open = m.open(first.Recipient, first.Outage.Check)
+	if !opens {
+		o.Extent = letter.Remaining(catalog, items, o.Open)
+		return o
+	}
+	hasRoom := !trait.OfRecipient(first.Recipient).Phone
+	if hasRoom || len(o.Open) > 1 {
 		made := m.now()
 		o.Query = func(token string) string { return link.Sent + "=" + link.Proof(m.ring(), token, made) }
 	}
-	extent := letter.ExtentOf(catalog, items, open)
 	var latest fold.Latest
-	if !hasFresh(items, o.Now) {
-		latest = m.readLatest(ctx, catalog, extent.Others(catalog), o.Now)
+	if read := m.others.latest.Load(); read != nil {
+		latest = *read
 	}
-	o.Extent = extent.Sentence(catalog, latest, o.Now)
+	o.Extent = letter.ExtentOf(catalog, items, o.Open).Sentence(catalog, latest, o.Now)
 	return o
 }
 
-// readLatest reads the stored results of some checks, beside the diagnoses and for no longer. It runs nothing, and leaves out what it can't read.
+// otherHosts has the results of the hosts in whose groups outages began last. They are read ahead, so that no message waits for them.
+type otherHosts struct {
+	opened chan struct{}
+	latest atomic.Pointer[fold.Latest]
+}
+
+func (h *otherHosts) note(o *events.Outage) {
+	if o.Event == events.Opened && o.Alert == nil {
+		select {
+		case h.opened <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// readOtherHosts reads twice after new outages: when quick tests have run, and when slow ones have.
+func (m *Mailer) readOtherHosts(ctx context.Context) error {
+	var soon, later <-chan time.Time
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-m.others.opened:
+			if soon == nil {
+				soon = time.After(freshFor)
+			}
+			later = time.After(m.timing.call)
+		case <-soon:
+			soon = nil
+			m.readExtent(ctx)
+		case <-later:
+			m.readExtent(ctx)
+		}
+	}
+}
+
+func (m *Mailer) readExtent(ctx context.Context) {
+	catalog, now := m.catalog.Load(), m.now()
+	if catalog == nil {
+		return
+	}
+	open := m.open("", events.Check{})
+	extent := letter.ExtentWith(catalog, open, func(o fold.Outage) bool { return now.Sub(o.Opened) < time.Minute })
+	if len(extent) > 0 {
+		m.others.latest.Store(new(m.readLatest(ctx, catalog, extent.Others(catalog), now)))
+	}
+}
+
+// readLatest reads the stored results of some checks. It runs nothing, and leaves out what it can't read.
 func (m *Mailer) readLatest(ctx context.Context, catalog *events.Catalog, checks []events.Check, now time.Time) fold.Latest {
 	if len(checks) == 0 || len(checks) > mostOthers {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, m.timing.diagnosis)
+	ctx, cancel := context.WithTimeout(ctx, m.timing.call)
 	defer cancel()
 	votes := make([][]events.NodeVote, len(checks))
 	var reads sync.WaitGroup

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -14,7 +15,8 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
 
-// Two of four hosts fail, and one other was run since. The second mail says just that, and the second push's button is for both outages.
+// Two of four hosts fail, and one other was run since. The second push's button is for both outages. Results that are read ahead
+// are in later messages, and a recovery names the host that is left.
 func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 	t.Parallel()
 	b, push, ring := bustest.New(t, 1).Bus(0), newNtfyServer(t), bustest.NewRing(t)
@@ -36,10 +38,9 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		_ = b.ResultsOf(t.Context(), fine, time.Time{}, func(bus.Arrived) error { stored = true; return nil })
 		return stored
 	})
-	patient := quick()
-	patient.diagnosis = patience
-	patient.Courtesy = patience
-	m, _ := startMailer(t, patient, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
+	hasty := quick()
+	hasty.Courtesy = time.Nanosecond // A push that waited for its bundle would get none.
+	m, _ := startMailer(t, hasty, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
 		push.read(ring, &list{all: map[string]events.Problem{}}), func(o *Options) { o.Page = "https://monitor.example.com" })
 	var buttons []string
 	for i := range 2 {
@@ -50,11 +51,17 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 	}
 	for i, mail := range in.Wait(t, 2) {
 		text := strings.Join(strings.Fields(smtptest.Parse(t, mail.Data).Text), " ")
-		for _, later := range []string{"ssh is DOWN on 2 of 4 hosts of @api; 1 of the other 2 answered", "?sent="} {
-			if strings.Contains(text, later) != (i == 1) {
-				t.Errorf("only the second mail should have %q; mail %d is\n%s", later, i+1, text)
-			}
+		if strings.Contains(text, "ssh is DOWN on 2 of 4 hosts of @api") != (i == 1) || !strings.Contains(text, "?sent=") {
+			t.Errorf("mail %d is\n%s", i+1, text)
 		}
+	}
+	second := outageOf(files.Checks[1].Check, "r1", events.Opened, now, now)
+	items := []letter.Item{{Notice: events.Notice{Recipient: "ops@example.com", Outage: second}}}
+	extent := func() string { return m.withOtherOutages(items, m.letterOptions()).Extent }
+	testkit.Eventually(t, "the results are read", func() bool { return strings.Contains(extent(), "1 of the other 2 answered") })
+	items[0].Outage.Event = events.Closed
+	if got := extent(); got != "ssh is still DOWN on a." {
+		t.Errorf("a recovery says %q", got)
 	}
 	for i, want := range []string{"Still escalating: 1 other outage. Acknowledged a/ssh", "Acknowledged 2 outages"} {
 		reply := answered(t, func() (string, error) {

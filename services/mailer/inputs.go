@@ -22,6 +22,7 @@ func (m *Mailer) hear() (stop func(), err error) {
 		ToldAsk:     func(a events.ToldAsk) { m.input(outbox.Asked{ToldAsk: a}) },
 		Event: func(o bus.Committed) {
 			m.input(outbox.Committed{Event: ofOutage(o)})
+			m.others.note(&o.Outage)
 			if _, warns := m.warned.get(o.Check); warns {
 				m.wakeBulletins()
 			}

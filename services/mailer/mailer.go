@@ -133,6 +133,7 @@ type Mailer struct {
 	configured chan struct{}             // something has changed that concerns bulletins
 	bulletins  map[string]bulletinSource // by what they write
 	warned     warned
+	others     otherHosts
 
 	channels *channelSender
 	drills   *drills
@@ -169,6 +170,7 @@ func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 		problems: o.Problems, metrics: newMetrics(o.Metrics),
 	}
 	m.began = m.now()
+	m.others.opened = make(chan struct{}, 1)
 	countPending(o.Metrics, b)
 	var err error
 	if m.journal, err = openJournal(o.Data); err != nil {
@@ -216,6 +218,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("follow up on calls and SMS", m.channels.followUps.run)
 	part("read answers to notifications", newAnswers(m).run)
 	part("verify settings of channels", (&verifier{m: m}).run)
+	part("read how far outages reach", m.readOtherHosts)
 	part("follow warnings", m.followWarnings)
 	part("write bulletins", m.runBulletins)
 	part("send test notifications", newTrials(m).run)

@@ -60,6 +60,12 @@ func (b *tab) readsGraph(s *scene) {
 	b.open(s.url + "/check/api.example.com/health?period=24h")
 	b.refreshed()
 	b.onPhoneAndWall("graphs")
+	b.want("no tooltip is in UTC", `[...document.querySelectorAll("rect > title")].every((el) => !el.textContent.includes("UTC"))`)
+	b.want("stored sentences are in her zone", `["finding", "notice done"].every((name) => {
+		const box = document.createElement("div");
+		box.append(Object.assign(document.createElement("p"), { className: name, textContent: "until 2026-03-01 20:00 UTC." }));
+		localise(box);
+		return box.textContent === "until 2026-03-02 01:30."; })`)
 	b.want("the label of noon is at her noon", `(() => {
 		const axis = document.querySelector(".times");
 		const label = [...axis.children].find((el) => el.textContent === "12:00");

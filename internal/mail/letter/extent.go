@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ type Open struct {
 	Title      string // of an alert
 	Opened     time.Time
 	Escalates  bool // the recipient is notified of it, and it is neither acknowledged nor suppressed
+	Held       bool // its notification to the recipient still waits
 	SamePeople bool // it has the same recipients as the message's first outage
 }
 
@@ -31,6 +33,11 @@ func ExtentOf(c *events.Catalog, items []Item, open []Open) Extent {
 	for i := range items {
 		own[items[i].Outage.Outage] = true
 	}
+	return ExtentWith(c, open, func(o fold.Outage) bool { return own[o.ID] })
+}
+
+// ExtentWith returns the extent of some of the open outages.
+func ExtentWith(c *events.Catalog, open []Open, chosen func(fold.Outage) bool) Extent {
 	var checks []fold.Outage
 	for _, x := range open {
 		if _, runs := c.Checks[x.Check]; runs {
@@ -39,8 +46,7 @@ func ExtentOf(c *events.Catalog, items []Item, open []Open) Extent {
 	}
 	var extent Extent
 	for _, r := range fold.Rows(c, checks) {
-		inMessage := slices.ContainsFunc(r.Outages, func(o fold.Outage) bool { return own[o.ID] })
-		if inMessage && r.Folded() && r.Group != "" {
+		if slices.ContainsFunc(r.Outages, chosen) && r.Folded() && r.Group != "" {
 			extent = append(extent, r)
 		}
 	}
@@ -95,9 +101,42 @@ func (o Options) earlier(lines []*outageLine) (all []Open) {
 	}
 	for _, x := range o.Earlier {
 		ofOwnHost := o.Host != nil && x.Host == o.Host.Name // The message has those anyway.
-		if x.Escalates && x.SamePeople && !own[x.Outage] && !ofOwnHost {
+		if x.Escalates && !x.Held && x.SamePeople && !own[x.Outage] && !ofOwnHost {
 			all = append(all, x)
 		}
 	}
 	return all
+}
+
+// Remaining says where the tests of a message's ended outages are still down in their groups: "health is still DOWN on api05." If several
+// have ended and none is left, it says that.
+func Remaining(c *events.Catalog, items []Item, open []Open) string {
+	ended := map[string]bool{} // The outbox may not know yet.
+	counts := map[fold.Kind]int{}
+	for i := range items {
+		o := &items[i].Outage
+		ended[o.Outage] = true
+		if _, runs := c.Checks[o.Check]; runs && o.Event == events.Closed && len(c.Hosts[o.Host].Groups) > 0 {
+			group := cmp.Or(c.Checks[o.Check].Group, c.Hosts[o.Host].Groups[0])
+			counts[fold.Kind{Group: group, Name: o.Test}]++
+		}
+	}
+	var still, over []string
+	for kind, n := range counts {
+		var hosts []string
+		for _, x := range open {
+			if x.Test == kind.Name && c.Groups[kind.Group][x.Host] && !ended[x.Outage] {
+				hosts = append(hosts, x.Host)
+			}
+		}
+		if len(hosts) > 0 {
+			still = append(still, kind.Name+" is still DOWN on "+few(hosts)+".")
+		} else if n > 1 {
+			over = append(over, kind.Name+" is no longer DOWN on any host of @"+kind.Group+".")
+		}
+	}
+	slices.Sort(still)
+	slices.Sort(over)
+	all := slices.Concat(still, over)
+	return line(strings.Join(all[:min(len(all), maxExtents)], " "))
 }

@@ -49,6 +49,7 @@ type Options struct {
 	Answer  func(...events.Notice) string
 	Query   func(token string) string // returns the query of the token's address; may be nil
 	Extent  string                    // see Extent.Sentence
+	Open    []Open                    // all open outages
 	Earlier []Open                    // set if the button opens no page: then it is also for the recipient's other outages
 
 	acknowledged *events.Remark // as in Item

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Limits of a short message.
@@ -164,7 +166,9 @@ func (s *short) nameEarlier(lines []*outageLine) {
 func (s *short) asides(items []Item, lines []*outageLine) {
 	var all []string
 	isEscalated := func(x *outageLine) bool { return x.answerable() && x.notice.Due.After(x.opened.Time) }
-	if !slices.ContainsFunc(lines, func(x *outageLine) bool { return !isEscalated(x) }) {
+	if why := s.whyHers(lines); why != "" {
+		all = append(all, why)
+	} else if !slices.ContainsFunc(lines, func(x *outageLine) bool { return !isEscalated(x) }) {
 		all = append(all, "Nobody has acknowledged yet.")
 	}
 	notices := make([]events.Notice, len(items))
@@ -181,10 +185,40 @@ func (s *short) asides(items []Item, lines []*outageLine) {
 	s.add(slices.Concat(all, instead(notices...), corrects(s.Options))...)
 }
 
+// whyHers returns the first unusual reason for which the recipient gets an open outage, such as that she stands in for somebody.
+func (s *short) whyHers(lines []*outageLine) string {
+	seen := map[string]bool{"": true}
+	for _, x := range lines {
+		if !x.answerable() || seen[x.notice.Because] {
+			continue
+		}
+		seen[x.notice.Because] = true
+		if why := s.because(x.notice); why != "" {
+			return why
+		}
+	}
+	return ""
+}
+
+// because returns a notice's reason in the recipient's zone. It is empty if she is simply on call.
+func (s *short) because(n *events.Notice) string {
+	why, at := n.Because, Due(*n)
+	for _, r := range s.catalog.Rotas {
+		rota := events.RotaChannel + "/" + r.Name
+		shift := r.Shifts(at, 1)[0]
+		asPlanned := len(shift.People) > 0 && len(shift.Away) == 0
+		if asPlanned && n.Because == oncall.Because(*s.catalog, []events.Recipient{{Address: rota}}, n.Recipient, true, at, at) {
+			return ""
+		}
+		why = strings.Replace(why, oncall.Clock(shift.Until, "UTC", at), oncall.Clock(shift.Until, s.zone.String(), at), 1)
+	}
+	return why
+}
+
 // insteadOfPage adds what a link's page would have, to a message without a link.
 func (s *short) insteadOfPage(lines []*outageLine) {
 	if w := commonWhere(lines); w != nil {
-		s.add(sayWhere(w.Text, "", false).sentence())
+		s.add(sayWhere(cause.InZone(w.Text, s.zone), "", false).sentence())
 	}
 	s.add("To acknowledge:", ackCommand(*lines[0].opened))
 }

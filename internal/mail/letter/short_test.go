@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // group returns outages of all hosts of @api, whose recipient is in Berlin.
@@ -111,6 +112,7 @@ func TestAMailOnlyGainsTheExtent(t *testing.T) {
 // A button that opens no page also takes the recipient's earlier outages, but not another team's.
 func TestButtonTakesEarlierOutages(t *testing.T) {
 	c, all, open := group(4)
+	open = append(open, Open{Outage: "held back", Escalates: true, SamePeople: true, Held: true})
 	open[0].Escalates = true
 	open[0].SamePeople = true
 	open[1].Escalates = true
@@ -120,5 +122,36 @@ func TestButtonTakesEarlierOutages(t *testing.T) {
 	n := Short(Notify(all[3:], o, nil), all[3:], c, o)
 	if n.Answer != open[3].Outage[:4]+"-"+open[0].Outage[:4] || !strings.Contains(n.Text, "Also not acknowledged: h000/ssh.\n") {
 		t.Errorf("got %s\n%s", n.Answer, n.Text)
+	}
+}
+
+func TestARecoverySaysWhatIsStillDown(t *testing.T) {
+	c, all, open := group(3)
+	for ended, want := range map[int]string{1: "still DOWN on h001", 2: "ssh is still DOWN on h002.", 3: "ssh is no longer DOWN on any host of @api."} {
+		items, o := ends(all[:ended], time.Hour), linking()
+		o.Extent = Remaining(c, items, open)
+		for _, text := range []string{WriteGroup(items, o).Text, Short(Notify(items, o, nil), items, c, o).Text} {
+			if !strings.Contains(text, want) {
+				t.Errorf("want %q in\n%s", want, text)
+			}
+		}
+	}
+}
+
+func TestShortSaysWhySheGetsIt(t *testing.T) {
+	c, items, _ := group(1)
+	n := &items[0].Notice
+	n.Outage.Where = &events.Where{Text: "The certificate expired at 2026-03-01 11:59 UTC."}
+	now := Due(*n)
+	turn := events.Turn{People: []string{n.Recipient, "bob@example.com"}, Days: 1, First: "2026-03-01", At: "11:30"}
+	c.Rotas = map[string]events.Rota{"ops": {Name: "ops", Turns: []events.Turn{turn}}}
+	for lasted, unusual := range map[time.Duration]bool{0: false, time.Hour: true} {
+		n.Because = oncall.Because(*c, []events.Recipient{{Address: "rota/ops"}}, n.Recipient, true, now.Add(-lasted), now)
+		o := Options{Now: now}
+		text := Short(Notify(items, o, nil), items, c, o).Text
+		saysWhy := strings.Contains(text, "until Mon 12:30 CET. It began before your turn.")
+		if saysWhy != unusual || strings.Contains(text, "on call") != unusual || !strings.Contains(text, "expired at 2026-03-01 12:59 CET") {
+			t.Errorf("for %q, got\n%s", n.Because, text)
+		}
 	}
 }

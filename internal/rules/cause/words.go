@@ -3,6 +3,7 @@ package cause
 import (
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,22 @@ import (
 const maxListed = 4
 
 // clock names day and zone, because the sentence is stored, and read anywhere.
-func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
+func clock(t time.Time) string { return t.UTC().Format(clockLayout) }
+
+const clockLayout = "2006-01-02 15:04 MST"
+
+var clocks = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d UTC`)
+
+// InZone returns a sentence with its times in the reader's zone. The web page's script does the same.
+func InZone(text string, zone *time.Location) string {
+	return clocks.ReplaceAllStringFunc(text, func(utc string) string {
+		t, err := time.Parse(clockLayout, utc)
+		if err != nil {
+			return utc
+		}
+		return t.In(zone).Format(clockLayout)
+	})
+}
 
 func list(names []string) string {
 	if len(names) > maxListed {

@@ -78,10 +78,10 @@ func TestRowsClaimOnlyWhatWasRun(t *testing.T) {
 			open: failed(2), latest: results(time.Second, "api07/health", events.Fail), want: two + "; their ssh is OK; 12 of the other 13 answered just now",
 		},
 		"one ssh warns":       {open: failed(2), latest: results(time.Second, "api01/ssh", events.Warning), want: two + "; the other 13 answered just now"},
-		"one is acknowledged": {open: taken, want: two + "; 3 are down in all\nhealth on api02: status 503"},
+		"one is acknowledged": {open: taken, want: two + "; health is down on 3 in all\nhealth on api02: status 503"},
 		"one differs": {
 			open: append(failed(14), down(host(14), "status 500")),
-			want: "health on 14 of 15 hosts of @api: status 503; all 15 hosts of @api are down\nhealth on api14: status 500",
+			want: "health on 14 of 15 hosts of @api: status 503; health is down on all 15\nhealth on api14: status 500",
 		},
 		"two in no group":   {open: []Outage{down("a", "late"), down("b", "late")}, want: "health on a: late\nhealth on b: late"},
 		"three in no group": {open: []Outage{down("a", "late"), down("b", "late"), down("c", "late")}, want: "health on 3 hosts: late"},

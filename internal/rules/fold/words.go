@@ -90,9 +90,9 @@ func alsoDown(e events.Extent, inRow int) string {
 	case e.Down <= inRow:
 		return ""
 	case e.Down == e.Hosts:
-		return fmt.Sprintf("all %d hosts of @%s are down", e.Hosts, e.Group)
+		return fmt.Sprintf("%s is down on all %d", e.Test, e.Hosts)
 	default:
-		return fmt.Sprintf("%d are down in all", e.Down)
+		return fmt.Sprintf("%s is down on %d in all", e.Test, e.Down)
 	}
 }
 

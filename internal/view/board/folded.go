@@ -94,9 +94,6 @@ func (b *Board) handling(s *Span) string {
 	if by := s.Acknowledged(); by != nil {
 		facts = append(facts, by.By, by.Reason, by.Ends.IsZero())
 	}
-	if comment := s.LastComment(); comment != nil {
-		facts = append(facts, comment.Reason)
-	}
 	if q := s.Quiet; q != nil {
 		facts = append(facts, q.Cause, q.By, q.Because)
 	}
@@ -124,16 +121,22 @@ func (c Card) Outages() (all []OutageOn) {
 	return all
 }
 
+// isSuppressed reports whether an outage wakes nobody for now, so that "Acknowledge all" skips it. A flapping check still escalates.
+func (s *Span) isSuppressed(behind map[events.Check][]events.Check) bool {
+	isCutOff := s.Withheld() != "" && len(behind[s.Check]) > 0
+	return s.Quiet != nil || s.HasWait() || isCutOff
+}
+
 // forAll lists what one button for all these cards acknowledges. It lists nothing if a single card's button does the same, or if the
 // recipients differ: nobody should end another team's escalation in passing.
 func (b *Board) forAll(cards []Card) (all []OutageOn) {
 	audiences := map[string]bool{}
+	behind := b.behind()
 	ringing := map[int]bool{}
 	for i := range cards {
 		for j := range cards[i].Down {
 			s := &cards[i].Down[j]
-			suppressed := s.HasWait() || s.Withheld() != ""
-			if s.needsSomebody() && !suppressed {
+			if s.needsSomebody() && !s.isSuppressed(behind) {
 				all = append(all, OutageOn{s.Outage, s.Host})
 				audiences[b.audience(s)] = true
 				ringing[i] = true

@@ -6,6 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // onItsWay is how long after a link was made another message may arrive, and still count as sent before. Each node has a mailer, so the
@@ -23,7 +24,7 @@ type Link struct {
 type Offer struct {
 	Own     []Span
 	Earlier []Span // the recipient had got them when the link was made
-	Later   int    // the recipient's other outages that nobody has acknowledged
+	Later   int    // other outages that the recipient has got or is about to get, and that nobody has acknowledged
 	Foreign int    // likewise, those of other people
 }
 
@@ -38,16 +39,15 @@ func (b *Board) Offer(l Link, now time.Time) (o Offer) {
 		}
 		one, configured := b.described(s, now)
 		by := one.Acknowledged()
-		suppressed := one.Quiet != nil || one.Withheld() != "" && len(behind[s.Check]) > 0
 		hadGot := !s.Opened.After(l.Made) && s.wasSent(hers, l.Made.Add(onItsWay))
 		switch {
 		case l.Outages[s.Outage]:
 			o.Own = append(o.Own, one)
-		case !configured, suppressed, by != nil && by.Time.Before(l.Made):
+		case !configured, one.isSuppressed(behind), by != nil && by.Time.Before(l.Made):
 		case hadGot:
 			o.Earlier = append(o.Earlier, one)
 		case by != nil:
-		case s.wasSent(hers, now), reach.IsNotified(catalog, s.Check, l.Recipient):
+		case s.wasSent(hers, now), s.isDue(catalog, hers, now):
 			o.Later++
 		default:
 			o.Foreign++
@@ -59,7 +59,16 @@ func (b *Board) Offer(l Link, now time.Time) (o Offer) {
 // wasSent reports whether one of these addresses had got a message about the outage by some time.
 func (s *Span) wasSent(addresses []string, by time.Time) bool {
 	return slices.ContainsFunc(s.Notifications, func(n Notification) bool {
-		isHers := slices.ContainsFunc(addresses, func(a string) bool { return events.SameRecipient(a, n.Recipient) })
-		return isHers && n.Outcome == events.Sent && !n.Time.After(by)
+		return hasAddress(addresses, n.Recipient) && n.Outcome == events.Sent && !n.Time.After(by)
 	})
+}
+
+// isDue reports whether the outage's escalation has come to one of these addresses.
+func (s *Span) isDue(c events.Catalog, addresses []string, now time.Time) bool {
+	due, _ := oncall.DueNow(c, reach.RecipientsIf(s.inNet, c, s.Check), s.afterWait(), now)
+	return slices.ContainsFunc(due, func(p oncall.Person) bool { return hasAddress(addresses, p.Address) })
+}
+
+func hasAddress(all []string, address string) bool {
+	return slices.ContainsFunc(all, func(a string) bool { return events.SameRecipient(a, address) })
 }

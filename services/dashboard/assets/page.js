@@ -40,7 +40,19 @@ function tick() {
   for (const el of document.querySelectorAll("time.age")) put(el, span(now - Date.parse(el.dateTime)));
 }
 
+// Stored sentences and tooltips have no <time>, and are in UTC. What people and plugins wrote stays as it is.
+function localiseSentence(el) {
+  const local = (utc, date, clock) => {
+    const t = new Date(`${date}T${clock}Z`);
+    return isNaN(t) ? utc : stamp.format(t).slice(0, `${date} ${clock}`.length);
+  };
+  for (const text of el.childNodes) {
+    if (text.nodeType === Node.TEXT_NODE) rewrite(text, text.data.replace(/(\d{4}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?) UTC/g, local));
+  }
+}
+
 function localise(root) {
+  root.querySelectorAll(".finding, [data-where] :is(a, q), .told, rect > title, .notice.done, .steps li:not([data-kind=commented], [data-kind=acknowledged]) > div > small").forEach(localiseSentence);
   for (const el of root.querySelectorAll("time.clock, time.second")) {
     const t = new Date(el.dateTime);
     put(el, dated(t, el.className === "second" ? exact : short));

@@ -23,6 +23,7 @@ func (s *State) Open(recipient string, about events.Check) (all []letter.Open) {
 		one := letter.Open{Check: t.check, Outage: x.id, Opened: x.began, Title: s.alerts[t.check].Title}
 		if slices.ContainsFunc(t.rows, isHers) {
 			one.Escalates = s.book.Standing(t.check, x.id, s.now).Wakes
+			one.Held = !slices.ContainsFunc(t.rows, func(r *row) bool { return isHers(r) && (r.state != waiting || r.claimed) })
 			one.SamePeople = slices.Equal(s.catalog.RecipientsOf(t.check), audience)
 		}
 		all = append(all, one)
