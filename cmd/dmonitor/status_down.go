@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -70,11 +71,12 @@ func (s *status) printFolded(w io.Writer, row fold.Row, now time.Time) {
 
 func checksIn(row fold.Row) string {
 	var names []string
-	for i, o := range row.Outages {
-		if i == mostInRow {
-			return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(row.Outages)-i)
-		}
+	for _, o := range row.Outages {
 		names = append(names, o.Check.String())
+	}
+	slices.Sort(names)
+	if more := len(names) - mostInRow; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:mostInRow], ", "), more)
 	}
 	return strings.Join(names, ", ")
 }

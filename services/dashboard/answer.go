@@ -68,6 +68,8 @@ func (a answerData) Title() string {
 	switch {
 	case a.Problem != "" && a.Closing:
 		return "Nothing was closed"
+	case a.Problem == cantStore:
+		return "Nothing can be acknowledged right now"
 	case a.Problem != "":
 		return "Nothing was acknowledged"
 	case a.Drill != nil:

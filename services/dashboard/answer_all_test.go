@@ -165,3 +165,12 @@ func TestALinkSaysWhereItBreaksInHerZone(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestALinkHelpsWithoutTheLog(t *testing.T) {
+	t.Parallel()
+	s, links := linkStage(t, "a")
+	address, _ := links(s.sent("a", "refused"))
+	s.until(address, "Acknowledge as")
+	must(t, s.bus.Close(t.Context()))
+	inOrder(t, s.send(http.MethodGet, address, nil).body, "Nothing can be acknowledged", "a/ssh", "refused", "<b>Note:</b>", ">Runbook</a>")
+}

@@ -71,6 +71,7 @@ func (d *Dashboard) answeredOwn(r *http.Request, a key.Answer, given bus.Answer)
 		code, data = d.answeredOutage(r, given)
 	}
 	if code == http.StatusServiceUnavailable {
+		data.Rows = d.knownRows(r, a)
 		return code, data
 	}
 	data.As = given.By

@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // mostAnswerRows is how many rows a link's page shows, and how many outages of each.
@@ -68,8 +69,7 @@ func (a answerData) own() []bus.Answered {
 
 // addRows adds what the board knows about the token's outages, and the other outages that the link offers.
 func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData) {
-	made := link.Made(d.ring(), r.PathValue("token"), r.URL.Query().Get(link.Sent))
-	l := board.Link{Recipient: recipient, Made: made, Outages: map[string]bool{}}
+	l := d.linkOf(r, recipient)
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
 		for _, is := range data.own() { // The board may not have them yet.
 			l.Outages[is.Outage.Outage] = true
@@ -82,10 +82,26 @@ func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData)
 		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), reach.Zone(b.Known(), recipient), d.now())
 	})
 	data.Reading = !ready
-	data.Proved = !made.IsZero()
+	data.Proved = !l.Made.IsZero()
 	if len(data.Earlier) > 0 {
 		data.includeEarlier()
 	}
+}
+
+// knownRows returns what this node remembers of a link's outages while the log can't be read. The repair needs no majority.
+func (d *Dashboard) knownRows(r *http.Request, a key.Answer) (rows []answerRow) {
+	l := d.linkOf(r, a.Recipient)
+	l.Outages[a.Outage] = true
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		o := b.Offer(l, d.now())
+		rows = answerRows(b, slices.Concat(o.Own, o.Earlier), reach.Zone(b.Known(), a.Recipient), d.now())
+	})
+	return rows
+}
+
+func (d *Dashboard) linkOf(r *http.Request, recipient string) board.Link {
+	made := link.Made(d.ring(), r.PathValue("token"), r.URL.Query().Get(link.Sent))
+	return board.Link{Recipient: recipient, Made: made, Outages: map[string]bool{}}
 }
 
 // includeEarlier makes the page one about all its rows, even if the token's own outage is long over.

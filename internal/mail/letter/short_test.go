@@ -143,7 +143,7 @@ func TestShortSaysWhySheGetsIt(t *testing.T) {
 	n := &items[0].Notice
 	n.Outage.Where = &events.Where{Text: "The certificate expired at 2026-03-01 11:59 UTC."}
 	now := Due(*n)
-	turn := events.Turn{People: []string{n.Recipient, "bob@example.com"}, Days: 1, First: "2026-03-01", At: "11:30"}
+	turn := events.Turn{People: []string{n.Recipient, "bob@example.com"}, Days: 1, First: "2026-02-27", At: "11:30"}
 	c.Rotas = map[string]events.Rota{"ops": {Name: "ops", Turns: []events.Turn{turn}}}
 	for lasted, unusual := range map[time.Duration]bool{0: false, time.Hour: true} {
 		n.Because = oncall.Because(*c, []events.Recipient{{Address: "rota/ops"}}, n.Recipient, true, now.Add(-lasted), now)

@@ -23,7 +23,7 @@ func (s *State) Open(recipient string, about events.Check) (all []letter.Open) {
 		one := letter.Open{Check: t.check, Outage: x.id, Opened: x.began, Title: s.alerts[t.check].Title}
 		if slices.ContainsFunc(t.rows, isHers) {
 			one.Escalates = s.book.Standing(t.check, x.id, s.now).Wakes
-			one.Held = !slices.ContainsFunc(t.rows, func(r *row) bool { return isHers(r) && (r.state != waiting || r.claimed) })
+			one.Held = !slices.ContainsFunc(t.rows, func(r *row) bool { return isHers(r) && r.hasLeft() })
 			one.SamePeople = slices.Equal(s.catalog.RecipientsOf(t.check), audience)
 		}
 		all = append(all, one)
@@ -31,3 +31,6 @@ func (s *State) Open(recipient string, about events.Check) (all []letter.Open) {
 	slices.SortFunc(all, func(a, b letter.Open) int { return a.Compare(b.Check) })
 	return all
 }
+
+// hasLeft reports whether this mailer knows that a row's message has arrived, or is on its way.
+func (r *row) hasLeft() bool { return r.arrived() || r.hand != nil && r.hand.sending }
