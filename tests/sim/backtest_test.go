@@ -55,6 +55,7 @@ var pastsThatFailed = []uint64{
 	2823, // After a tie in the outage before, a reminder was somebody's first message.
 	3196, // A call waited for another check of its host until the outage was over.
 	3295, // An escalation whose delay was used up moved with the first notification.
+	3762, // An acknowledgement was due just as its outage ended, and decided whether the delays added up.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {
@@ -127,7 +128,7 @@ func (e *examiner) examine() {
 		withA := comparison{e.a, &f, e.messages(was, name), before, tiedAt[f.check]}
 		withB := comparison{e.b, &f, e.messages(would, name), after, tiedAt[f.check]}
 		e.examineFailure(&report, withA, withB)
-		if withA.isTied() || withB.isTied() {
+		if withA.isTied() || withB.isTied() || withB.isAnsweredAtEnd() {
 			tiedAt[f.check] = f.until
 		}
 	}

@@ -176,6 +176,15 @@ func (c comparison) inheritsTie(n backtest.Notification) bool {
 	return !slices.Contains(c.dueAtOnce(n.Time), n.To)
 }
 
+// isAnsweredAtEnd reports whether an answer was due just as the failure ended, so that only one side may have it.
+func (c comparison) isAnsweredAtEnd() bool {
+	first, wasNotified := c.world.notified[c.failure.id()]
+	meetsEnd := func(a answer) bool { return a.at.IsZero() && isNear(first.Add(a.after), c.failure.until) }
+	return wasNotified && slices.ContainsFunc(c.world.fate.failures, func(f failure) bool {
+		return f.id() == c.failure.id() && slices.ContainsFunc(f.answers, meetsEnd)
+	})
+}
+
 // isTied reports whether the failure had a close call.
 func (c comparison) isTied() bool { return !alike(c.settled(), c.arrived(), 0) }
 
