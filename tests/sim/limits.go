@@ -16,7 +16,7 @@ func (l limit) String() string { return l.name }
 
 // Doubles.
 var (
-	doubleLostReply = limit{"double after a lost reply", 49, 133}
+	doubleLostReply = limit{"double after a lost reply", 49, 138}
 	doubleStopped   = limit{"double after a crash or freeze", 24, 53}
 	doubleThawed    = limit{"double after a thaw", 0, 1}
 	doubleCutOff    = limit{"double of a cut-off sender", 0, 2}
@@ -52,7 +52,7 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 168, 468}
+	lateNews       = limit{"late news", 168, 473}
 	lateEnd        = limit{"late end", 54, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
@@ -75,12 +75,12 @@ var (
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
 	missedAttempt      = limit{"missed attempt", 0, 3}
-	earlyByTurn        = limit{"escalation by turn", 29, 126}
+	earlyByTurn        = limit{"escalation by turn", 29, 129}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}
 	apartReminders     = limit{"unmerged reminders", 0, 0}
-	apartInFault       = limit{"unmerged in a fault", 2, 16}
+	apartInFault       = limit{"unmerged in a fault", 2, 18}
 )
 
 // noLimit excuses nothing.

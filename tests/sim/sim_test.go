@@ -349,6 +349,8 @@ var failedOnce = []uint64{
 	80000048, 80001214, 80001393, 80003532,
 	// The judge took a turn for informed, because a later question about the same notice had got an answer.
 	80000076,
+	// Hosts failed about 5 s apart, so each first pause gathered only one, and ended the storm.
+	80000121, 80000124,
 }
 
 // The stories that once broke a rule break none.

@@ -34,10 +34,12 @@ type Storm struct {
 	skipped int           // alerts that went at once for their names
 }
 
-// advance lets time pass. A pause that has gathered several hosts or alerts ends with their message, and a longer one begins at once. Any
-// other pause has saved nothing, and ends the storm.
+// advance lets time pass. A pause that has gathered several hosts or alerts ends with their message, and a longer one begins at once. So
+// does a first pause that has gathered one: it is too short to tell whether more follow. Any other pause has saved nothing, and ends the storm.
 func (s *Storm) advance(p Pauses, now time.Time) {
-	if len(s.held) > 1 && !now.Before(s.until) {
+	isFirst := s.pause < 2*p.First
+	goesOn := len(s.held) > 1 || isFirst && len(s.held) == 1
+	if goesOn && !now.Before(s.until) {
 		s.held = nil
 		s.pause = min(2*s.pause, p.Longest)
 		s.until = s.until.Add(s.pause)
