@@ -4,11 +4,19 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/base/pause"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	mostReadAlone = 64 // for more checks, one pass through the whole logs takes fewer round trips
+	readsAtOnce   = 32
 )
 
 // ToAcknowledge lists the outages that an order with a pattern is about: the open ones, and the latest of each check that is up between
@@ -23,7 +31,11 @@ func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, order events
 	if err != nil || len(ended) == 0 && !undo {
 		return open, err
 	}
-	ends, answers, err := readSeries(ctx, b, now.Add(-pause.Memory))
+	inSeries := ended
+	if undo {
+		inSeries = slices.Concat(open, ended)
+	}
+	ends, answers, err := readSeries(ctx, b, inSeries, now.Add(-pause.Memory))
 	if err != nil {
 		return nil, err
 	}
@@ -41,25 +53,38 @@ func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, order events
 	return all, nil
 }
 
-// readSeries returns the latest series of each check, and its acknowledgements and their undoing.
-func readSeries(ctx context.Context, b *bus.Bus, since time.Time) (pause.Ends, map[events.Check][]events.Remark, error) {
+// readSeries returns the latest series of these outages' checks, and their acknowledgements and their undoing.
+func readSeries(ctx context.Context, b *bus.Bus, of []Outage, since time.Time) (pause.Ends, map[events.Check][]events.Remark, error) {
+	var mu sync.Mutex
 	ends := pause.Ends{}
-	err := b.Outages(ctx, since, func(o bus.Committed) error {
+	addEvent := func(o bus.Committed) error {
+		mu.Lock()
+		defer mu.Unlock()
 		ends.Add(o.Outage)
 		return nil
-	})
-	if err != nil {
-		return nil, nil, fmt.Errorf("read the outages: %w", err)
 	}
 	answers := map[events.Check][]events.Remark{}
-	err = b.Remarks(ctx, since, func(r events.Remark) error {
+	addRemark := func(r events.Remark) error {
+		mu.Lock()
+		defer mu.Unlock()
 		if r.Kind == events.Acknowledged || r.Kind == events.Unacknowledged {
 			answers[r.Check] = append(answers[r.Check], r)
 		}
 		return nil
-	})
-	if err != nil {
-		return nil, nil, fmt.Errorf("read the acknowledgements: %w", err)
+	}
+	reads, ctx := errgroup.WithContext(ctx)
+	reads.SetLimit(readsAtOnce)
+	if len(of) > mostReadAlone {
+		reads.Go(func() error { return b.Outages(ctx, since, addEvent) })
+		reads.Go(func() error { return b.Remarks(ctx, since, addRemark) })
+	} else {
+		for i := range of {
+			reads.Go(func() error { return b.OutagesOf(ctx, of[i].Check, since, addEvent) })
+			reads.Go(func() error { return b.RemarksOf(ctx, of[i].Check, since, addRemark) })
+		}
+	}
+	if err := reads.Wait(); err != nil {
+		return nil, nil, fmt.Errorf("read the earlier outages and their acknowledgements: %w", err)
 	}
 	return ends, answers, nil
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/desktest"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -55,5 +56,24 @@ func TestAPatternSelectsCrashLoopsInTheirPauses(t *testing.T) {
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, %v; want %q", kind, got, err, want)
 		}
+	}
+
+	const many = 100
+	for range many {
+		happens("noisy", events.Opened, events.Closed)
+	}
+	ack := events.Order{Kind: events.OrderAcknowledge}
+	client := desktest.NewLine(t, b).Client(t) // A member reads through another connection.
+	before := client.Conn().Stats().InMsgs
+	all, err := view.ToAcknowledge(t.Context(), client, "loop", ack, time.Now())
+	if read := client.Conn().Stats().InMsgs - before; err != nil || len(all) != 1 || read >= 2*many {
+		t.Errorf("beside another check's long log: got %d outages from %d messages, %v", len(all), read, err)
+	}
+
+	for i := range many {
+		happens("once"+strconv.Itoa(i), events.Opened, events.Closed)
+	}
+	if all, err := view.ToAcknowledge(t.Context(), b, "*", ack, time.Now()); err != nil || len(all) != 3 {
+		t.Errorf("after many recoveries: got %d outages, %v; want down, loop and noisy", len(all), err)
 	}
 }

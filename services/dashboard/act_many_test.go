@@ -202,6 +202,10 @@ func TestButtonForAllRows(t *testing.T) {
 	b.Remark(events.Remark{ID: "f", Outage: databaseAlert().Outage, Kind: events.Suppressed, Step: 1, Event: events.Opened, Cause: events.ByFlapping, Reason: "it flaps"})
 	inOrder(t, render(), "Acknowledge all 59 shown")
 
+	b.Remark(events.Remark{ID: "p", Outage: databaseAlert().Outage, Kind: events.Suppressed, Step: 2, Event: events.Opened, Cause: events.ByParent, Reason: "gw was down"})
+	inOrder(t, render(), "Acknowledge all 58 shown") // Its parent has recovered, and it still waits.
+	b.Remark(events.Remark{ID: "g", Outage: databaseAlert().Outage, Kind: events.Suppressed, Step: 3, Event: events.Opened, Cause: events.ByFlapping, Reason: "it flaps"})
+
 	c.Recipients = append(c.Recipients, events.Recipient{Address: "dba@example.com", Hosts: []string{"db*"}})
 	if strings.Contains(render(), `id="ack-all"`) {
 		t.Error("there is one button for the outages of two teams")

@@ -30,15 +30,12 @@ func (m *Mailer) reader(recipient string) string {
 // answerToken returns the token with which the recipient of some notices can acknowledge their outages; empty without a cluster key.
 // For several outages it first stores their bundle, and returns nothing if that takes too long: the notification matters more.
 func (m *Mailer) answerToken(notices ...events.Notice) string {
-	return m.token(notices, func(b events.Bundle) bool { return m.putBundle(b, notices[0].Recipient, m.timing.Courtesy) })
+	return m.token(notices, m.timing.Courtesy)
 }
 
-// answerTokenAtOnce stores the bundle while the message is on its way. A lone push must not wait because its button is for earlier ones, too.
-func (m *Mailer) answerTokenAtOnce(notices ...events.Notice) string {
-	return m.token(notices, func(b events.Bundle) bool {
-		go m.putBundle(b, notices[0].Recipient, m.timing.call)
-		return true
-	})
+// answerTokenSoon gives up sooner. It is for a lone push, whose button is then only for its own outage.
+func (m *Mailer) answerTokenSoon(notices ...events.Notice) string {
+	return m.token(notices, m.timing.earlier)
 }
 
 func (m *Mailer) putBundle(b events.Bundle, recipient string, wait time.Duration) (stored bool) {
@@ -51,7 +48,7 @@ func (m *Mailer) putBundle(b events.Bundle, recipient string, wait time.Duration
 	return err == nil
 }
 
-func (m *Mailer) token(notices []events.Notice, put func(events.Bundle) bool) string {
+func (m *Mailer) token(notices []events.Notice, wait time.Duration) string {
 	latest := slices.MaxFunc(notices, func(a, b events.Notice) int { return letter.Due(a).Compare(letter.Due(b)) })
 	a := key.Answer{Recipient: latest.Recipient, Outage: latest.Outage.Outage, Expires: letter.Due(latest).Add(key.AnswerLife)}
 	if len(notices) == 1 {
@@ -64,7 +61,7 @@ func (m *Mailer) token(notices []events.Notice, put func(events.Bundle) bool) st
 	for _, n := range notices {
 		bundle.Outages = append(bundle.Outages, events.Bundled{Outage: n.Outage.Outage, Check: n.Outage.Check})
 	}
-	if !put(bundle) {
+	if !m.putBundle(bundle, latest.Recipient, wait) {
 		return ""
 	}
 	a.Outage, a.Bundle = bundle.Name(), true

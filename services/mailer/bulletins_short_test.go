@@ -20,30 +20,24 @@ func TestDigestHasShortOutages(t *testing.T) {
 		Interval: events.Millis(time.Minute), Agree: 2, For: events.Millis(2 * time.Minute), Edited: now,
 	}
 	ops := events.Recipient{Address: "ops@example.com", Operator: true}
-	team := events.Recipient{Address: "team@example.com", Hosts: []string{"shop.test"}, Warnings: events.WarningsNow}
-	ofTeam := def // The team takes its warnings, so its short outage isn't the operators'.
-	ofTeam.Host = "shop.test"
-	ofTeam.Recipients = []string{team.Address}
-	err := b.PutContribution(t.Context(), events.Contribution{
-		Node: "osaka-1", Time: now, Checks: []events.Definition{def, ofTeam}, Recipients: []events.Recipient{ops, team},
-	})
+	team := events.Recipient{Address: "team@example.com", Warnings: events.WarningsNow} // It gets no digest, so the operator stands in.
+	def.Recipients = []string{team.Address}
+	err := b.PutContribution(t.Context(), events.Contribution{Node: "osaka-1", Time: now, Checks: []events.Definition{def}, Recipients: []events.Recipient{ops, team}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	opened := now.Add(-2 * time.Hour)
-	for round, check := range map[string]events.Check{"r1": ssh, "r2": ofTeam.Check} {
-		end := outageOf(check, round, events.Closed, opened, opened.Add(40*time.Second))
-		for i, e := range []events.Event{events.Opened, events.Closed} {
-			err := b.PutRemark(t.Context(), events.Remark{
-				ID: events.RemarkID(end.Outage, events.Suppressed, i+1), Outage: end.Outage, Check: check, Kind: events.Suppressed, Step: i + 1,
-				Event: e, Cause: events.ByFor, Time: end.Time, By: "fra",
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
+	end := outageOf(ssh, "r1", events.Closed, opened, opened.Add(40*time.Second))
+	for i, e := range []events.Event{events.Opened, events.Closed} {
+		err := b.PutRemark(t.Context(), events.Remark{
+			ID: events.RemarkID(end.Outage, events.Suppressed, i+1), Outage: end.Outage, Check: ssh, Kind: events.Suppressed, Step: i + 1,
+			Event: e, Cause: events.ByFor, Time: end.Time, By: "fra",
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
-		commit(t, b, end, commit(t, b, outageOf(check, round, events.Opened, opened, opened), 0))
 	}
+	commit(t, b, end, commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0))
 	if _, err := b.PutDigest(t.Context(), events.Digest{Recipient: ops.Address, Until: now.Add(-time.Hour)}, 0); err != nil {
 		t.Fatal(err)
 	}

@@ -153,7 +153,7 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	own = append(own, conflicts...)
 	next = moment.Sooner(next, now.Add(ownWarningsEvery))
 	warningPile := digest.NewPile(c, all, reach.TakesWarnings)
-	shortPile := digest.NewPile(c, short, reach.TakesWarnings)
+	shortPile := digest.NewPile(c, short, reach.TakesDigest)
 	forgottenPile := digest.NewPile(c, forgotten, reach.ReadsWarnings)
 	failing := m.latestFailures(ctx)
 	if m.awaitsReasons(forgotten, failing, now) {

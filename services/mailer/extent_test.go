@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
@@ -39,7 +40,7 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		return stored
 	})
 	hasty := quick()
-	hasty.Courtesy = time.Nanosecond // A push that waited for its bundle would get none.
+	hasty.Courtesy = time.Nanosecond // A lone push has its own limit for its bundle.
 	m, _ := startMailer(t, hasty, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
 		push.read(ring, &list{all: map[string]events.Problem{}}), func(o *Options) { o.Page = "https://monitor.example.com" })
 	var buttons []string
@@ -63,6 +64,10 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 	if got := extent(); got != "ssh is still DOWN on a." {
 		t.Errorf("a recovery says %q", got)
 	}
+	items[0].Recipient = "customer-b@example.com"
+	if got := extent(); got != "ssh is still DOWN on 1 other host." {
+		t.Errorf("to somebody who doesn't get the other outage, a recovery says %q", got)
+	}
 	for i, want := range []string{"Still escalating: 1 other outage. Acknowledged a/ssh", "Acknowledged 2 outages"} {
 		reply := answered(t, func() (string, error) {
 			return newAnswers(m).handle(t.Context(), []string{"ntfy/oncall"}, channels.Answer{Token: buttons[i], Time: time.Now()})
@@ -70,5 +75,25 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		if !strings.HasPrefix(reply, want) {
 			t.Errorf("got %q, want %q", reply, want)
 		}
+	}
+}
+
+func TestAPushWithoutItsBundleAcknowledgesItsOwnOutage(t *testing.T) {
+	t.Parallel()
+	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
+	m, _ := idle(t, b, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
+	m.timing.earlier = 0
+	now := time.Now()
+	own := outageOf(ssh, "r1", events.Opened, now, now)
+	commit(t, b, own, 0)
+	other := events.Check{Host: "a", Test: "ssh"}
+	earlier := letter.Open{Check: other, Outage: events.OutageID(other, "r1"), Escalates: true, SamePeople: true}
+	items := []letter.Item{{Notice: events.Notice{Recipient: "ntfy/oncall", Outage: own}}}
+	n := letter.Notify(items, letter.Options{Now: now, Answer: m.answerTokenSoon, Earlier: []letter.Open{earlier}}, nil)
+	reply := answered(t, func() (string, error) {
+		return newAnswers(m).handle(t.Context(), []string{"ntfy/oncall"}, channels.Answer{Token: n.Subjects[0].Answer, Time: time.Now()})
+	})
+	if n.Answer != "" || !strings.HasPrefix(reply, "Acknowledged "+ssh.String()) {
+		t.Errorf("the token for all is %q, and the reply %q", n.Answer, reply)
 	}
 }

@@ -19,7 +19,8 @@ type Open struct {
 	Outage     string
 	Title      string // of an alert
 	Opened     time.Time
-	Escalates  bool // the recipient is notified of it, and it is neither acknowledged nor suppressed
+	Hers       bool // the recipient is notified of it
+	Escalates  bool // it is hers, and neither acknowledged nor suppressed
 	Held       bool // its notification to the recipient still waits
 	SamePeople bool // it has the same recipients as the message's first outage
 }
@@ -123,14 +124,14 @@ func Remaining(c *events.Catalog, items []Item, open []Open) string {
 	}
 	var still, over []string
 	for kind, n := range counts {
-		var hosts []string
+		var left []Open
 		for _, x := range open {
 			if x.Test == kind.Name && c.Groups[kind.Group][x.Host] && !ended[x.Outage] {
-				hosts = append(hosts, x.Host)
+				left = append(left, x)
 			}
 		}
-		if len(hosts) > 0 {
-			still = append(still, kind.Name+" is still DOWN on "+few(hosts)+".")
+		if len(left) > 0 {
+			still = append(still, kind.Name+" is still DOWN on "+herHosts(left)+".")
 		} else if n > 1 {
 			over = append(over, kind.Name+" is no longer DOWN on any host of @"+kind.Group+".")
 		}
@@ -139,4 +140,23 @@ func Remaining(c *events.Catalog, items []Item, open []Open) string {
 	slices.Sort(over)
 	all := slices.Concat(still, over)
 	return line(strings.Join(all[:min(len(all), maxExtents)], " "))
+}
+
+// herHosts names the hosts of the recipient's outages, and only counts the rest: they may be another customer's.
+func herHosts(open []Open) string {
+	var names []string
+	for _, x := range open {
+		if x.Hers && len(names) < shortNames {
+			names = append(names, x.Host)
+		}
+	}
+	rest := events.Count(len(open)-len(names), "other host")
+	switch len(names) {
+	case 0:
+		return rest
+	case len(open):
+		return few(names)
+	default:
+		return few(names) + " and " + rest
+	}
 }

@@ -127,7 +127,8 @@ func TestButtonTakesEarlierOutages(t *testing.T) {
 
 func TestARecoverySaysWhatIsStillDown(t *testing.T) {
 	c, all, open := group(3)
-	for ended, want := range map[int]string{1: "still DOWN on h001", 2: "ssh is still DOWN on h002.", 3: "ssh is no longer DOWN on any host of @api."} {
+	open[2].Hers = true
+	for ended, want := range map[int]string{1: "on h002 and 1 other host.", 2: "ssh is still DOWN on h002.", 3: "ssh is no longer DOWN on any host of @api."} {
 		items, o := ends(all[:ended], time.Hour), linking()
 		o.Extent = Remaining(c, items, open)
 		for _, text := range []string{WriteGroup(items, o).Text, Short(Notify(items, o, nil), items, c, o).Text} {

@@ -122,21 +122,20 @@ func (c Card) Outages() (all []OutageOn) {
 }
 
 // isSuppressed reports whether an outage wakes nobody for now, so that "Acknowledge all" skips it. A flapping check still escalates.
-func (s *Span) isSuppressed(behind map[events.Check][]events.Check) bool {
-	isCutOff := s.Withheld() != "" && len(behind[s.Check]) > 0
-	return s.Quiet != nil || s.HasWait() || isCutOff
+func (s *Span) isSuppressed() bool {
+	isWithheld := s.Withheld() != "" && s.last(events.Suppressed).Cause != events.ByFlapping
+	return s.Quiet != nil || s.HasWait() || isWithheld
 }
 
 // forAll lists what one button for all these cards acknowledges. It lists nothing if a single card's button does the same, or if the
 // recipients differ: nobody should end another team's escalation in passing.
 func (b *Board) forAll(cards []Card) (all []OutageOn) {
 	audiences := map[string]bool{}
-	behind := b.behind()
 	ringing := map[int]bool{}
 	for i := range cards {
 		for j := range cards[i].Down {
 			s := &cards[i].Down[j]
-			if s.needsSomebody() && !s.isSuppressed(behind) {
+			if s.needsSomebody() && !s.isSuppressed() {
 				all = append(all, OutageOn{s.Outage, s.Host})
 				audiences[b.audience(s)] = true
 				ringing[i] = true

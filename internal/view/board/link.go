@@ -32,7 +32,6 @@ type Offer struct {
 func (b *Board) Offer(l Link, now time.Time) (o Offer) {
 	catalog := b.WithAlerts()
 	hers := reach.ReadWith(catalog, l.Recipient)
-	behind := b.behind()
 	for _, s := range b.spans {
 		if s.Opened.IsZero() || !s.Closed.IsZero() {
 			continue
@@ -43,7 +42,7 @@ func (b *Board) Offer(l Link, now time.Time) (o Offer) {
 		switch {
 		case l.Outages[s.Outage]:
 			o.Own = append(o.Own, one)
-		case !configured, one.isSuppressed(behind), by != nil && by.Time.Before(l.Made):
+		case !configured, one.isSuppressed(), by != nil && by.Time.Before(l.Made):
 		case hadGot:
 			o.Earlier = append(o.Earlier, one)
 		case by != nil:

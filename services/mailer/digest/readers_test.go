@@ -29,7 +29,7 @@ func TestWhatNobodyTakesGoesToTheOperators(t *testing.T) {
 		"the team wants none":                   {"off@x", reach.TakesWarnings, ""},
 		"only one of the team wants none":       {"web@x off@x", reach.TakesWarnings, "ops@x"},
 		"no file names the check":               {"", reach.TakesWarnings, "ops@x"},
-		"the team takes them at once":           {"now@x", reach.TakesWarnings, "now@x"},
+		"short outages need a digest":           {"now@x", reach.TakesDigest, "ops@x"},
 		"forgotten outages need no digest":      {"now@x", reach.ReadsWarnings, "now@x"},
 		"forgotten outages are no new incident": {"pagerduty/x", reach.ReadsWarnings, "ops@x"},
 	} {

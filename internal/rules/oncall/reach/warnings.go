@@ -48,6 +48,11 @@ func TakesWarnings(r events.Recipient) bool {
 // ReadsWarnings reports whether a recipient gets warnings as a text, and not as incidents.
 func ReadsWarnings(r events.Recipient) bool { return TakesWarnings(r) && !ManagesIncidents(r.Address) }
 
+// TakesDigest reports whether a recipient gets the daily digest.
+func TakesDigest(r events.Recipient) bool {
+	return ReadsWarnings(r) && WarningMode(r) != events.WarningsNow
+}
+
 // GetsWarningsOf reports whether the warnings of a check are for a recipient, if that takes any.
 func GetsWarningsOf(c events.Catalog, r events.Recipient, check events.Check) bool {
 	if r.Warnings == "" { // To be somebody's step is no wish for warnings: she would get them on every channel.
