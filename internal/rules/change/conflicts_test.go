@@ -42,7 +42,8 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		{"oncall.d/ops", "Name Ties", "Zone Swaps Away", func(c *events.Contribution) any { return &c.Rotas[0] }},
 		{"oncall.d/ops", "", "Line", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0] }},
 		{"oncall.d/ops", "", "", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0].Window }},
-		{"people.d/ann", "Name Zone", "", func(c *events.Contribution) any { return &c.Logins.People[0] }}, // Zone may be the node's: no conflict.
+		// Zone may be the node's. A node of format 6 publishes the same file without NamedViewer.
+		{"people.d/ann", "Name Zone", "NamedViewer", func(c *events.Contribution) any { return &c.Logins.People[0] }},
 		{"login.yaml", "", "", func(c *events.Contribution) any { return c.Logins.Provider }},
 		{"login.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[1] }},
 		{"cluster.yaml", "Sealed SealedHeartbeat", "", func(c *events.Contribution) any { return c.Cluster }},
