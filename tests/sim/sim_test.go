@@ -351,6 +351,8 @@ var failedOnce = []uint64{
 	80000076,
 	// Hosts failed about 5 s apart, so each first pause gathered only one, and ended the storm.
 	80000121, 80000124,
+	// In a series that began before a hand-over, whoever had handed over was nobody's next.
+	70000294,
 }
 
 // The stories that once broke a rule break none.

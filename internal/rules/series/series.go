@@ -6,7 +6,8 @@
 //   - Only time counts in which the check was down, and nothing but flapping suppressed that.
 //   - After an acknowledgement, each later outage of the series counts alone. After "Remind me", time adds up anew from its end.
 //   - An outage and its acknowledgement count for pause.Memory.
-//   - The delays are those of one outage that began earlier by HeadStart. That also decides who is next in a rota.
+//   - The delays are those of one outage that began earlier by HeadStart. That also decides who is next in a rota. After a
+//     hand-over, mailers add whoever is next in the last outage alone.
 //
 // Everything follows from the logs. So all nodes agree, also after a restart, and nothing is stored.
 package series

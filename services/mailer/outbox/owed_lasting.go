@@ -62,6 +62,7 @@ func (o *owing) lasting() {
 	if !st.Flapping && !st.Flapped { // Otherwise there is no first notification to wait for.
 		start = o.escalationStart(x, recipients, st.From)
 	}
+	ownStart := moment.Later(start, st.Resumed)
 	start = start.Add(-o.book.HeadStart(o.t.check, o.now))
 	tried := o.attemptsSince(x, st.Flapping, st.Resumed)
 	people, relief := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
@@ -75,16 +76,41 @@ func (o *owing) lasting() {
 	for _, p := range people {
 		o.latestWord(x, p, &st, recipients, start)
 	}
+	if o.changedHands(recipients, moment.Later(start, st.Resumed), ownStart) {
+		// Whoever has handed over is nobody's next in the series. She is in this outage alone, and her last message may say UP.
+		alone, _ := o.due(x, tried, recipients, ownStart)
+		for _, p := range alone {
+			if !isListed(people, p.to) {
+				o.latestWord(x, p, &st, recipients, ownStart)
+			}
+		}
+	}
 	if o.t.isCheck() && !st.Flapping {
 		o.again(x, tried, relief, st.Resumed)
 	}
+}
+
+func isListed(people []person, to string) bool {
+	return slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, to) })
+}
+
+// changedHands reports whether a rota with `next` was handed over after it became due in a series, and before the delays of the last outage
+// alone began. Whoever hands over later has heard of that outage.
+func (o *owing) changedHands(recipients []events.Recipient, start, ownStart time.Time) bool {
+	return start.Before(ownStart) && slices.ContainsFunc(recipients, func(r events.Recipient) bool {
+		due, ok := oncall.Due(r, start)
+		if r.Next == 0 || !ok || !due.Before(ownStart) {
+			return false
+		}
+		return !slices.Equal(oncall.Following(*o.catalog, r.Address, due), oncall.Following(*o.catalog, r.Address, ownStart))
+	})
 }
 
 // reachedBefore returns those of some people whom a story has reached already, except those who are listed. They don't wait a second time.
 func (o *owing) reachedBefore(x *story, people, listed []person) []person {
 	return slices.DeleteFunc(people, func(p person) bool {
 		reached := lastOf(o.line(p.to), func(r *row) bool { return r.story == x && r.role().opens() && r.state != absent })
-		return reached == nil || slices.ContainsFunc(listed, func(l person) bool { return events.SameRecipient(l.to, p.to) })
+		return reached == nil || isListed(listed, p.to)
 	})
 }
 
@@ -131,7 +157,7 @@ func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, sta
 	relief = oncall.WalkFallback(*o.catalog, progress, o.now)
 	o.next = moment.Sooner(o.next, relief.Next)
 	for _, s := range relief.StandIns {
-		if !slices.ContainsFunc(people, func(p person) bool { return events.SameRecipient(p.to, s.Address) }) {
+		if !isListed(people, s.Address) {
 			people = append(people, person{to: s.Address, timed: true, instead: s.Instead})
 		}
 	}

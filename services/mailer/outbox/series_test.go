@@ -154,3 +154,20 @@ func TestRemindMeOfACrashLoop(t *testing.T) {
 	w.crash(30)
 	w.want(ann, afterFlapping("23m0s FLAPPING www/ssh")...)
 }
+
+// The series begins in Ann's turn, so Bob is next in it. He is on call himself when the check stays down.
+func TestWhoeverHandedOverDuringACrashLoopIsNext(t *testing.T) {
+	w := newWorld(t, 3, events.Recipient{Address: "rota/ops", Next: events.Millis(10 * minute)})
+	w.edit(func(c *events.Contribution) {
+		c.Rotas[0].Turns = []events.Turn{{Days: 1, First: noon.AddDate(0, 0, -1).Format(time.DateOnly), At: "12:02", People: []string{ann, bob}}}
+	})
+	w.crash(2)
+	w.wait(30 * time.Second)
+	w.down(www)
+	w.wait(hour)
+	w.up(www)
+	w.wait(minute)
+	const down, up = "DOWN www/ssh", "UP www/ssh"
+	w.want(bob, "2m30s "+down, up)
+	w.want(ann, down, up, down, up, "12m30s "+down, up)
+}
