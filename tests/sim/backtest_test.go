@@ -55,6 +55,7 @@ var pastsThatFailed = []uint64{
 	2823, // After a tie in the outage before, a reminder was somebody's first message.
 	3196, // A call waited for another check of its host until the outage was over.
 	3295, // An escalation whose delay was used up moved with the first notification.
+	3757, // A parent failed again, and delays no longer counted from its first recovery.
 	3762, // An acknowledgement was due just as its outage ended, and decided whether the delays added up.
 }
 

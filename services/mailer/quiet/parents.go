@@ -1,6 +1,7 @@
 package quiet
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -46,6 +47,31 @@ func (b *Book) backSince(parents []events.Check) (back time.Time, down bool) {
 		down = false
 	}
 	return back, down
+}
+
+// backAsOf returns when some parents ceased to be all down, like backSince, but ignores the outages that began after a given time.
+func (b *Book) backAsOf(parents []events.Check, at time.Time) (back time.Time) {
+	for _, c := range parents {
+		x := b.lastAsOf(c, at)
+		if x == nil {
+			return time.Time{}
+		}
+		back = moment.Sooner(back, x.closed)
+	}
+	return back
+}
+
+// lastAsOf returns the latest outage of a check that had begun by a given time; nil if there is none.
+func (b *Book) lastAsOf(c events.Check, at time.Time) *outage {
+	if x := b.last(c); x == nil || !x.opened.After(at) {
+		return x
+	}
+	for _, x := range slices.Backward(b.outagesInOrder(c)) {
+		if !x.opened.After(at) {
+			return x
+		}
+	}
+	return nil
 }
 
 // downSince returns when the last of some checks went down. Each of them has an outage.

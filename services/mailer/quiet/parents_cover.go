@@ -107,7 +107,7 @@ func (b *Book) freedByParents(c events.Check, x *outage, at time.Time) time.Time
 	if answer, answered := b.answeredBy(c, at); answered {
 		return answer.At
 	}
-	back, _ := b.backSince(b.mayCover(c))
+	back := b.backAsOf(b.mayCover(c), at)
 	from := moment.Earlier(back, b.excusedUntil(c, x))
 	if back.IsZero() || from.After(at) {
 		return time.Time{}

@@ -63,6 +63,17 @@ func TestStanding(t *testing.T) {
 			},
 			standing{wakes: true, from: time.Hour, suppressed: true},
 		},
+		"the parent's next outage doesn't move the delays": {
+			func(w *world) {
+				behind(w)
+				w.wait(2 * minute)
+				w.down("gw/ping")
+				w.wait(minute)
+				w.up("gw/ping")
+				w.wait(2 * minute)
+			},
+			standing{wakes: true, from: 10 * minute, word: events.Reminded, first: true},
+		},
 		"the parent has just recovered": {behind, standing{from: 10 * minute, until: 11*minute + 10*time.Second}},
 		"and it was checked since":      {func(w *world) { behind(w); w.wait(2 * minute) }, standing{wakes: true, from: 10 * minute, word: events.Reminded, first: true}},
 		"flapping":                      {func(w *world) { w.flap(4); w.down("www/ssh") }, standing{wakes: true, from: 8 * minute, until: 13 * minute, word: events.Flapping}},
