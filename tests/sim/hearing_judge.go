@@ -32,6 +32,11 @@ type watched struct {
 	mayBeDue  time.Time // since when somebody may have been due, or nobody was going to be
 	hookOnly  time.Time // since when the webhook has had it as its only recipient; zero: that isn't so
 
+	host      *host
+	seen      time.Time     // when it was last open
+	inherited time.Duration // for how long the outages just before it may have been due, and reached nobody
+	unheard   time.Duration // the same, with this one
+
 	hookCounts, hookMayCount bool // it has been so for a while, or for a moment
 	counted                  map[string]bool
 }
@@ -70,6 +75,13 @@ func (h *Hearing) checkOutage(c *host, o *events.Outage, x *watched) {
 	x.hookMayCount = x.hookMayCount || !x.hookOnly.IsZero()
 	x.hookCounts = x.hookCounts || h.lasted(x.hookOnly, end) && !c.def.NoRecipients
 	surelyHeard := h.lasted(person, end) || x.hookCounts && (h.calm || onlyHook) // A node that starts after an edit judges by the new files.
+	x.seen = h.now
+	switch {
+	case surelyHeard:
+		x.unheard = 0
+	case !x.mayBeDue.IsZero() && x.excused.IsZero():
+		x.unheard += judgeEvery
+	}
 	// Every node has to judge again after a fault, so the time counts from the last one.
 	settled := !h.rough.touch(h.now.Add(-alarmWithin), h.now)
 	switch {
@@ -77,7 +89,7 @@ func (h *Hearing) checkOutage(c *host, o *events.Outage, x *watched) {
 		h.wrong("%s is UNHEARD, although it has reached somebody", c.name)
 	case alarms > 0 && h.lasted(x.excused, end):
 		h.wrong("%s is UNHEARD, although it has waited on purpose since %.0f", c.name, second(x.excused))
-	case alarms > 0 && !h.lasted(x.mayBeDue, unheard.Patience-4*maxSkew):
+	case alarms > 0 && !h.lasted(x.mayBeDue, unheard.Patience-4*maxSkew-x.inherited):
 		h.wrong("%s is UNHEARD before anybody has been due for five minutes", c.name)
 	case !person.IsZero() || x.hookMayCount:
 		h.countOnce(x, "outages that reached somebody")
@@ -160,7 +172,8 @@ func (h *Hearing) people(c *host) []events.Recipient {
 func (h *Hearing) watch(c *host, o *events.Outage) *watched {
 	x := h.watched[o.Outage]
 	if x == nil {
-		x = &watched{counted: map[string]bool{}}
+		before := h.unheardJustBefore(c)
+		x = &watched{host: c, inherited: before, unheard: before, counted: map[string]bool{}}
 		h.watched[o.Outage] = x
 	}
 	held := h.isHeld(c, o, h.now)
@@ -190,6 +203,20 @@ func (h *Hearing) watch(c *host, o *events.Outage) *watched {
 		x.mayBeDue = h.now
 	}
 	return x
+}
+
+// unheardJustBefore returns how much of the five minutes a host's last outage passes on to one that begins now.
+func (h *Hearing) unheardJustBefore(c *host) time.Duration {
+	last := &watched{}
+	for _, x := range h.watched {
+		if x.host == c && x.seen.After(last.seen) {
+			last = x
+		}
+	}
+	if h.lasted(last.seen, recoveredAfter+2*judgeEvery) {
+		return 0
+	}
+	return last.unheard
 }
 
 // isHeld reports whether an outage is acknowledged, silenced or in maintenance.
