@@ -21,7 +21,9 @@ type tieCase struct {
 var tiedFailure = failure{span: span{start, atSecond(600)}, check: events.Check{Host: "www", Test: "ssh"}}
 
 func TestTieExcusesOnlyItsOwnMessage(t *testing.T) {
-	for tie, cases := range map[string]map[string]tieCase{"rival": rivalCases(), "answer": answerCases(), "parent": parentCases(), "shift": shiftCases()} {
+	for tie, cases := range map[string]map[string]tieCase{
+		"rival": rivalCases(), "answer": answerCases(), "parent": parentCases(), "shift": shiftCases(), "late cover": lateCoverCases(),
+	} {
 		for name, c := range cases {
 			if wrongs := c.examine(); (len(wrongs) == 0) != c.excused {
 				t.Errorf("%s, %s: the examiner finds %q", tie, name, wrongs)
@@ -101,6 +103,23 @@ func parentCases() map[string]tieCase {
 		"Bob waits longer":               {parentOf("www"), bobAt(100), bobAt(130), false},
 		"Bob waits for its next failure": {parentOf("www"), bobAt(100), bobAt(412), false},
 		"it is another host's":           {parentOf("db"), bobAt(100), bobAt(112), false},
+	}
+}
+
+// Only in the world does the gateway cover the failure, until second 45.
+func lateCoverCases() map[string]tieCase {
+	covered := func(l *lived) {
+		withRemarks(events.Remark{Outage: tiedFailure.id(), Kind: events.Suppressed, Cause: events.ByParent, Step: 1, Time: atSecond(21)})(l)
+		l.fate.failures = append(l.fate.failures, failure{span: span{atSecond(4), atSecond(45)}, check: gateway})
+	}
+	return map[string]tieCase{
+		"Bob moves as far":       {covered, bobAt(200), bobAt(245), true},
+		"Bob moves past the end": {covered, bobAt(570), nil, true},
+		"Bob moves further":      {covered, bobAt(200), bobAt(260), false},
+		"Bob is early":           {covered, bobAt(200), bobAt(155), false},
+		"Bob gets nothing":       {covered, bobAt(200), nil, false},
+		"Bob gets no end":        {covered, append(bobAt(200), notificationAt(backtest.End, "bob", 600)), bobAt(245), false},
+		"Cat gets it instead":    {covered, bobAt(200), notifications{downAt("cat", 245)}, false},
 	}
 }
 

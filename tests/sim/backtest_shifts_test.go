@@ -10,7 +10,8 @@ import (
 
 // Escalations and answers count from the first notification. So if a tie moves a message by 13 s, later ones may move by 13 s, too.
 
-// shifted returns when a message that only one side has is due on the other side, for each earlier message that a tie has moved.
+// shifted returns when a message that only one side has is due on the other side, for each earlier message that a tie has moved, and for
+// a cover that only the world has.
 func (c comparison) shifted(n backtest.Notification) (times []time.Time) {
 	own, other := c.sidesOf(n)
 	for _, first := range own {
@@ -20,7 +21,29 @@ func (c comparison) shifted(n backtest.Notification) (times []time.Time) {
 			}
 		}
 	}
+	if c.isCoveredLate() {
+		shift := c.coverEnded().Sub(c.failure.from)
+		if slices.Contains(c.extra(), n) {
+			shift = -shift
+		}
+		times = append(times, n.Time.Add(shift))
+	}
 	return times
+}
+
+// coverEnded returns the end of the parent's last failure before anybody heard of this one.
+func (c comparison) coverEnded() time.Time {
+	heard := c.failure.until
+	for _, n := range c.arrived() {
+		heard = earlier(heard, n.Time)
+	}
+	ended := c.failure.from
+	for _, f := range c.world.fate.failures {
+		if f.check == gateway && f.from.Before(heard) {
+			ended = later(ended, f.until)
+		}
+	}
+	return ended
 }
 
 // countsFrom reports whether a message may count from another one. It follows at once if earlier failures have used up its delay.

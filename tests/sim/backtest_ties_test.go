@@ -67,9 +67,6 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 	if slices.ContainsFunc(instead, func(o backtest.Notification) bool { return c.isMovedByTie(n, o) || c.followsTie(n, o) }) {
 		return true
 	}
-	if c.isCoveredLate() {
-		return true
-	}
 	if n.Kind == backtest.End {
 		return c.endsTiedBeginning(n)
 	}
@@ -79,7 +76,8 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 // mayBeLeftOut reports whether a message was due together with something that makes it needless.
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
-		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n)
+		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n) ||
+		c.catchesUp(n)
 }
 
 // isCoveredLate reports whether nobody was due at once, and a mailer that looked at the outage only later took it for behind its parent.
@@ -90,6 +88,18 @@ func (c comparison) isCoveredLate() bool {
 		r := &s.message
 		isFirstCover := r.Outage == c.failure.id() && r.Cause == events.ByParent && r.Step == 1
 		return isFirstCover && isNear(r.Time, c.failure.from.Add(looksAfter)) && len(c.dueAtOnce(c.failure.from)) == 0
+	})
+}
+
+// catchesUp reports whether a late cover has put off somebody's first step for so long that her next one comes with it. In the backtest, an
+// answer came between them.
+func (c comparison) catchesUp(n backtest.Notification) bool {
+	isExtraStep := n.Kind == backtest.Down && n.Person != "" && slices.Contains(c.extra(), n)
+	return isExtraStep && c.isCoveredLate() && slices.ContainsFunc(c.extra(), func(first backtest.Notification) bool {
+		comesWithIt := first.Person == n.Person && first.To != n.To && isNear(first.Time, n.Time)
+		return comesWithIt && slices.ContainsFunc(c.missing(), func(said backtest.Notification) bool {
+			return c.followsTie(said, first) && c.isShiftedPastAChange(said)
+		})
 	})
 }
 

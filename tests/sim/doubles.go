@@ -143,7 +143,7 @@ func (j *judge) needsNoMajority(x *story, to string) {
 }
 
 // isClaimedLate reports whether a notice has waited in a storm, and has arrived after a moment because the bus lost replies. The majority
-// was there all the time, so no turn was due.
+// was there all the time, so no turn was due. Several claims may run out, so it may take twice as long as a turn.
 func (j *judge) isClaimedLate(x *story, to string, by time.Time) bool {
 	from := x.known[0]
 	hasMajority := slices.ContainsFunc(j.nodes, func(n *node) bool { return !n.offline.touch(from, by) })
@@ -151,7 +151,7 @@ func (j *judge) isClaimedLate(x *story, to string, by time.Time) bool {
 		n := &r.message.Notice
 		return r.message.Storm && n.Recipient == to && n.Outage.Outage == x.id && r.at.Before(by)
 	})
-	return hasMajority && wasPaused && j.bus.shaky.touches(from, by) && j.toldBy(x, to, never)
+	return hasMajority && wasPaused && j.bus.shaky.touches(from, by) && j.toldBy(x, to, by.Add(byTurnWithin))
 }
 
 // sameNodes reports whether each node has either been down from one moment until another, or heard all the others that haven't.
