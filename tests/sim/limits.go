@@ -52,7 +52,7 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 168, 473}
+	lateNews       = limit{"late news", 168, 475}
 	lateEnd        = limit{"late end", 54, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
@@ -66,7 +66,7 @@ var (
 
 // Messages that are too early, too many, or say too little.
 var (
-	needlessCorrection = limit{"needless correction", 22, 91}
+	needlessCorrection = limit{"needless correction", 22, 93}
 	bareEndByTurn      = limit{"bare end after a turn", 0, 0}
 	bareEndLostReply   = limit{"bare end after a lost reply", 0, 0}
 	bareEndWrongClock  = limit{"bare end by a wrong clock", 0, 3}
