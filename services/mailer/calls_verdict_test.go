@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -288,6 +289,10 @@ func TestOKForOneSMS(t *testing.T) {
 	}
 	n.acknowledged(o, "twilio/ann")
 	n.sentTexts(2)
+	testkit.Eventually(t, "all replies are handled", func() bool { // An OK from the same second could mean the next SMS.
+		replies, _, err := store.Replies(n.bus, "twilio/ann").Get(t.Context())
+		return err == nil && len(replies.Handled) == 3
+	})
 	next, _ := n.down("db.example.com", 0)
 	n.recorded(next, events.Opened)
 	if texts := n.sentTexts(3); texts[1] != "Acknowledged ssh on www.example.com." {

@@ -68,6 +68,8 @@ func readReplies(ctx context.Context, c *call, r *Reader) *Failure {
 	if !a.read(&page) {
 		return &Failure{verdict: later, Text: "the list of messages is not as Twilio writes it"}
 	}
+	ctx, done := lingering(ctx)
+	defer done()
 	for _, m := range slices.Backward(page.Messages) {
 		at, err := time.Parse(time.RFC1123Z, m.Created)
 		if err != nil || m.Direction != "inbound" || m.From != own || strings.Contains(r.next, m.SID+" ") {
@@ -88,10 +90,21 @@ func readReplies(ctx context.Context, c *call, r *Reader) *Failure {
 // replyTime limits the handling of one reply, with our response. It is shorter than the time that a process has to stop.
 const replyTime = 14 * time.Second
 
-// takeReply handles a reply and sends the response, even if ctx ends meanwhile. That is common: a reader is stopped as soon as nothing is
-// left to acknowledge, and replaced when the phone gets a message of another recipient. The next reader would find the reply handled.
+// lingering returns a context that ends replyTime after ctx. A reader is stopped as soon as nothing is left to acknowledge, and replaced when
+// the phone gets a message of another recipient. It still finishes its list: the next reader wouldn't send a missing response, and would
+// take a repeated OK for a reply to the next SMS.
+func lingering(ctx context.Context) (context.Context, context.CancelFunc) {
+	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(replyTime, cancel) })
+	return longer, func() {
+		stop()
+		cancel()
+	}
+}
+
+// takeReply handles a reply and sends the response.
 func (c *call) takeReply(ctx context.Context, r *Reader, got Answer) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), replyTime)
+	ctx, cancel := context.WithTimeout(ctx, replyTime)
 	defer cancel()
 	response, err := r.Handle(ctx, got)
 	if err == nil && response != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 )
 
-// TestStoppedReaderResponds: the reply in hand gets its response. The next reply is left to the next reader.
+// TestStoppedReaderResponds: each reply that it has read gets its response.
 func TestStoppedReaderResponds(t *testing.T) {
 	t.Parallel()
 	twilio := twiliotest.New(t)
@@ -26,7 +26,7 @@ func TestStoppedReaderResponds(t *testing.T) {
 	if f := r.Read(ctx); f != nil {
 		t.Fatal(f)
 	}
-	if texts := twilio.Texts(); !slices.Equal(texts, []string{"about the first"}) {
+	if texts := twilio.Texts(); !slices.Equal(texts, []string{"about the first", "about the second"}) {
 		t.Errorf("we have sent %q", texts)
 	}
 }
