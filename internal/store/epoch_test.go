@@ -1,10 +1,12 @@
 package store
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -48,7 +50,11 @@ func TestARemarkFromAClockThatWasBehindHidesNoOther(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b, ctx, since := bustest.New(t, c.nodes).Bus(0), t.Context(), now.Add(-24*time.Hour)
-			testkit.Eventually(t, "the log is replaced", func() bool { return backdate(ctx, b.JetStream(), events.StreamRemarks, c.log...) == nil })
+			testkit.Eventually(t, "the log is replaced", func() bool {
+				attempt, stop := context.WithTimeout(ctx, testrun.Patience()/4) // A restore that stalls never answers.
+				defer stop()
+				return backdate(attempt, b.JetStream(), events.StreamRemarks, c.log...) == nil
+			})
 			if c.removed > 0 {
 				if err := bus.RawOf(b).Delete(ctx, events.StreamRemarks, c.removed); err != nil {
 					t.Fatal(err)
