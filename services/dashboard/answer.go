@@ -61,6 +61,8 @@ type answerData struct {
 
 	sent string         // see link.Sent
 	zone *time.Location // the recipient's
+
+	unavailable bool // a later attempt may work
 }
 
 // Title returns the page's first line.
@@ -68,7 +70,7 @@ func (a answerData) Title() string {
 	switch {
 	case a.Problem != "" && a.Closing:
 		return "Nothing was closed"
-	case a.Problem == cantStore:
+	case a.unavailable && a.Problem != "":
 		return "Nothing can be acknowledged right now"
 	case a.Problem != "":
 		return "Nothing was acknowledged"
@@ -115,6 +117,7 @@ func (d *Dashboard) answer(w http.ResponseWriter, r *http.Request) {
 }
 
 func (d *Dashboard) showAnswer(w http.ResponseWriter, r *http.Request, code int, data answerData) {
+	data.unavailable = code == http.StatusServiceUnavailable
 	data.Token = r.PathValue("token")
 	data.sent = r.URL.Query().Get(link.Sent)
 	d.show(w, code, frame{View: "answer", Title: data.Title(), Now: d.now(), Root: root(r), Data: data})
