@@ -1,15 +1,17 @@
 package view_test
 
 import (
+	"context"
 	"slices"
 	"strconv"
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/desk/desktest"
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 func TestAPatternSelectsCrashLoopsInTheirPauses(t *testing.T) {
@@ -63,7 +65,12 @@ func TestAPatternSelectsCrashLoopsInTheirPauses(t *testing.T) {
 		happens("noisy", events.Opened, events.Closed)
 	}
 	ack := events.Order{Kind: events.OrderAcknowledge}
-	client := desktest.NewLine(t, b).Client(t) // A member reads through another connection.
+	client, err := bus.Open(t.Context(), bus.Options{URL: b.ClientURL(), Node: "far"}) // A member reads through another connection.
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = client.Close(context.Background()) })
+	testkit.Eventually(t, "the client is connected", client.Conn().IsConnected)
 	before := client.Conn().Stats().InMsgs
 	all, err := view.ToAcknowledge(t.Context(), client, "loop", ack, time.Now())
 	if read := client.Conn().Stats().InMsgs - before; err != nil || len(all) != 1 || read >= 2*many {
