@@ -12,7 +12,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/desktest"
-	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -155,20 +154,19 @@ func TestAcknowledgeAllOnAnotherNode(t *testing.T) {
 }
 
 func TestHugeGroupIsOneRowAndOnePress(t *testing.T) {
-	testrun.Long(t, "it stores 10,000 messages")
-	t.Parallel()
+	hosts := testkit.Volume(5000, 200) // It isn't parallel, because it would starve the other tests.
 	s, _, tokens := peopleStage(t)
 	ann := s.logIn(tokens["operator"])
-	s.storm(5000, 5000)
-	page := s.see("/", ann, "5001 outages on")
+	s.storm(hosts, hosts)
+	page := s.see("/", ann, fmt.Sprintf("%d outages on", hosts+1))
 	outages, _, _ := strings.Cut(page, `id="troubles"`)
-	inOrder(t, outages, "Too many connections", "all 5000 hosts of @api")
+	inOrder(t, outages, "Too many connections", fmt.Sprintf("all %d hosts of @api", hosts))
 	if len(outages) > 25_000 || len(page) > 120_000 {
 		t.Errorf("the page has %d bytes, %d of them up to the last outage", len(page), len(outages))
 	}
-	s.press(page, "Acknowledge all 5001", ann)
-	if got := len(s.acknowledgedHosts()); got != 5001 {
-		t.Errorf("%d are acknowledged", got)
+	pressed := s.press(page, fmt.Sprint("Acknowledge all ", hosts+1), ann)
+	if got := len(s.acknowledgedHosts()); got != hosts+1 {
+		t.Errorf("%d are acknowledged; status %d:\n%s", got, pressed.code, pressed.body)
 	}
 }
 
