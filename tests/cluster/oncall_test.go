@@ -63,6 +63,8 @@ func TestEscalation(t *testing.T) {
 	s.Up(t)
 	first := []string{"DOWN ann", "DOWN boss", "DOWN ops", "UP ann", "UP boss", "UP ops"}
 	wait("the end", first...)
+	// Otherwise the two outages would add up, and the boss would be due at once.
+	rig.Until(t, "it is acknowledged in the pause", func() bool { _, code := s.Nodes[1].Run("ack", "127.0.0.1/tcp"); return code == 0 })
 
 	down = time.Now()
 	s.Host.Down()
