@@ -88,7 +88,8 @@ func waitForFiles(t *testing.T, n *rig.Node) {
 	t.Helper()
 	rig.WaitClients(t, []*rig.Node{n})
 	rig.Until(t, "the node uses its files", func() bool {
-		_, since, _ := strings.Cut(n.Log(), "published this node's configuration")
-		return strings.Contains(since, "using the merged configuration")
+		const using = "using the merged configuration"
+		before, since, _ := strings.Cut(n.Log(), "published this node's configuration")
+		return strings.Contains(since, using) || strings.Count(before, using) > 1 // The first one is empty, and the second may be logged early.
 	})
 }
