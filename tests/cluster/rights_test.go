@@ -220,6 +220,9 @@ func (s *rightsStage) publishes(t *testing.T, c *key.Creds) {
 		if stream, ok := strings.CutPrefix(subject, "_dmonitor.copy.n1.best."); ok && c.Kind == events.CredentialOperator {
 			subject = "_dmonitor.api.DIRECT.GET." + stream // the same; her member chooses the copy
 		}
+		if request, ok := strings.CutPrefix(subject, "_dmonitor.door.n1.plain.tokyo-1."); ok && c.Kind == events.CredentialOperator {
+			subject = request // the same; her member checks her role first
+		}
 		if rest, ok := strings.CutPrefix(subject, "_dmonitor.copy.n1.tool."); ok && c.Kind == events.CredentialReader {
 			subject = "_dmonitor.read." + rest // its name in the reader's account
 		}
