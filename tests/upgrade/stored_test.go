@@ -105,7 +105,10 @@ func storedHistory(t *testing.T, commit string) {
 	s.down("past.example", 1)
 	s.up("past.example", 1)
 	s.down("taken.example", 1)
-	s.mustRun("ack", "taken.example/tcp", "--because", "on my way")
+	rig.Until(t, "the outage is acknowledged", func() bool { // The command of format 1 may read a copy that lacks it yet.
+		_, code := s.nodes[0].Run("ack", "taken.example/tcp", "--because", "on my way")
+		return code == 0
+	})
 	s.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
 	s.downUnnoticed("quiet.example")
 	s.finished(0)
