@@ -70,6 +70,9 @@ func (o *owing) lasting() {
 		before, _ := o.due(x, o.attemptsSince(x, st.Flapping, time.Time{}), recipients, start)
 		people = append(people, o.reachedBefore(x, before, people)...)
 	}
+	if d.Remark == nil && o.t.isCheck() && o.lacksCall(x, people, &st) {
+		d = o.book.RemindNow(o.t.check, o.now)
+	}
 	if d.Remark != nil && d.Remark.Outage == x.id && len(people) > 0 { // Otherwise it stays due until somebody is.
 		o.remarks, st.Word, st.First = append(o.remarks, *d.Remark), d.Remark, d.First
 	}

@@ -150,6 +150,14 @@ func (b *Book) dueCovered(c events.Check, x *outage, cov Cover, flappedWith *out
 	return Decision{}, moment.Sooner(flapsAgainAt, coverChanges)
 }
 
+// RemindNow returns an extra reminder of a check's open outage, or that the check is flapping.
+func (b *Book) RemindNow(c events.Check, now time.Time) Decision {
+	if b.flapping(c) != nil {
+		return b.notify(c, b.last(c), events.Flapping, "the outages continue; "+nextWhenSteady, now)
+	}
+	return b.notify(c, b.last(c), events.Reminded, "it is still down, and nobody has acknowledged it", now)
+}
+
 // Remind returns how often people are reminded of a check or an alert; 0: never.
 func (b *Book) Remind(c events.Check) time.Duration {
 	def, _ := b.catalog.Definition(c)
