@@ -2,7 +2,9 @@ package cover
 
 import (
 	"slices"
+	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -10,4 +12,14 @@ import (
 func MayBeBlind(t *events.Trouble, c events.Check) bool {
 	place, listed := slices.BinarySearchFunc(t.Checks, c, func(b events.BlindCheck, c events.Check) int { return b.Compare(c) })
 	return listed || place == len(t.Checks) && t.Total > len(t.Checks)
+}
+
+// blindAtMost is for how long of the parents' outage a check counts as blind. While one check stays blind, no event says that the others
+// run again. Without this limit, their hosts would be cut off for as long as the parents are down.
+const blindAtMost = time.Hour
+
+// BlindDuring returns the part of a check's blindness that counts in an outage of its parents.
+func BlindDuring(blind, parents Down) Down {
+	blind.Until = moment.Sooner(blind.Until, parents.From.Add(blindAtMost))
+	return blind
 }

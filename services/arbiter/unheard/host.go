@@ -23,7 +23,7 @@ func (w *Witness) Troubled(t *events.Trouble) {
 
 // notUp returns up to when a check was down, blind, or perhaps not configured. The witness knows only its last outage, so it finds an
 // answer no earlier than a mailer does.
-func (w *Witness) notUp(check events.Check) (all []cover.Down) {
+func (w *Witness) notUp(check events.Check, parents cover.Down) (all []cover.Down) {
 	if edited := w.catalog.Checks[check].Edited; !edited.IsZero() {
 		all = append(all, cover.Down{Until: edited})
 	}
@@ -31,7 +31,7 @@ func (w *Witness) notUp(check events.Check) (all []cover.Down) {
 		all = append(all, cover.Down{Until: last.closed})
 	}
 	if cover.MayBeBlind(&w.blind, check) {
-		all = append(all, cover.Down{Until: w.blindUntil})
+		all = append(all, cover.BlindDuring(cover.Down{Until: w.blindUntil}, parents))
 	}
 	return all
 }
@@ -42,7 +42,8 @@ func (v *covers) hostHasAnswered(c *outageCase, parents parentsOutage) bool {
 		return true
 	}
 	witnesses := cover.Witnesses(&v.catalog, c.Host, v.checksOfHost)
-	answer, found := cover.FirstAnswer(witnesses, cover.Down{From: parents.down, Until: parents.back}, v.notUp)
+	outage := cover.Down{From: parents.down, Until: parents.back}
+	answer, found := cover.FirstAnswer(witnesses, outage, func(witness events.Check) []cover.Down { return v.notUp(witness, outage) })
 	if !found || v.now.Before(answer.At) {
 		return false
 	}

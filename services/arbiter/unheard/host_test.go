@@ -20,7 +20,7 @@ func TestAHostThatAnswersIsNotCutOff(t *testing.T) {
 		"ssh fails later": {func(w *world) { w.until(11 * minute); w.down(ssh); w.deliver(ssh, ann, events.Sent, "") }, []string{"17m0s www"}},
 		"ssh may be among the blind checks that aren't listed": {func(w *world) {
 			w.Troubled(&events.Trouble{TroubleKey: blind, Event: events.Began, Checks: []events.BlindCheck{{Check: gw}}, Total: 2})
-		}, nil},
+		}, []string{"1h17m0s www"}},
 		"only another check is blind": {func(w *world) {
 			w.Troubled(&events.Trouble{TroubleKey: blind, Event: events.Began, Checks: []events.BlindCheck{{Check: gw}}, Total: 1})
 		}, []string{"17m0s www"}},
@@ -41,7 +41,7 @@ func TestAHostThatAnswersIsNotCutOff(t *testing.T) {
 			w.down(www)
 			w.remark(events.Remark{Kind: events.Suppressed, Cause: events.ByParent})
 			c.happens(w)
-			w.want(hour, c.want...)
+			w.want(2*hour, c.want...)
 		})
 	}
 }

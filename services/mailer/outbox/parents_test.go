@@ -67,6 +67,17 @@ func TestBlindCheckThatRecoversIsAnAnswer(t *testing.T) {
 	w.want(boss, "39m0s DOWN "+postgres)
 }
 
+// Another check stays blind, so no event says that postgres runs again.
+func TestBlindnessDoesNotCutAHostOffForEver(t *testing.T) {
+	w := newWorld(t, 2, events.Recipient{Address: ann})
+	w.behindGateway()
+	w.checks(postgres)
+	w.blind(postgres)
+	w.down(gateway, www)
+	w.wait(2 * hour)
+	w.want(ann, "DOWN gw/ping", "1h10m0s STILL DOWN "+www)
+}
+
 func TestCheckThatDoesNotRunIsNoAnswer(t *testing.T) {
 	for name, stop := range map[string]func(*world){
 		"it is blind": func(w *world) {

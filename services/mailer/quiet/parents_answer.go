@@ -30,21 +30,27 @@ func (b *Book) Trouble(t *events.Trouble) {
 }
 
 // notUp returns when a check was down, blind, or not configured yet.
-func (b *Book) notUp(c events.Check) (all []cover.Down) {
+func (b *Book) notUp(c events.Check, parents cover.Down) (all []cover.Down) {
 	last := b.last(c)
 	for _, x := range b.checks[c] {
 		if x == last || !x.closed.IsZero() {
 			all = append(all, x.span())
 		}
 	}
-	hasRunSince := last != nil && last.closed.After(b.blind.listed.Time)
-	if cover.MayBeBlind(&b.blind.listed, c) && !hasRunSince {
-		all = append(all, b.blind.during)
+	if b.wasBlind(c) {
+		all = append(all, cover.BlindDuring(b.blind.during, parents))
 	}
 	if added, isNew := b.added[c]; isNew {
 		all = append(all, cover.Down{Until: added})
 	}
 	return all
+}
+
+// wasBlind reports whether the latest event about blind checks may mean a check, and the check hasn't recovered since.
+func (b *Book) wasBlind(c events.Check) bool {
+	last := b.last(c)
+	hasRunSince := last != nil && last.closed.After(b.blind.listed.Time)
+	return cover.MayBeBlind(&b.blind.listed, c) && !hasRunSince
 }
 
 func (b *Book) witnessesOf(host string) []events.Check {
@@ -64,7 +70,8 @@ func (b *Book) firstAnswer(c events.Check) (cover.Answer, bool) {
 	if len(parents) == 0 || wereNeverDown {
 		return cover.Answer{}, false
 	}
-	return cover.FirstAnswer(b.witnessesOf(c.Host), cover.Down{From: b.downSince(parents), Until: back}, b.notUp)
+	outage := cover.Down{From: b.downSince(parents), Until: back}
+	return cover.FirstAnswer(b.witnessesOf(c.Host), outage, func(witness events.Check) []cover.Down { return b.notUp(witness, outage) })
 }
 
 // answeredBy is firstAnswer for an answer that has come by a given time.
@@ -95,6 +102,9 @@ func (b *Book) butItAnswers(c events.Check, x *outage, now time.Time) string {
 	answer, answered := b.answeredBy(c, now)
 	if !answered || x.withheld.Cause != events.ByParent {
 		return ""
+	}
+	if b.wasBlind(answer.Check) {
+		return fmt.Sprintf("; but %s has no outage, so the host may not be cut off", answer.Check)
 	}
 	return fmt.Sprintf("; but %s has had no outage for %s, so the host isn't cut off", answer.Check, inMinutes(cover.AnswersAfter))
 }
