@@ -10,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -87,14 +88,14 @@ func (c *channelSender) pause(recipient string, now time.Time) time.Duration {
 // watch reports until ctx ends which recipients can't be notified. It also finds that out before there is anything to send.
 func (c *channelSender) watch(ctx context.Context) {
 	reported := map[string]events.Problem{}
-	chats := failingChats{}
+	chats := reach.FailingChats{}
 	tick := proc.NewTicker(channelWatch)
 	defer tick.Stop()
 	for {
 		c.logs.refresh(ctx)
 		found := c.problems(c.m.now())
 		if catalog := c.m.catalog.Load(); catalog != nil {
-			chats.spareHeartbeat(found, *catalog, func(chat string) bool { return c.m.operatorKnows(ctx, *catalog, chat) }, c.m.now())
+			chats.SpareHeartbeat(found, *catalog, func(chat string) bool { return c.m.operatorKnows(ctx, *catalog, chat) }, c.m.now())
 		}
 		for key, p := range found {
 			if reported[key] != p {

@@ -18,9 +18,6 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
-// mostOthers is of how many other hosts a mailer reads the results. No more are run to measure an extent.
-const mostOthers = 50
-
 // open returns what outbox.State.Open does.
 func (m *Mailer) open(recipient string, about events.Check) (all []letter.Open) {
 	if m.running.Load() {
@@ -106,7 +103,7 @@ func (m *Mailer) readExtent(ctx context.Context) {
 
 // readLatest reads the stored results of some checks. It runs nothing, and leaves out what it can't read.
 func (m *Mailer) readLatest(ctx context.Context, catalog *events.Catalog, checks []events.Check, now time.Time) fold.Latest {
-	if len(checks) == 0 || len(checks) > mostOthers {
+	if len(checks) == 0 || len(checks) > fold.MostHosts {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, m.timing.call)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -114,8 +113,7 @@ func (m *Mailer) answerable(last map[events.Check]bus.Committed, sent []phone.Me
 		ids = append(ids, message.InSeries()...)
 	}
 	for _, o := range last {
-		beganBefore := o.Opened.Before(reply.Add(time.Minute)) || moment.Ahead(o.Opened, m.now()) // Clocks differ, or were wrong.
-		if o.Event == events.Opened && beganBefore {
+		if phone.MayMean(&o.Outage, reply, m.now()) {
 			ids = append(ids, o.Outage.Outage)
 		}
 	}

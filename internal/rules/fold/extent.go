@@ -8,6 +8,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+// MostHosts is on how many hosts of a group a test runs at once, to measure an extent.
+const MostHosts = 50
+
 // justNow is how old an answer may be that came "just now".
 const justNow = 2 * time.Minute
 

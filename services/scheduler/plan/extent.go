@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Limits of the runs that measure an extent.
 const (
 	extentPause  = time.Minute // between two measurements of a group
-	extentHosts  = 50          // of one group
 	extentGroups = 10          // that are measured within extentPause
 )
 
@@ -96,7 +96,7 @@ func (w *wave) mayMeasure(group string) bool {
 // measure returns the jobs of a test for the wanted hosts of a group.
 func (w *wave) measure(p *Plan, groups events.Groups, of groupTest, wanted func(events.Check) bool, now time.Time) (jobs []events.Job) {
 	m := measurement{at: now}
-	for i := 0; i < len(p.checks) && len(m.checks) < extentHosts; i++ {
+	for i := 0; i < len(p.checks) && len(m.checks) < fold.MostHosts; i++ {
 		d := &p.checks[i]
 		if d.Test != of.test || !groups.Has(of.group, d.Host) {
 			continue

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -41,4 +42,10 @@ func ReadReply(text string) (codes []string, ok bool) {
 		}
 	}
 	return codes, slices.Contains([]string{"ok", "okay", "ack", "1"}, strings.Join(words, ""))
+}
+
+// MayMean reports whether a reply may be about an outage, given the last event of its check: it is open, and began before the reply.
+func MayMean(last *events.Outage, reply, now time.Time) bool {
+	beganBefore := last.Opened.Before(reply.Add(time.Minute)) || moment.Ahead(last.Opened, now) // Clocks differ, or were wrong.
+	return last.Event == events.Opened && beganBefore
 }
