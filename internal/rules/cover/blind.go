@@ -18,8 +18,11 @@ func MayBeBlind(t *events.Trouble, c events.Check) bool {
 // run again. Without this limit, their hosts would be cut off for as long as the parents are down.
 const blindAtMost = time.Hour
 
-// BlindDuring returns the part of a check's blindness that counts in an outage of its parents.
-func BlindDuring(blind, parents Down) Down {
-	blind.Until = moment.Sooner(blind.Until, parents.From.Add(blindAtMost))
+// BlindDuring returns the part of a check's blindness that counts in an outage of its parents. If the event lists only that
+// check, its end will be known.
+func BlindDuring(t *events.Trouble, blind, parents Down) Down {
+	if t.Total > 1 {
+		blind.Until = moment.Sooner(blind.Until, parents.From.Add(blindAtMost))
+	}
 	return blind
 }

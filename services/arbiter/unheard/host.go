@@ -31,7 +31,7 @@ func (w *Witness) notUp(check events.Check, parents cover.Down) (all []cover.Dow
 		all = append(all, cover.Down{Until: last.closed})
 	}
 	if cover.MayBeBlind(&w.blind, check) {
-		all = append(all, cover.BlindDuring(cover.Down{Until: w.blindUntil}, parents))
+		all = append(all, cover.BlindDuring(&w.blind, cover.Down{Until: w.blindUntil}, parents))
 	}
 	return all
 }

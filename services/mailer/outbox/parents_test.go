@@ -51,10 +51,13 @@ func TestDependencyCoversAHostThatAnswers(t *testing.T) {
 	w.want(ann, "DOWN db/ssh")
 }
 
-func (w *world) blind(name string) {
+func (w *world) blind(names ...string) {
 	e := w.trouble(events.Began, 1)
 	e.Trouble.TroubleKey = events.TroubleKey{Kind: events.TroubleBlind}
-	e.Trouble.Checks = []events.BlindCheck{{Check: check(name)}}
+	for _, name := range names {
+		e.Trouble.Checks = append(e.Trouble.Checks, events.BlindCheck{Check: check(name)})
+	}
+	e.Trouble.Total = len(names)
 	w.commit(e)
 }
 
@@ -72,7 +75,7 @@ func TestBlindnessDoesNotCutAHostOffForEver(t *testing.T) {
 	w := newWorld(t, 2, events.Recipient{Address: ann})
 	w.behindGateway()
 	w.checks(postgres)
-	w.blind(postgres)
+	w.blind(db, postgres)
 	w.down(gateway, www)
 	w.wait(2 * hour)
 	w.want(ann, "DOWN gw/ping", "1h10m0s STILL DOWN "+www)
@@ -97,7 +100,7 @@ func TestCheckThatDoesNotRunIsNoAnswer(t *testing.T) {
 			w.behindGateway()
 			w.down(gateway, www)
 			stop(w)
-			w.wait(hour)
+			w.wait(2 * hour)
 			w.want(ann, "DOWN gw/ping")
 		})
 	}

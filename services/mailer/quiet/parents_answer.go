@@ -38,7 +38,7 @@ func (b *Book) notUp(c events.Check, parents cover.Down) (all []cover.Down) {
 		}
 	}
 	if b.wasBlind(c) {
-		all = append(all, cover.BlindDuring(b.blind.during, parents))
+		all = append(all, cover.BlindDuring(&b.blind.listed, b.blind.during, parents))
 	}
 	if added, isNew := b.added[c]; isNew {
 		all = append(all, cover.Down{Until: added})
@@ -103,8 +103,10 @@ func (b *Book) butItAnswers(c events.Check, x *outage, now time.Time) string {
 	if !answered || x.withheld.Cause != events.ByParent {
 		return ""
 	}
-	if b.wasBlind(answer.Check) {
-		return fmt.Sprintf("; but %s has no outage, so the host may not be cut off", answer.Check)
+	ended := b.blind.during.Until
+	hasRunThroughout := !ended.IsZero() && answer.At.Sub(ended) >= cover.AnswersAfter
+	if b.wasBlind(answer.Check) && !hasRunThroughout {
+		return fmt.Sprintf("; but %s was reported as blind, so it is unknown whether the host is cut off", answer.Check)
 	}
 	return fmt.Sprintf("; but %s has had no outage for %s, so the host isn't cut off", answer.Check, inMinutes(cover.AnswersAfter))
 }
