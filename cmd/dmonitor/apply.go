@@ -89,7 +89,7 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 		return result, err
 	}
 	defer closeBus(b)
-	applier := apply.Applier{Bus: b, Vet: validate.Applied(e.SMTPURL), Now: time.Now}
+	applier := apply.Applier{Bus: b, Vet: validate.Applied(e.SMTPURL, e.SMTPPassword), Now: time.Now}
 	if applier.Key, err = keySource(&e); err != nil {
 		return result, err
 	}

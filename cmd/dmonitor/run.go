@@ -115,5 +115,5 @@ func testsForPage() (tests []dashboard.Test) {
 
 // apiPart is the API, which checks an applied folder as the command does.
 func apiPart(p *proc.Process) (proc.Part, error) {
-	return api.PartWith(validate.Applied(p.Env.SMTPURL))(p)
+	return api.PartWith(validate.Applied(p.Env.SMTPURL, p.Env.SMTPPassword))(p)
 }

@@ -206,6 +206,16 @@ func (m *Mailer) ownWarnings(ctx context.Context, now time.Time, c *events.Catal
 	for _, l := range sources.Leavers(*c) {
 		all = append(all, digest.Own("leaver "+l.File, l.File+": "+l.Message, l.Remedy, l.Removed, l.Removed))
 	}
+	for _, p := range c.Pages {
+		if p.Mail == nil {
+			continue
+		}
+		mailing, _, err := store.NewSubscribers(m.bus, m.ring).Mailing(p.Name).Get(ctx)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, digest.PageAccount(p.Name, mailing.Failure, now)...)
+	}
 	return all, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
@@ -14,7 +15,8 @@ import (
 
 // Part returns the status pages as a part of a process. They are served on the address of the operators' page, and on the public one.
 func Part(p *proc.Process) (proc.Part, error) {
-	node := subscription.Node{Name: p.Env.Node, Hostname: proc.Host(), Ring: p.Ring, Config: p.Env.Config, PagerURL: p.Env.SMTPURL}
+	pager := smtp.Options{URL: p.Env.SMTPURL, PasswordFile: p.Env.SMTPPassword}
+	node := subscription.Node{Name: p.Env.Node, Hostname: proc.Host(), Ring: p.Ring, Config: p.Env.Config, Pager: pager}
 	s := New(Options{Bus: p.Bus, Now: p.Clock.Now, Clock: p.Clock, Problems: p.Problems, Log: p.Log, Node: node})
 	public, all := s.Public(), s.handler(p.BehindLogin)
 	p.ServePublic(s.isPublic, public)

@@ -3,7 +3,6 @@ package validate
 import (
 	"cmp"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
@@ -22,8 +21,8 @@ type pageMail struct {
 	merged  *mergedFolder // nil: there is only the folder
 	scope   source.Scope
 	secrets named.Secrets
-	smtpURL string // DMONITOR_SMTP_URL; empty if it isn't set, or not known here
-	keyless bool   // there surely is no cluster key
+	inEnv   smtp.Options // of DMONITOR_SMTP_URL; zero if it isn't set, or not known here
+	keyless bool         // there surely is no cluster key
 
 	problems confdir.Problems
 	notes    []string
@@ -31,7 +30,7 @@ type pageMail struct {
 
 // checkPageMail judges the pages of a folder on this machine. Installed is the folder in use.
 func checkPageMail(s confdir.Snapshot, m *mergedFolder, e proc.Env, installed string, secrets named.Secrets) (confdir.Problems, []string) {
-	j := pageMail{folder: s, merged: m, scope: source.FolderAlone, secrets: secrets, smtpURL: e.SMTPURL}
+	j := pageMail{folder: s, merged: m, scope: source.FolderAlone, secrets: secrets, inEnv: accountIn(&e)}
 	if m != nil {
 		j.scope = source.AllSources
 	}
@@ -98,55 +97,6 @@ func (j *pageMail) server(p *events.StatusPage) {
 	for _, note := range mailer.NotesOnServer(server, p.Mail.From) {
 		j.note(p, note)
 	}
-}
-
-const usesUpQuota = ", so mail to subscribers could use up the quota of your notifications"
-
-// sharing compares a page's account with those of the notifications. Nodes without the variable use the file, so both count.
-func (j *pageMail) sharing(p *events.StatusPage) {
-	const remedy = "give the page a mail account of its own"
-	own := j.filled(p.Mail.SMTPURL)
-	inFile := j.filled(j.cluster().SMTPURL)
-	onThisNode := cmp.Or(j.smtpURL, inFile, mailer.DefaultSMTPURL)
-	switch {
-	case smtp.SameAccount(own, inFile):
-		j.refuse(p, "smtp_url: "+confdir.ClusterFile+" has the same user at the same server"+usesUpQuota, remedy)
-	case smtp.SameAccount(own, j.smtpURL):
-		j.refuse(p, "smtp_url: "+proc.Prefix+"SMTP_URL has the same user at the same server"+usesUpQuota, remedy)
-	case smtp.SameRelay(own, inFile), smtp.SameRelay(own, onThisNode):
-		j.note(p, "smtp_url: your notifications use the same relay, and may wait there behind the mail to subscribers; "+remedy)
-	}
-}
-
-// pagesElsewhere refuses a cluster.yaml that takes the account of a page in another source. That page would stop sending.
-func (j *pageMail) pagesElsewhere() {
-	if j.merged == nil || j.folder.Cluster == nil {
-		return
-	}
-	for _, p := range j.merged.next.Pages {
-		inFolder := slices.ContainsFunc(j.folder.Pages, func(own events.StatusPage) bool { return own.Name == p.Name })
-		if inFolder || p.Mail == nil {
-			continue
-		}
-		if smtp.SameAccount(j.filled(p.Mail.SMTPURL), j.filled(j.folder.Cluster.SMTPURL)) {
-			j.problems = append(j.problems, confdir.Problem{
-				File: confdir.ClusterFile, Message: "smtp_url: the status page " + p.Name + " has the same user at the same server" + usesUpQuota,
-				Remedy: "use another account here, or in " + fileOfPage(&p) + " of the source " + p.From,
-			})
-		}
-	}
-}
-
-// filled returns an smtp_url for comparing. A secret that can't be read here is taken to be equal only to itself.
-func (j *pageMail) filled(address string) string {
-	text, _ := confdir.FillSecrets(address, func(name string) (events.SecretValue, error) { // The reader has refused bad names.
-		value, err := j.secrets.Text("{{secret." + name + "}}")
-		if err != nil {
-			value = "secret." + name
-		}
-		return events.NewSecretValue(value), nil
-	})
-	return text
 }
 
 // address checks where the links in the mails lead.

@@ -72,6 +72,20 @@ func (f *Failure) NoMailbox() bool {
 // OfAnyMail reports whether the mail has failed before the server looked at its recipient.
 func (f *Failure) OfAnyMail() bool { return !f.pastSender() }
 
+// BlamesSender reports whether the reply says that our sender, login or quota is at fault. Fault also returns Settings when it is in doubt.
+func (f *Failure) BlamesSender() bool {
+	status, words := split(f.Text)
+	if fault, ok := statuses[status]; ok {
+		return fault == Settings
+	}
+	return f.Fault() != Recipient && aboutSender().MatchString(words)
+}
+
+var aboutSender = sync.OnceValue(func() *regexp.Regexp {
+	return anyOf(`(daily|hourly|monthly|sending|submission) (\w+ ){0,3}(limit|quota)`, `credits`, `sender (address|identity)`, `send-?as-?denied`,
+		`client host`, `authentication required`)
+})
+
 // RejectsText reports whether the server may accept a shorter mail about the same.
 func (f *Failure) RejectsText() bool { return f.Fault() == Content }
 
@@ -91,7 +105,7 @@ func split(text string) (status, words string) {
 
 // statuses are the enhanced status codes that say by themselves what is at fault, whatever the words.
 var statuses = map[string]Fault{
-	"1.1": Recipient, "1.2": Recipient, "1.3": Recipient, "1.4": Recipient, "1.6": Recipient, "1.10": Recipient,
+	"1.1": Recipient, "1.2": Recipient, "1.3": Recipient, "1.4": Recipient, "1.5": Recipient, "1.6": Recipient, "1.10": Recipient,
 	"1.7": Settings, "1.8": Settings, "1.90": Settings, // the sender's address; with Microsoft, the recipients of a day
 	"2.252": Settings, "4.5": Settings, // Microsoft: not this sender; Gmail: the mails of a day
 	"2.251": Settings, "2.253": Settings, "2.254": Settings, "2.255": Settings, // Microsoft throttles a sender after many errors

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -44,6 +45,12 @@ type Mailing struct {
 	Failure   Failure    `json:"failure,omitzero"`
 	Loss      Loss       `json:"loss,omitzero"`
 	Gone      int        `json:"gone,omitempty"` // addresses that were set aside since an update was last accepted
+
+	// A node of 1.0 drops these. That costs one more probe, and a skipped update may not be counted.
+	Probed  time.Time `json:"probed,omitzero"`    // when the account was last tried without a mail
+	AtLogin bool      `json:"at_login,omitempty"` // Failure came before any recipient, so a probe can end it
+	Suspect ID        `json:"suspect,omitempty"`  // the first address that has failed since a mail was accepted
+	Skipped time.Time `json:"skipped,omitzero"`   // up to this time, skip counts no further update
 }
 
 func (m *Mailing) index(topic string) int {
@@ -52,6 +59,7 @@ func (m *Mailing) index(topic string) int {
 
 // Advance gives new updates their positions, and ends what is over. It returns how many mails it has given up.
 func (m *Mailing) Advance(updates []Update, l List, now time.Time) (givenUp int) {
+	givenUp = m.skip(updates, l, now)
 	for _, u := range updates {
 		m.take(u, l, now)
 	}
@@ -69,12 +77,36 @@ func (m *Mailing) Advance(updates []Update, l List, now time.Time) (givenUp int)
 		retries += len(p.Retries)
 	}
 	m.forget(now)
-	m.Loss = m.Loss.with(givenUp, now)
+	m.Loss.expire(now)
+	m.Loss.Add(givenUp, "", now)
 	if len(l) == 0 {
-		m.Failure = Failure{}
+		m.works()
 		m.Loss = Loss{}
 	}
 	return givenUp
+}
+
+// skip returns the number of mails that nobody gets, because no node saw their updates in time. It counts each update once.
+func (m *Mailing) skip(updates []Update, l List, now time.Time) (mails int) {
+	if m.Probed.IsZero() { // The record may be new, as after a restore. Then nobody knows what was sent.
+		return 0
+	}
+	seen := m.Skipped // An update up to this time may lack a position because forget has dropped it.
+	for _, p := range m.Positions {
+		seen = moment.Later(seen, p.Time)
+	}
+	for _, u := range updates {
+		isTooOld := now.Sub(u.Time) >= BeginWithin && m.index(u.Topic) < 0
+		if !isTooOld || !u.Time.After(seen) {
+			continue
+		}
+		unsent := Position{Time: u.Time, Done: u.WhileOff}
+		if n := unsent.waiting(l, now); n > 0 {
+			mails += n
+			m.Skipped = moment.Later(m.Skipped, u.Time)
+		}
+	}
+	return mails
 }
 
 // take gives an update its position, unless it has one.

@@ -20,6 +20,7 @@ const (
 type Request struct {
 	Time    time.Time `json:"time"`
 	Settled bool      `json:"settled,omitempty"` // the mail with the link was sent, or given up
+	Unsent  bool      `json:"unsent,omitempty"`  // it was given up, or the server refused the address
 	Retry   Retry     `json:"retry,omitzero"`
 }
 
@@ -28,6 +29,9 @@ func (r Request) within(period time.Duration, now time.Time) bool {
 	return now.Sub(r.Time).Abs() < period
 }
 
+// counts reports whether the request counts towards the limits of its mailbox. A link that was never sent has bothered nobody.
+func (r Request) counts(now time.Time) bool { return !r.Unsent && r.within(askAgainAfter, now) }
+
 // Ask notes that an address is to get the link for confirming. It returns no edit if the mailbox has had enough such mails. Whether it refuses
 // doesn't depend on the address.
 func (l List) Ask(s Secret, a Address, now time.Time) (Edits, error) {
@@ -35,7 +39,7 @@ func (l List) Ask(s Secret, a Address, now time.Time) (Edits, error) {
 		return nil, err
 	}
 	e := l.Find(s.ID(a))
-	if e.Request.within(askAgainAfter, now) || l.askedSpellings(e.ID, now) >= mostSpellings {
+	if e.Request.counts(now) || l.askedSpellings(e.ID, now) >= mostSpellings {
 		return nil, nil
 	}
 	if e.Since.IsZero() { // A stranger must not change the case of a subscriber's address.
@@ -61,7 +65,7 @@ func (l List) TakesRequests(now time.Time) error {
 
 func (l List) askedSpellings(id ID, now time.Time) (n int) {
 	for _, e := range l {
-		if e.ID.mailbox() == id.mailbox() && e.Request.within(askAgainAfter, now) {
+		if e.ID.mailbox() == id.mailbox() && e.Request.counts(now) {
 			n++
 		}
 	}
@@ -108,10 +112,33 @@ func (l List) SettleRequest(id ID, r Result, now time.Time) Edits {
 	if !e.awaitsLink(now) || r.Outcome.ofAccount() {
 		return nil
 	}
+	e.Request.Unsent = r.Outcome.ofAddress() || e.Request.givesUp(r)
+	e.Request.Settled = e.Request.Unsent || !r.Outcome.mayPass()
 	e.Request.Retry = e.Request.Retry.failed(now)
-	mayPass := r.Outcome == PutOff || r.Outcome == Denied
-	e.Request.Settled = !mayPass || e.Request.Retry.Tries >= requestTries
 	return Edits{e}
+}
+
+// givesUp reports whether a result is that of the last attempt, and a later one might have passed.
+func (r Request) givesUp(last Result) bool {
+	return last.Outcome.mayPass() && r.Retry.Tries+1 >= requestTries
+}
+
+// NoteLink is Note for the mail with a link, to an entry from NextRequest. An address that doesn't exist is a visitor's typo, and no loss.
+func (m *Mailing) NoteLink(to Entry, r Result, now time.Time) time.Duration {
+	if to.Request.givesUp(r) {
+		m.Loss.Add(1, r.Text, now)
+	}
+	return m.Note(to.ID, r, now)
+}
+
+// ExpiredUnsent returns how many of the requests that Expire forgets were still waiting for their link.
+func (l List) ExpiredUnsent(now time.Time) (n int) {
+	for _, edit := range l.Expire(now) {
+		if e := l.Find(edit.ID); e.Address != "" && !e.Request.Settled {
+			n++
+		}
+	}
+	return n
 }
 
 // Expire forgets the old requests, and with them the addresses that were never confirmed.

@@ -20,11 +20,19 @@ const (
 // ofAccount reports whether the outcome would have been the same for any recipient.
 func (o Outcome) ofAccount() bool { return o == Unreachable || o == Unusable }
 
+// ofAddress reports whether the server refuses the recipient for good.
+func (o Outcome) ofAddress() bool { return o == Refused || o == NoMailbox }
+
+// mayPass reports whether the server has refused this one mail, and may take it later.
+func (o Outcome) mayPass() bool { return o == PutOff || o == Denied }
+
 // Result is an outcome with its evidence, which has no address.
 type Result struct {
 	Outcome Outcome
 	Text    string
 	Remedy  string
+
+	BlamesSender bool // the reply to this one mail names our sender or our quota
 }
 
 // The pause before another attempt doubles each time.
@@ -51,7 +59,8 @@ func (r Retry) isDue(now time.Time) bool {
 	return now.Sub(r.Last).Abs() >= pause
 }
 
-// Failure says that the account of a page doesn't get its mails out. It lasts until the server accepts one. The zero value is no failure.
+// Failure says that the account of a page doesn't get its mails out. It lasts until the server accepts what it has refused. The zero
+// value is no failure.
 type Failure struct {
 	Since   time.Time `json:"since"`
 	Text    string    `json:"text"`
@@ -62,6 +71,7 @@ type Failure struct {
 // Timing of a failure.
 const (
 	problemAfter  = 30 * time.Second
+	newsAfter     = 15 * time.Minute
 	shortestBreak = 2 * time.Second
 	longestBreak  = time.Minute
 
@@ -85,6 +95,14 @@ func (f Failure) IsProblem(now time.Time) bool {
 	return f.Certain || now.Sub(f.Since).Abs() >= problemAfter
 }
 
+// NewsAt returns when the failure becomes news for the digest. A mail server's restart is none.
+func (f Failure) NewsAt() time.Time {
+	if f.Certain {
+		return f.Since
+	}
+	return f.Since.Add(newsAfter)
+}
+
 // pause returns how long to leave the server alone.
 func (f Failure) pause(now time.Time) time.Duration {
 	lasts := now.Sub(f.Since).Abs()
@@ -94,23 +112,26 @@ func (f Failure) pause(now time.Time) time.Duration {
 	return min(max(lasts/2, shortestBreak), longestBreak)
 }
 
-// Loss says how many mails were given up because their update took too long, and when the last one was.
+// Loss says how many mails were given up or skipped, and when the last one was.
 type Loss struct {
 	Mails int       `json:"mails"`
 	Time  time.Time `json:"time"`
+	Reply string    `json:"reply,omitempty"` // of the server to the last one; empty: that mail has waited too long
 }
 
 // lossShownFor outlasts a weekend.
 const lossShownFor = 3 * 24 * time.Hour
 
-func (l Loss) with(mails int, now time.Time) Loss {
-	switch {
-	case mails > 0:
-		return Loss{Mails: l.Mails + mails, Time: stamp(now)}
-	case now.Sub(l.Time).Abs() >= lossShownFor:
-		return Loss{}
-	default:
-		return l
+// Add counts more mails, if there are any.
+func (l *Loss) Add(mails int, reply string, now time.Time) {
+	if mails > 0 {
+		*l = Loss{Mails: l.Mails + mails, Time: stamp(now), Reply: reply}
+	}
+}
+
+func (l *Loss) expire(now time.Time) {
+	if now.Sub(l.Time).Abs() >= lossShownFor {
+		*l = Loss{}
 	}
 }
 

@@ -1,6 +1,7 @@
 package subscriber
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -23,7 +24,7 @@ func (m *Mailing) Settle(b Batch, results []Result, now time.Time) Settled {
 	s := Settled{Aside: map[ID]string{}}
 	p := &m.Positions[m.index(b.Update.Topic)]
 	if !slices.ContainsFunc(results, func(r Result) bool { return !r.Outcome.ofAccount() }) {
-		s.Pause = m.Note(results[0], now)
+		s.Pause = m.Note(b.To[0].ID, results[0], now)
 		return s
 	}
 	for i, r := range results {
@@ -48,12 +49,12 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 		p.Sent++
 		p.Failed = 0
 		m.Gone = 0
-		m.Failure = Failure{}
+		m.works()
 		return
 	}
 	// A server with wrong settings may refuse everybody for good. So a refusal counts only if it comes again, and the server takes the others.
 	// That a mailbox doesn't exist counts at once, unless the server keeps saying it.
-	refused := r.Outcome == Refused || r.Outcome == NoMailbox
+	refused := r.Outcome.ofAddress()
 	refusedAgain := refused && retry.Refused && p.othersArrive()
 	isGone := r.Outcome == NoMailbox && !retry.Refused && m.Gone < shortRow
 	switch {
@@ -62,6 +63,7 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 		m.Gone++
 	case retry.Tries+1 >= mostTries:
 		s.GivenUp++
+		m.Loss.Add(1, r.Text, now)
 	default:
 		retry = retry.failed(now)
 		retry.Refused = refused
@@ -70,8 +72,9 @@ func (m *Mailing) settle(p *Position, id ID, r Result, now time.Time, s *Settled
 	if !isRetry {
 		p.Failed++
 	}
+	m.Suspect = cmp.Or(m.Suspect, id)
 	if !p.othersArrive() {
-		m.Failure = m.Failure.with(r, now)
+		m.suspect(id, r, now)
 	}
 }
 
@@ -85,19 +88,4 @@ func (p *Position) putOff(id ID, retry Retry) {
 func (p *Position) othersArrive() bool {
 	mostFail := !p.goesOn() && len(p.Retries) > p.Sent // The server may know only its own domain.
 	return p.Sent > 0 && p.Failed < longRow && !mostFail
-}
-
-// Note notes what a result says about the account, and returns how long to send nothing. What the server says about one address causes no
-// pause, because a stranger may have entered it.
-func (m *Mailing) Note(r Result, now time.Time) time.Duration {
-	switch {
-	case r.Outcome == Accepted:
-		m.Failure = Failure{}
-	case r.Outcome == Denied:
-		m.Failure = m.Failure.with(r, now)
-	case r.Outcome.ofAccount():
-		m.Failure = m.Failure.with(r, now)
-		return m.Failure.pause(now)
-	}
-	return 0
 }

@@ -28,6 +28,7 @@ func TestOneAddressHoldsUpNobody(t *testing.T) {
 		equal(t, "its pause", o.pause, 0)
 	}
 	equal(t, "given up", o.givenUp, 1)
+	equal(t, "the loss", o.Loss, Loss{1, o.now, "no"})
 	equal(t, "busy", o.Busy(o.list, o.now), false)
 }
 
@@ -53,7 +54,7 @@ func TestAServerThatRefusesEverybodySetsNobodyAside(t *testing.T) {
 
 func TestAServerThatKnowsNoMailboxIsAProblem(t *testing.T) {
 	t.Parallel()
-	for _, people := range []string{"a", "abcdef"} {
+	for _, people := range []string{"ab", "abcdef"} {
 		o := newOffice(people)
 		o.answers(NoMailbox, people)
 		o.say("X", 1, OpenIncident)
@@ -147,7 +148,7 @@ func TestAFailingAccountKeepsThePositionForAWeek(t *testing.T) {
 	equal(t, "the last pause", o.pause, longestBreak)
 	o.after(time.Second)
 	equal(t, "after a week", o.send(2), "")
-	equal(t, "given up", o.Loss, Loss{3, o.now})
+	equal(t, "given up", o.Loss, Loss{Mails: 3, Time: o.now})
 	o.after(lossShownFor)
 	o.send(1)
 	equal(t, "the loss after some days", o.Loss, Loss{})
@@ -165,10 +166,11 @@ func TestOnlyTheAccountPausesAfterALink(t *testing.T) {
 		PutOff: "0s false false", Refused: "0s false false", Denied: "0s false true", Unreachable: "2s false true", Unusable: "2m0s true true",
 	} {
 		var m Mailing
-		pause := m.Note(Result{Outcome: outcome}, start)
+		m.Note("b", Result{Outcome: outcome}, start)
+		pause := m.Note("a", Result{Outcome: outcome}, start)
 		m.Advance(nil, List{{ID: "a", Address: ann, Request: Request{Time: start}}}, start)
 		equal(t, "pause, problem now and later", fmt.Sprint(pause, m.Failure.IsProblem(start), m.Failure.IsProblem(start.Add(time.Minute))), want)
-		m.Note(Result{}, start)
+		m.Note("a", Result{}, start)
 		equal(t, "after an accepted mail", m.Failure, Failure{})
 	}
 }

@@ -1,7 +1,6 @@
 package subscription
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -63,7 +62,7 @@ func mistakeIn(node Node, st *state) (_ subscriber.Result, found bool) {
 // prepare makes the client, which connects only for its first mail.
 func (a *account) prepare(node Node, secrets named.Secrets) error {
 	server, err := secrets.PageMailServer(a.page.Mail)
-	pager, _ := secrets.Text(cmp.Or(secrets.Catalog.Cluster, &events.Cluster{}).SMTPURL) // The mailer reports its error.
+	options := smtp.Options{Hostname: node.Hostname, SecretUser: server.URL != a.page.Mail.SMTPURL}.WithServer(server)
 	switch {
 	case secrets.Ring == nil:
 		return errNoKey
@@ -71,16 +70,24 @@ func (a *account) prepare(node Node, secrets named.Secrets) error {
 		return err
 	case a.links == "":
 		return errNoAddress
-	case smtp.SameAccount(server.URL, pager), smtp.SameAccount(server.URL, node.PagerURL):
+	case smtp.SameAccount(options, pagerInFile(secrets)), smtp.SameAccount(options, node.Pager):
 		return errPager
 	}
-	options := smtp.Options{Hostname: node.Hostname, SecretUser: server.URL != a.page.Mail.SMTPURL}.WithServer(server)
 	if a.client == nil || !reflect.DeepEqual(options, a.options) {
 		a.close()
 		a.options = options
 		a.client, err = smtp.New(options)
 	}
 	return err
+}
+
+// pagerInFile returns the account in cluster.yaml, if there is one.
+func pagerInFile(secrets named.Secrets) smtp.Options {
+	if secrets.Catalog.Cluster == nil {
+		return smtp.Options{}
+	}
+	server, _ := secrets.MailServer() // The mailer reports its error.
+	return smtp.Options{}.WithServer(server)
 }
 
 func (a *account) close() {
@@ -130,6 +137,7 @@ func (a *account) send(ctx context.Context, l letter.Letter) subscriber.Result {
 		return subscriber.Result{Outcome: subscriber.Accepted}
 	}
 	r := subscriber.Result{Outcome: outcomeOf(f), Text: smtp.Brief(to.Hide(f.Error()), maxReply), Remedy: a.inFile(f.Remedy())}
+	r.BlamesSender = f.BlamesSender()
 	switch f.Fault() {
 	case smtp.Content:
 		r.Remedy = "Have the mail server's filter accept the mails of this sender"

@@ -1,7 +1,8 @@
 // Package subscription takes the forms with which customers subscribe to a status page, and sends their mails. Package subscriber decides.
 //
 // Every node watches what is due (watch.go). While something is, the nodes compete for the page's lease. Its holder sends a few mails, stores
-// how far it has come, and waits as the page's pace demands (send.go).
+// how far it has come, and waits as the page's pace demands (send.go). While a page has subscribers, a probe of its account is due now and
+// then, too (probe.go).
 //
 // Guarantees:
 //
@@ -13,5 +14,6 @@
 //   - No address is in a log, a problem or an answer.
 //   - While a list is empty, no timer runs for it.
 //
-// What may go wrong: nothing tries the account before a mail is due. Whoever unsubscribes may still get the mail that is under way.
+// What may go wrong: a probe ends before the recipient, so only a mail finds a quota that is used up.
+// Whoever unsubscribes may still get the mail that is under way.
 package subscription

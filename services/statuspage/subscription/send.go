@@ -3,6 +3,7 @@ package subscription
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -81,11 +82,24 @@ func (s *sender) step(ctx, lease context.Context) error {
 		s.hasWritten = true
 		return s.storeMailing(lease, &st)
 	case st.expired:
-		return s.storeEdits(lease, func(l subscriber.List) subscriber.Edits { return l.Expire(st.now) })
+		return s.expire(lease, &st)
+	case st.probe:
+		return s.probe(ctx, lease, &st)
 	case !st.hasMail():
 		return errNothingDue
 	}
 	return s.send(ctx, lease, &st, began)
+}
+
+// expire forgets the old requests, and counts the links that were never sent.
+func (s *sender) expire(ctx context.Context, st *state) error {
+	st.givenUp = st.list.ExpiredUnsent(st.now)
+	err := s.storeEdits(ctx, func(l subscriber.List) subscriber.Edits { return l.Expire(st.now) })
+	if err != nil || st.givenUp == 0 {
+		return err
+	}
+	st.mailing.Loss.Add(st.givenUp, "", st.now)
+	return s.storeMailing(ctx, st)
 }
 
 // send sends the next mails, and then waits. It waits with the lease, so the next holder keeps the pace, too.
@@ -138,9 +152,9 @@ func (s *sender) sendLink(ctx, lease context.Context, st *state) (rest time.Dura
 	if !accepted(r) {
 		s.o.Log.Info().Msgf("the status page %s couldn't send a link for confirming: %s", s.name, r.Text)
 	}
-	before := st.mailing.Failure
-	rest = st.mailing.Note(r, now)
-	if st.mailing.Failure == before {
+	before := st.mailing
+	rest = st.mailing.NoteLink(st.request, r, now)
+	if reflect.DeepEqual(st.mailing, before) {
 		return rest, nil
 	}
 	return rest, s.storeMailing(ctx, st)
@@ -177,7 +191,7 @@ func accepted(r subscriber.Result) bool { return r.Outcome == subscriber.Accepte
 func (s *sender) storeMailing(ctx context.Context, st *state) error {
 	err := s.retry(ctx, func(ctx context.Context) error { return s.lists.Mailing(s.name).Put(ctx, st.mailing, st.seq) })
 	if err == nil && st.givenUp > 0 {
-		s.o.Log.Warn().Msgf("the status page %s has given up %s to subscribers, after trying for too long", s.name, events.Count(st.givenUp, "mail"))
+		s.o.Log.Warn().Msgf("the status page %s has given up %s to subscribers, which waited too long", s.name, events.Count(st.givenUp, "mail"))
 	}
 	return err
 }

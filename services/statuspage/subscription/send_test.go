@@ -106,12 +106,12 @@ func TestAFailingAccountIsAProblemAndLosesNothing(t *testing.T) {
 	for want, spoil := range map[string]func(*shop){
 		"status-mail":                  func(s *shop) { s.page.Mail.Password = "status-mail" },
 		"need url in its file":         func(s *shop) { s.page.URL = "" },
-		"the operators' notifications": func(s *shop) { s.page.Mail.SMTPURL = s.o.Node.PagerURL },
+		"the operators' notifications": func(s *shop) { s.page.Mail.SMTPURL = s.o.Node.Pager.URL },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			s := newShop(t, &smtptest.Inbox{})
-			s.o.Node.PagerURL = "smtp://pager@" + s.inbox.Addr
+			s.o.Node.Pager.URL = "smtp://pager@" + s.inbox.Addr
 			good := s.files()
 			s.page.Mail = new(*s.page.Mail)
 			spoil(s)

@@ -33,8 +33,8 @@ type Node struct {
 	Name     string
 	Hostname string // for the mail server
 	Ring     key.Source
-	Config   string // its folder
-	PagerURL string // DMONITOR_SMTP_URL
+	Config   string       // its folder
+	Pager    smtp.Options // DMONITOR_SMTP_URL and DMONITOR_SMTP_PASSWORD_FILE
 }
 
 // Service looks after the subscribers of all pages. Create it with New.

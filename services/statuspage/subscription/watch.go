@@ -32,7 +32,8 @@ type page struct {
 	due  signal // for compete
 	stop func()
 
-	stuck atomic.Pointer[error] // why this node's last write has failed; nil: it hasn't
+	stuck  atomic.Pointer[error] // why this node's last write has failed; nil: it hasn't
+	probed atomic.Pointer[login] // what this node has last tried without a mail
 }
 
 // said is what a page has said.
@@ -66,16 +67,18 @@ type state struct {
 	expired bool             // the list has requests that are too old
 	request subscriber.Entry // who is to get her link; without an ID if nobody
 	batch   subscriber.Batch // without recipients if no update is due
+	probe   bool             // the account is to be tried without a mail
 }
 
 func (s *state) hasMail() bool { return s.request.ID != "" || len(s.batch.To) > 0 }
 
-func (s *state) isDue() bool { return s.advanced || s.expired || s.hasMail() }
+func (s *state) isDue() bool { return s.advanced || s.expired || s.probe || s.hasMail() }
 
 // timer returns when to look again; nil if only news can change anything.
 func (s *state) timer() <-chan time.Time {
+	mayPass := s.mailing.LoginFails() && !s.mailing.Failure.IsProblem(s.now)
 	switch {
-	case s.mailing.Busy(s.list, s.now):
+	case s.mailing.Busy(s.list, s.now), s.probe, mayPass:
 		return time.After(busyEvery)
 	case len(s.list) > 0:
 		return time.After(idleEvery)
@@ -116,6 +119,7 @@ func (p *page) read(ctx context.Context) (s state, err error) {
 	s.expired = len(s.list.Expire(s.now)) > 0
 	s.request, _ = s.list.NextRequest(s.now)
 	s.batch, _ = s.mailing.Next(updates, s.list, subscriber.AtOnce(s.settings.Mail.PerMinute), s.now)
+	s.probe = p.probeIsDue(&s)
 	return s, nil
 }
 

@@ -1,0 +1,36 @@
+package smtp
+
+import "context"
+
+// Verify tries whether the server accepts the login and a sender. It names no recipient, and sends no mail.
+func (c *Client) Verify(ctx context.Context, from string) *Failure {
+	sender, err := parse(from)
+	if err != nil {
+		return NewFailure(MailFrom, Settings, err.Error())
+	}
+	s, f := c.acquire(ctx, nil)
+	if f != nil {
+		return f
+	}
+	if f := s.trySender(ctx, path(sender)); f != nil {
+		c.discard(ctx, s, f)
+		return f
+	}
+	s.quit()
+	c.pool.remove(s, false)
+	return nil
+}
+
+// trySender begins a mail. The caller ends the connection.
+func (s *session) trySender(ctx context.Context, from string) *Failure {
+	stop := context.AfterFunc(ctx, func() { s.conn.Close() })
+	defer stop()
+	if !isASCII(from) {
+		from += " SMTPUTF8"
+	}
+	s.setDeadline(s.step)
+	if _, _, err := s.smtp.command(2, "MAIL FROM:"+from); err != nil {
+		return s.fail(MailFrom, err)
+	}
+	return nil
+}
