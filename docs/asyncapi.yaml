@@ -1326,6 +1326,7 @@ components:
         edited: {type: string, format: date-time}
         rings_again: {type: boolean, description: 'The settings of a call have the key tries.'}
         has_api_key: {type: boolean, description: 'The settings of a call or an SMS have the key user.'}
+        interactive: {type: boolean, description: 'The settings of a recipient in Slack have the key answers or mention.'}
         sealed: {type: string, maxLength: 65536, description: 'The url and settings of a channel, encrypted with the cluster key.'}
         holder: {$ref: '#/components/schemas/Node', description: 'Without a cluster key, url and settings stay on this node.'}
         secrets: {type: array, maxItems: 256, items: {type: string}, description: 'The secrets that url and settings name.'}

@@ -92,6 +92,7 @@ var All = []Feature{
 	{Name: "the setting for", Format: 6, Files: waitingFirst},
 	{Name: "a rota with turns by hours", Format: 6, Files: turnsByHours},
 	{Name: "subscribe: mail", Format: 6, Files: subscribingByMail},
+	{Name: "Slack with answers or mention", Format: 7, Files: interactiveSlack, replacedBy: ownSlack},
 }
 
 // namingSecrets returns the files in which an older node would take {{secret.NAME}} for the secret itself.

@@ -19,6 +19,7 @@ type programs uint8
 const (
 	ownCall programs = 1 << iota
 	ownPerson
+	ownSlack
 )
 
 // calling returns the files of the channel call.
@@ -35,7 +36,7 @@ func calling(c *events.Contribution) (files []string) {
 // nodes lack nothing for its recipients.
 func WithPrograms(nodes []Node, dirs []string) []Node {
 	var own programs
-	for name, p := range map[string]programs{callProgram: ownCall, "notify_" + events.PersonChannel: ownPerson} {
+	for name, p := range map[string]programs{callProgram: ownCall, "notify_" + events.PersonChannel: ownPerson, "notify_slack": ownSlack} {
 		if slices.ContainsFunc(dirs, func(dir string) bool { return child.Executable(filepath.Join(dir, name)) == nil }) {
 			own |= p
 		}

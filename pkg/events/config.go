@@ -158,6 +158,9 @@ type Recipient struct {
 	RingsAgain bool `json:"rings_again,omitempty"` // it is a call whose ChannelSettings have the key tries, which nodes of format 5 refuse
 	HasAPIKey  bool `json:"has_api_key,omitempty"` // it is a call or an SMS whose ChannelSettings have the key user, likewise
 
+	// Interactive is set for a recipient in Slack whose ChannelSettings have the key answers or mention, which nodes of format 6 refuse.
+	Interactive bool `json:"interactive,omitempty"`
+
 	// InGroups is Hosts in a message, if Hosts names a group. Merge puts it into Hosts.
 	InGroups []string `json:"in_groups,omitempty"`
 	Groups   Groups   `json:"-"` // all groups, if Hosts names one; set by Merge

@@ -24,6 +24,7 @@ func (r Recipient) meaning() Recipient {
 	r.Sealed, r.Holder, r.When, r.WarningHours = "", "", nil, nil // sameAs compares them.
 	r.RingsAgain = false                                          // It follows from the settings, and an older node doesn't set it.
 	r.HasAPIKey = false
+	r.Interactive = false
 	return r
 }
 

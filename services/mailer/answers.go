@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -158,6 +159,7 @@ func (a *answers) follow(ctx context.Context, id string, s source) {
 	defer a.works(id)
 	s.Now = a.m.now
 	s.Works = func() { a.works(id) }
+	s.Shared = func() { a.shared(id, s, time.Now()) }
 	s.Handle = func(ctx context.Context, got channels.Answer) (string, error) {
 		if s.SMS {
 			return a.handleReply(ctx, s.recipients, got)
@@ -220,7 +222,7 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 		a.m.log.Debug().Err(err).Msgf("an answer in the channel of %s has no effect: it was not made for them", strings.Join(recipients, ", "))
 		return notValid, nil
 	}
-	answer := bus.Answer{Time: got.Time}
+	answer := bus.Answer{Time: got.Time, For: got.For}
 	if got.By != "" {
 		answer.Because = events.CleanText(got.By, 100) + " pressed the button"
 	}
@@ -250,9 +252,9 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 	a.m.drills.noteAnswer(ctx, proved.Recipient, drill.ByButton, answer.Time)
 	left := a.m.stillEscalating(proved.Recipient, is)
 	if is.Alert != nil { // The reply follows the message with its title.
-		return left + "Acknowledged the alert about " + is.Host + ". No more reminders for it.", nil
+		return left + "Acknowledged the alert about " + is.Host + ". " + aboutReminders("No more reminders for it.", answer, is), nil
 	}
-	return left + "Acknowledged " + is.Check.String() + ". No more reminders for this outage.", nil
+	return left + "Acknowledged " + is.Check.String() + ". " + aboutReminders("No more reminders for this outage.", answer, is), nil
 }
 
 // handleBundle acknowledges all outages of a message.
@@ -270,7 +272,17 @@ func (a *answers) handleBundle(ctx context.Context, recipient string, answer bus
 	}
 	a.m.log.Info().Msgf("%s acknowledged %s, in the channel", answer.By, events.Count(acknowledged, "outage"))
 	a.m.drills.noteAnswer(ctx, recipient, drill.ByButton, answer.Time)
-	return a.m.stillEscalating(recipient, all...) + "Acknowledged " + events.Count(acknowledged, "outage") + ". No more reminders.", nil
+	left := a.m.stillEscalating(recipient, all...)
+	return left + "Acknowledged " + events.Count(acknowledged, "outage") + ". " + aboutReminders("No more reminders.", answer, all...), nil
+}
+
+// aboutReminders says when the reminder after "Remind me" comes, or else returns never. Somebody may have acknowledged for good before.
+func aboutReminders(never string, answer bus.Answer, all ...bus.Answered) string {
+	ends := func(is bus.Answered) bool { return is.By != nil && !is.By.Ends.IsZero() }
+	if answer.For == 0 || !slices.ContainsFunc(all, ends) {
+		return never
+	}
+	return "A reminder comes in " + events.Span(answer.For) + ", unless it is over by then."
 }
 
 // failed records that a source can't be read, and reports it if that lasts, or won't pass by itself.
@@ -287,26 +299,44 @@ func (a *answers) failed(id string, s source, f *channels.Failure, now time.Time
 	if s.SMS {
 		what = "Replies by SMS from"
 	}
+	a.m.log.Debug().Err(f).Msgf("the answers of %s can't be read; trying again", recipient)
+	patience := a.m.timing.unanswered
+	if f.RefusedLogin() {
+		patience = 0
+	}
+	a.report(id, patience, now, problem.New(problem.AnswersUnread, events.Problem{
+		Subject: s.recipients[0], Cause: problem.Facts(what, s.recipients[1:], f),
+		Text:   fmt.Sprintf("%s %s have no effect, because the answers can't be read: %v", what, recipient, f),
+		Remedy: remedy + ". Until then, acknowledge with `dmonitor ack`",
+	}))
+}
+
+// shared records that another connection gets some of a source's answers, and reports it if that lasts. It may be that of a dead node.
+func (a *answers) shared(id string, s source, now time.Time) {
+	a.report(id, a.m.timing.unanswered, now, problem.New(problem.AnswersShared, events.Problem{
+		Subject: s.recipients[0], Cause: problem.Facts(s.recipients[1:]),
+		Text:   fmt.Sprintf("The buttons in the messages to %s work only sometimes, because their app has a second connection", strings.Join(s.recipients, ", ")),
+		Remedy: "Give each cluster and each other program an app of its own. If a node or its network has failed, wait until Slack drops the old connection",
+	}))
+}
+
+// report reports the problem of a source, once the source hasn't worked for some time.
+func (a *answers) report(id string, after time.Duration, now time.Time, p events.Problem) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.failing[id].IsZero() {
 		a.failing[id] = now
 	}
-	since := a.failing[id]
-	a.m.log.Debug().Err(f).Msgf("the answers of %s can't be read; trying again", recipient)
-	if now.Sub(since) < a.m.timing.unanswered && !f.RefusedLogin() {
+	p.Since = a.failing[id]
+	if now.Sub(p.Since) < after {
 		return
 	}
 	if a.reported[id] == "" {
-		a.m.log.Warn().Err(f).Msgf("the answers of %s can't be read, so they have no effect", recipient)
+		a.m.log.Warn().Msg(p.Text)
 	}
-	a.reported[id] = "answers " + strings.ToLower(s.recipients[0])
+	a.reported[id] = "answers " + strings.ToLower(p.Subject)
 	if a.m.problems != nil {
-		a.m.problems.Report(a.reported[id], problem.New(problem.AnswersUnread, events.Problem{
-			Subject: s.recipients[0], Cause: problem.Facts(what, s.recipients[1:], f),
-			Since: since, Text: fmt.Sprintf("%s %s have no effect, because the answers can't be read: %v", what, recipient, f),
-			Remedy: remedy + ". Until then, acknowledge with `dmonitor ack`",
-		}))
+		a.m.problems.Report(a.reported[id], p)
 	}
 }
 

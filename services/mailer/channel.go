@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/mention"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -39,6 +40,7 @@ type channelSender struct {
 	logs      callLogs
 	texts     texts
 	followUps followUps
+	mentions  mentions
 	resolver  *net.Resolver // says whether the name of the page is a private one; nil: nobody is asked
 
 	mu      sync.Mutex
@@ -50,6 +52,7 @@ func newChannelSender(m *Mailer, o Options) *channelSender {
 	c := &channelSender{m: m, programs: program.New(o.Programs), settings: o.Settings, states: map[string]*channelState{}}
 	c.logs.m, c.logs.all = m, map[string]*callCopy{}
 	c.texts = texts{all: map[string]*text{}, byTurn: map[string]turnText{}}
+	c.mentions = mentions{m: m, directories: map[string]*mention.Directory{}}
 	c.followUps.wake = make(chan struct{}, 1)
 	if c.settings == nil {
 		c.settings = func(events.Recipient) (events.ChannelSettings, error) { return events.ChannelSettings{}, nil }
@@ -125,6 +128,7 @@ func (c *channelSender) send(ctx context.Context, message *outbox.Send, o letter
 		}
 	}
 	n := c.write(message, r, o)
+	r = c.mentions.ofOnCall(r)
 	if !h.still() {
 		return answer, &outbox.Failure{Fault: outbox.Withdrawn, Text: "another mailer sends it"}
 	}

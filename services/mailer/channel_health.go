@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
@@ -89,6 +90,9 @@ func (c *channelSender) pause(recipient string, now time.Time) time.Duration {
 func (c *channelSender) watch(ctx context.Context) {
 	reported := map[string]events.Problem{}
 	chats := reach.FailingChats{}
+	var lookups sync.WaitGroup
+	defer lookups.Wait()
+	lookups.Go(func() { c.mentions.run(ctx) })
 	tick := proc.NewTicker(channelWatch)
 	defer tick.Stop()
 	for {
@@ -123,7 +127,7 @@ func (c *channelSender) watch(ctx context.Context) {
 
 // problems returns what keeps recipients from being notified by this node, by key.
 func (c *channelSender) problems(now time.Time) map[string]events.Problem {
-	out := map[string]events.Problem{}
+	out := c.mentions.problems()
 	for _, r := range c.m.recipients() {
 		if !isChannel(r) {
 			continue

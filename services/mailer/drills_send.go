@@ -88,6 +88,7 @@ func (d *drills) attempt(ctx context.Context, of drill.Drill, to string) drill.R
 	if way.program == "" && channels.ReadsReplies(way.channel, channels.Settings(way.settings)) {
 		n = d.m.withCode(n)
 	}
+	way = d.m.channels.mentions.of(way, catalog, events.PersonRecipient(of.Person)) // Her drill must not wake whoever is on call.
 	reference, refusal := way.send(ctx, d.m.channels.programs, n)
 	if refusal != nil {
 		f = channelFailure(refusal)

@@ -199,6 +199,7 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *outbox.Fail
 	if way.calls() {
 		return t.call(ctx, recipient, way)
 	}
+	way = c.mentions.ofOnCall(way)
 	_, refusal := way.send(ctx, c.programs, letter.NotifyTrial(about, o))
 	if refusal == nil {
 		c.delivered(recipient, c.m.now())

@@ -160,7 +160,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
 	"pkg/testkit", "internal/shape", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
-	"internal/desk/desktest", everyTest,
+	"internal/desk/desktest", "services/mailer/channels/slacktest", everyTest,
 }
 
 func testHelpersOnlyInTests(t *Tree) []Finding {

@@ -92,6 +92,13 @@ func notesOnChannels(s confdir.Snapshot, secrets named.Secrets) (notes []string)
 		for _, note := range channels.Notes(channel, channels.Settings(filled)) {
 			notes = append(notes, path.Join(confdir.AlertDir, r.Address)+": "+note)
 		}
+		for _, target := range channels.MentionTargets(channel, channels.Settings(filled)) {
+			name := events.RotaOf(target)
+			exists := slices.ContainsFunc(s.Rotas, func(rota events.Rota) bool { return strings.EqualFold(rota.Name, name) })
+			if name != "" && !exists {
+				notes = append(notes, path.Join(confdir.AlertDir, r.Address)+": settings: mention names a rota that is not in this folder's oncall.d; check its name")
+			}
+		}
 	}
 	return notes
 }

@@ -135,6 +135,8 @@ const (
 	ChatFails          Code = "chat-fails"
 	CallLimitReached   Code = "call-limit-reached"
 	AnswersUnread      Code = "answers-unread"
+	AnswersShared      Code = "answers-shared"
+	MentionsMissing    Code = "mentions-missing"
 	ButtonsMissing     Code = "buttons-missing"
 
 	CertificateNeedsKey  Code = "certificate-needs-key"

@@ -125,6 +125,8 @@ var table = map[Code]Row{
 	ChatFails:          {Kind: KindChannel, Runbook: notifications, Grouped: true, GroupedWith: ChannelLacksSecret, SparesHeartbeat: true},
 	CallLimitReached:   {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	AnswersUnread:      {Kind: KindChannel, Runbook: notifications, Grouped: true},
+	AnswersShared:      {Kind: KindChannel, Runbook: notifications, Grouped: true},
+	MentionsMissing:    {Kind: KindChannel, Runbook: notifications, Grouped: true},
 	ButtonsMissing:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
 
 	CertificateNeedsKey:  {Kind: KindCertificate, Runbook: pages},

@@ -21,6 +21,7 @@ type Answer struct {
 	ID    string // the service's name for a reply by SMS
 	By    string // who pressed it, if the service says so
 	Time  time.Time
+	For   time.Duration // "Remind me": the acknowledgement ends after this time; 0: it doesn't
 }
 
 // Reader reads the answers to the notifications of a channel from its service. One goroutine at a time may use it.
@@ -35,14 +36,17 @@ type Reader struct {
 	Now func() time.Time
 	// Works is called whenever the service can be read.
 	Works func()
+	// Shared is called instead while another connection gets some of the answers.
+	Shared func()
 	// Handle is called for each answer. It returns what the person shall read, if the service can show it, or an error if the answer must be
 	// handled later.
 	Handle func(context.Context, Answer) (reply string, err error)
 
 	channel, recipient string
 	settings           Settings
-	topics             []string // the values of keyAnswers, sorted
-	next               string   // where to continue, or which replies are handled
+	topics             []string      // the values of keyAnswers, sorted
+	next               string        // where to continue, or which replies are handled
+	ping               time.Duration // see slackPing
 }
 
 // NewReader returns a reader for a recipient; nil if its settings don't ask for one, or are wrong.
@@ -55,6 +59,13 @@ func NewReader(channel, recipient string, s Settings) *Reader {
 	}
 	if to := s.Values[keyAnswers]; !ok || v.answers == nil || to == "" || to == "no" || channel == "twilio" || Validate(channel, s) != nil {
 		return nil
+	}
+	if channel == "slack" { // Slack gives a press to any one connection of an app, so all recipients of an app share a reader.
+		login := strings.Join([]string{channel, strings.TrimRight(s.URL, "/"), slackApp(s.Values[keyAnswers])}, " ")
+		tokens := s.Values[keyAnswers] + " " + s.Values["token"] // If one of them changes, it is another source.
+		return &Reader{
+			Source: login + " " + tokens, Login: login, Now: time.Now, channel: channel, recipient: recipient, settings: s, topics: []string{tokens}, ping: slackPing,
+		}
 	}
 	server := s.URL
 	if channel == "ntfy" {
@@ -74,7 +85,7 @@ func (r *Reader) Join(other *Reader) {
 }
 
 // Joined reports whether the reader has several topics.
-func (r *Reader) Joined() bool { return len(r.topics) > 1 }
+func (r *Reader) Joined() bool { return r.channel == "ntfy" && len(r.topics) > 1 }
 
 // Server is the function Server for the reader's recipient.
 func (r *Reader) Server() string { return Server(r.channel, r.settings) }

@@ -3,7 +3,9 @@ package channels
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
+	"time"
 )
 
 // slack posts with an incoming webhook, which can do nothing else, or with the token of a bot. A bot's message is changed when
@@ -15,6 +17,8 @@ var slack = service{
 	keys: []key{
 		{name: "token", meaning: "the token of a bot (xoxb-...), instead of a webhook's url"},
 		{name: "channel", meaning: "where the bot posts: the id of a channel, such as C0123456789"},
+		{name: keyAnswers, meaning: "an app-level token (xapp-...), with which dmonitor reads which buttons people press"},
+		{name: keyMention, meaning: "whom an outage mentions, such as rota/ops"},
 	},
 	check: func(s Settings) error {
 		switch {
@@ -24,8 +28,12 @@ var slack = service{
 			return errors.New("settings: channel is missing: the id of the channel where the bot posts, such as C0123456789")
 		case s.Values["token"] == "" && s.Values["channel"] != "":
 			return errors.New("settings: channel needs the token of a bot; a webhook has its own channel")
+		case s.Values["token"] == "" && s.Values[keyAnswers]+s.Values[keyMention] != "":
+			return errors.New("settings: answers and mention don't work with a webhook; replace url by the settings token and channel of a bot")
+		case !slices.Contains([]string{"", "no"}, s.Values[keyAnswers]) && !strings.HasPrefix(s.Values[keyAnswers], "xapp-"):
+			return errors.New("settings: answers is not an app-level token (xapp-...); create one under the app's Basic Information, with the scope connections:write")
 		}
-		return nil
+		return checkMention(s)
 	},
 	success: []string{"ok=true", "=ok"}, // the web API, which sends errors with the status 200; a webhook
 	replies: []saying{
@@ -53,6 +61,7 @@ var slack = service{
 		{"msg_too_long", unreadable, ""},
 		{"no_text", unreadable, ""},
 		{"invalid_payload", unreadable, ""},
+		{"invalid_blocks", badButton, ""},
 
 		{"message_not_found", gone, ""},
 		{"cant_update_message", gone, ""},
@@ -62,8 +71,12 @@ var slack = service{
 		{"cannot_reply_to_message", gone, ""},
 		{"thread_locked", gone, ""},
 	},
-	send: sendSlack,
+	send:    sendSlack,
+	answers: readSlack,
 }
+
+// slackPatience limits a request that is no notification.
+const slackPatience = 10 * time.Second
 
 var slackMarkup = angled(entities.Replace, inCharacters, 3900) // Slack splits or cuts texts of more than 4000.
 
@@ -72,27 +85,47 @@ func sendSlack(ctx context.Context, c *call) (string, *Failure) {
 		_, f := c.do(ctx, request{url: c.url, body: object{"text": slackMarkup.write(c, false)}})
 		return "", f
 	}
-	if !c.ownURL {
-		c.url = "https://slack.com/api"
-	}
 	api := func(ctx context.Context, method string, body object) (string, *Failure) {
-		body["unfurl_links"], body["unfurl_media"] = false, false
-		a, f := c.do(ctx, request{url: c.at(method), header: c.bearer(), body: body})
+		a, f := c.slackAPI(ctx, method, "token", body)
+		if f != nil && f.verdict == badButton { // The text says the same, and has the link.
+			delete(body, "blocks")
+			a, f = c.slackAPI(ctx, method, "token", body)
+		}
 		var says struct{ Channel, TS string }
 		a.read(&says)
 		return says.Channel + "/" + says.TS, f
 	}
 	post := func(ctx context.Context, to string, brief bool) (string, *Failure) {
-		body := object{"channel": c.values["channel"], "text": slackMarkup.write(c, brief)}
+		body := c.slackMessage(brief, c.slackMentions())
+		body["channel"] = c.values["channel"]
 		if channel, ts, ok := strings.Cut(to, "/"); ok {
 			body["channel"], body["thread_ts"], body["reply_broadcast"] = channel, ts, true
 		}
 		return api(ctx, "chat.postMessage", body)
 	}
 	edit := func(ctx context.Context, c *call, id string) *Failure {
-		channel, ts, _ := strings.Cut(id, "/")
-		_, f := api(ctx, "chat.update", object{"channel": channel, "ts": ts, "text": slackMarkup.write(c, false)})
+		body := c.slackMessage(false, "") // Without blocks, it removes the buttons.
+		body["channel"], body["ts"], _ = strings.Cut(id, "/")
+		_, f := api(ctx, "chat.update", body)
 		return f
 	}
 	return c.follow(ctx, post, edit)
+}
+
+// slackAPI calls a method of the web API. Login is the setting that has the token for it.
+func (c *call) slackAPI(ctx context.Context, method, login string, body any) (answer, *Failure) {
+	address := "https://slack.com/api/" + method
+	if c.ownURL {
+		address = c.at(method)
+	}
+	return c.do(ctx, request{url: address, header: map[string]string{"Authorization": "Bearer " + c.values[login]}, body: body})
+}
+
+// expecting returns a call for a request whose errors mean something else than for a message.
+func (c *call) expecting(replies ...saying) *call {
+	v := *c.service
+	v.replies = slices.Concat(replies, v.replies)
+	other := *c
+	other.service = &v
+	return &other
 }
