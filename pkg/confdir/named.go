@@ -87,7 +87,8 @@ func inTheClear(f field) int {
 		}
 	}
 	for _, e := range f.entries {
-		if secretKey.MatchString(e.key) && !byName.MatchString(e.value.text) {
+		isSecret := secretKey.MatchString(e.key) || strings.HasPrefix(e.value.text, "xapp-") // Slack's setting answers is a token.
+		if isSecret && !byName.MatchString(e.value.text) {
 			return e.line
 		}
 	}
