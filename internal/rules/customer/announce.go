@@ -18,6 +18,7 @@ type work struct {
 	Until      time.Time `json:"until"`
 	Components []named   `json:"components"`
 	Adrift     bool      `json:"adrift,omitempty"` // the page has lost its checks after it began, so it ends as planned
+	Daily      bool      `json:"daily,omitempty"`  // see occurrence
 	Notes      []Note    `json:"notes"`            // the oldest first
 
 	known time.Time // see occurrence
@@ -26,6 +27,12 @@ type work struct {
 
 func (w *work) has(s Step) bool {
 	return slices.ContainsFunc(w.Notes, func(n Note) bool { return n.Step == s })
+}
+
+// isRoutine reports whether a note only says that one more night of a daily line goes as it was announced.
+func (w *work) isRoutine(n Note) bool {
+	endsAsPlanned := n.Step == Completed && !w.has(NewEnd)
+	return w.Daily && (n.Step == Begun || endsAsPlanned)
 }
 
 // ended returns the time of the last note; the zero time if more will follow.
@@ -99,7 +106,7 @@ func (m *maker) wanted(described []coverage) (joined []*work) {
 	for _, c := range described {
 		w := byID[c.ID]
 		if w == nil {
-			w = &work{ID: c.ID, Text: c.occurrence.text, From: c.From, Until: c.Until, known: c.occurrence.known}
+			w = &work{ID: c.ID, Text: c.occurrence.text, From: c.From, Until: c.Until, Daily: c.occurrence.daily, known: c.occurrence.known}
 			all, byID[c.ID] = append(all, w), w
 		}
 		w.Components = append(w.Components, m.component(c.Component).named())
@@ -142,8 +149,12 @@ func (m *maker) imports() bool { return m.first && !m.New }
 
 // nextNight reports whether maintenance is only one more night of a line that was announced before, and has come into range.
 func (m *maker) nextNight(w *work) bool {
-	return w.From.After(m.now.Add(Ahead-day)) && slices.ContainsFunc(m.Record.Maintenance, func(o *work) bool {
-		return o.ahead && o.Text == w.Text && o.affectsSame(w) && o.ended().IsZero() && w.From.Sub(o.From).Abs() < 2*day
+	return slices.ContainsFunc(m.Record.Maintenance, func(o *work) bool {
+		isAlike := o.ahead && o.Text == w.Text && o.affectsSame(w) && o.ended().IsZero()
+		apart := w.From.Sub(o.From)
+		isNext := w.From.After(m.now.Add(Ahead-day)) && apart.Abs() < 2*day
+		isWeekLater := w.Daily && o.Daily && (apart-7*day).Abs() <= time.Hour // A line may skip weekends, and summer time may end.
+		return isAlike && (isNext || isWeekLater)
 	})
 }
 
@@ -175,6 +186,9 @@ func (m *maker) revise(w, described *work) {
 // amend gives maintenance in the Record the text, times and components that are described, and adds a note if they differ. Once it has begun,
 // its beginning stays.
 func (m *maker) amend(w, described *work) {
+	if !w.has(Begun) { // Afterwards, mails about its beginning may be under way.
+		w.Daily = described.Daily
+	}
 	beginsInThePast := !w.From.After(m.now) && !described.From.After(m.now)
 	if beginsInThePast && !w.has(Begun) {
 		m.note(w, Begun, w.From)

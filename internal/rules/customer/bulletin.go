@@ -15,6 +15,14 @@ import (
 // News is for how long an update is still sent if that wasn't possible before. The queue remembers longer what it has accepted.
 const News = 6 * time.Hour
 
+// audience is who gets bulletins. Subscribers can't choose what they get, so they are spared the routine.
+type audience int
+
+const (
+	toRecipients audience = iota
+	toSubscribers
+)
+
 // Notices returns what the recipients of the pages are to get, the oldest of each page first. That is only what is stored.
 func (f *Facts) Notices() (all []events.Notice) {
 	for i := range f.Catalog.Pages {
@@ -22,7 +30,7 @@ func (f *Facts) Notices() (all []events.Notice) {
 		if m.first || f.impossible() || len(m.page.Recipients) == 0 {
 			continue
 		}
-		for _, b := range m.bulletins(m.now.Add(-News)) {
+		for _, b := range m.bulletins(toRecipients, m.now.Add(-News)) {
 			for _, to := range m.page.Recipients {
 				if since, ok := m.Recipients[strings.ToLower(to)]; ok && !b.Time.Before(since) {
 					address := oncall.Plain(f.Catalog, to)
@@ -44,7 +52,7 @@ func (f *Facts) ForSubscribers(page string) []subscriber.Update {
 	if m.Subscribers.IsZero() {
 		return nil
 	}
-	all := m.bulletins(m.now.Add(-subscriber.EndWithin))
+	all := m.bulletins(toSubscribers, m.now.Add(-subscriber.EndWithin))
 	latest := map[string]int{}
 	for i, u := range all {
 		all[i].WhileOff = u.Time.Before(m.Subscribers)
@@ -54,13 +62,13 @@ func (f *Facts) ForSubscribers(page string) []subscriber.Update {
 }
 
 // bulletins returns what the page has said since a time, the oldest first.
-func (m *maker) bulletins(since time.Time) (all []subscriber.Update) {
+func (m *maker) bulletins(to audience, since time.Time) (all []subscriber.Update) {
 	for _, s := range m.Incidents {
 		if !s.latest().Before(since) {
 			all = append(all, m.bulletinsOf(s)...)
 		}
 	}
-	for _, one := range m.news(since) {
+	for _, one := range m.news(to, since) {
 		b := m.bulletin("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", m.affected(one.labels)))
 		slices.Sort(one.works)
 		all = append(all, subscriber.Update{Bulletin: b, Topic: "maintenance-" + ID(one.works...), Number: one.number, Rank: subscriber.Maintenance})
@@ -127,10 +135,13 @@ type news struct {
 }
 
 // news returns the notes since a time. It leaves out what an older release has announced.
-func (m *maker) news(since time.Time) (all []*news) {
+func (m *maker) news(to audience, since time.Time) (all []*news) {
 	for _, w := range m.Record.Maintenance {
 		for number, n := range w.Notes {
 			if n.Quiet || n.Time.Before(since) || n.Step == Announced && !m.New && !n.Time.After(m.Created) {
+				continue
+			}
+			if to == toSubscribers && w.isRoutine(n) {
 				continue
 			}
 			i := slices.IndexFunc(all, func(o *news) bool { return o.Step == n.Step && o.Title == n.Title && o.Time.Equal(n.Time) })

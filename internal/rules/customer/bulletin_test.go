@@ -1,7 +1,10 @@
 package customer
 
 import (
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -56,5 +59,44 @@ func TestSubscribersGetOnlyWhatIsSaidWhileMailIsOn(t *testing.T) {
 	w.page(20)
 	if u := w.ForSubscribers("shop")[0]; u.WhileOff {
 		t.Errorf("%s is not sent", u.Title)
+	}
+}
+
+func TestSubscribersHearOfDailyMaintenanceOnce(t *testing.T) {
+	const planned, completed = "Planned maintenance: backup", "Maintenance completed: backup"
+	for name, c := range map[string]struct {
+		days          []string
+		inSecondNight func(*world)
+		want          []string
+	}{
+		"daily":       {events.Weekdays(), func(*world) {}, []string{planned}},
+		"on workdays": {[]string{"mon", "tue", "wed", "thu", "fri"}, func(*world) {}, []string{planned}},
+		"weekly":      {[]string{"fri"}, func(*world) {}, []string{planned, planned, "Maintenance in progress: backup", completed}},
+		"removed":     {events.Weekdays(), func(w *world) { w.window("pay", 26*60) }, []string{planned, "Maintenance cancelled: backup"}},
+		"one night takes longer": {
+			events.Weekdays(), func(w *world) { w.silence("pay", 26*60, 29*60, "public: backup") }, []string{planned, "Maintenance has a new end: backup", completed},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.Catalog.Pages[0].Mail = &events.PageMail{}
+			w.window("pay", 0, events.Window{Days: c.days, At: "04:00", For: events.Millis(2 * time.Hour), Because: "public: backup"})
+			var keys, got []string
+			for hour := range 8 * 24 {
+				if hour == 26 {
+					c.inSecondNight(w)
+				}
+				w.page(60 * hour)
+				for _, u := range w.ForSubscribers("shop") {
+					if !slices.Contains(keys, u.Key) {
+						keys = append(keys, u.Key)
+						got = append(got, strings.TrimPrefix(u.Title, "[Shop] "))
+					}
+				}
+			}
+			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(c.want))) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
 	}
 }

@@ -16,6 +16,7 @@ type occurrence struct {
 	interval
 	text  string
 	known time.Time // when it was written; for a silence, its beginning
+	daily bool      // its window recurs on several days of the week
 }
 
 // calendar knows the public maintenance that files and silences describe now, as far as it isn't over.
@@ -45,14 +46,14 @@ func (c *calendar) of(check events.Check) (all []occurrence) {
 	for _, s := range c.silences {
 		text, _ := events.PublicReason(s.Because)
 		if c.Catalog.Groups.Match(s.Pattern, check) {
-			all = append(all, occurrence{interval{s.From, s.Until}, text, s.From})
+			all = append(all, occurrence{interval{s.From, s.Until}, text, s.From, false})
 		}
 	}
 	host := c.Catalog.Hosts[check.Host]
 	for _, w := range host.Windows {
 		if text, public := events.PublicReason(w.Because); public {
 			for _, i := range c.window(w) {
-				all = append(all, occurrence{i, text, host.Planned})
+				all = append(all, occurrence{i, text, host.Planned, len(w.Days) > 1})
 			}
 		}
 	}
@@ -77,7 +78,7 @@ func (c *calendar) ofParents(host string) []occurrence {
 		var both []occurrence
 		for _, a := range all {
 			for _, b := range its {
-				if o := (occurrence{a.within(b.interval), a.text, moment.Later(a.known, b.known)}); !o.empty() && !slices.Contains(both, o) {
+				if o := (occurrence{a.within(b.interval), a.text, moment.Later(a.known, b.known), a.daily && b.daily}); !o.empty() && !slices.Contains(both, o) {
 					both = append(both, o)
 				}
 			}
