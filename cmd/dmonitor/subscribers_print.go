@@ -57,4 +57,8 @@ func printAddedSubscribers(w io.Writer, page string, added int, file listfile.Fi
 			fmt.Fprintf(w, "  skipped %d %s\n", n, why)
 		}
 	}
+	if len(file.Ignored) > 0 {
+		fmt.Fprintf(w, "  ignored %s: %s\n", events.Count(len(file.Ignored), "column"), strings.Join(file.Ignored, ", "))
+		fmt.Fprintln(w, "If an ignored column says that somebody wants no mail, delete that address with --remove.")
+	}
 }

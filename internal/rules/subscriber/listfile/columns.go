@@ -41,20 +41,29 @@ var statuses = map[string]Skip{
 	"setaside": SetAside, "quarantined": Quarantined, "unconfirmed": Unconfirmed, "pending": Unconfirmed, "unsubscribed": Unsubscribed,
 }
 
-// judge returns what one cell says against sending mail to its row's address.
-func judge(column, cell, address string) (Skip, error) {
-	skip := taken
+// meaning makes "Subscription Status" and "status" the same, and "isActive" and "active".
+func meaning(column string) string {
+	name := word(column)
+	for _, prefix := range []string{"is", "has", "subscriber", "subscription"} {
+		name = strings.TrimPrefix(name, prefix)
+	}
+	return name
+}
+
+// judge returns what one cell says against sending mail to its row's address, and whether the cell has a meaning for us at all.
+func judge(column, cell, address string) (skip Skip, counts bool, _ error) {
 	known := true
-	switch name := strings.TrimPrefix(word(column), "subscriber"); name {
+	switch meaning(column) {
 	case "mode":
 		skip, known = ways[word(cell)]
 	case "type": // It may also be a kind of customer.
-		skip = ways[word(cell)]
+		skip, counts = ways[word(cell)]
+		return skip, counts, nil
 	case "status", "state":
 		skip, known = statuses[word(cell)]
 	case "quarantined", "quarantinedat", "purgeat":
 		skip, known = either(cell, Quarantined, taken)
-	case "unsubscribed", "unsubscribedat":
+	case "unsubscribed", "unsubscribedat", "optout", "optedout":
 		skip, known = either(cell, Unsubscribed, taken)
 	case "subscribed", "active":
 		skip, known = either(cell, taken, Unsubscribed)
@@ -64,12 +73,14 @@ func judge(column, cell, address string) (Skip, error) {
 		if address == "" && cell != "" {
 			skip = NotByMail
 		}
+	default:
+		return taken, false, nil
 	}
 	if !known {
-		return taken, fmt.Errorf("%q in the column %q doesn't say whether this person wants mail; correct it, or remove the row",
+		return taken, true, fmt.Errorf("%q in the column %q doesn't say whether this person wants mail; correct it, or remove the row or the column",
 			events.Excerpt(cell), events.Excerpt(column))
 	}
-	return skip, nil
+	return skip, true, nil
 }
 
 // either reads a cell that says yes or no. A date, however it is spelled, says yes.

@@ -44,6 +44,7 @@ var Skips = []Skip{NotByMail, Quarantined, Unconfirmed, Unsubscribed, SetAside, 
 type File struct {
 	Addresses []subscriber.Address // each once, in the file's order
 	Skipped   map[Skip]int
+	Ignored   []string // the columns that mean nothing to us, although they may say who wants no mail: quoted names, or numbers
 }
 
 // Parser reads one bare address. It is the caller's, because converting a domain such as bücher.example takes a library.

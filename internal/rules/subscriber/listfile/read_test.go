@@ -31,6 +31,8 @@ var files = []struct{ name, text, want string }{
 	{"dates", "email,Confirmed At,quarantined_at\na@x.io,1.2.26,NULL\nb@x.io,,\nc@x.io,TRUE,46054", "{[a@x.io] map[quarantined:1 unconfirmed:1]}"},
 	{"statuses", "email,state\na@x.io,Active\nb@x.io,unsubscribed\n", "{[a@x.io] map[unsubscribed:1]}"},
 	{"yes and no", "email,unsubscribed,active\na@x.io,no,yes\nb@x.io,yes,yes\nc@x.io,no,no\n", "{[a@x.io] map[unsubscribed:2]}"},
+	{"other tools' names", "email,isUnsubscribed,Subscription Status\na@x.io,false,\nb@x.io,true,\nc@x.io,,pending", "{[a@x.io] map[unconfirmed:1 unsubscribed:1]} []"},
+	{"ignored columns", ",email,,Type,Wants\x1bnews\n,a@x.io,no,former,\n", `{[a@x.io] map[]} [number 3 "Type" "Wants\x1bnews"]`},
 
 	{"no address", "a@x.io\n\nben\n", `f:3: "ben" is not one mail address`},
 	{"two in a line", "a@x.io, Ben <b@x.io>\n", "f:1: "},
@@ -51,7 +53,7 @@ func outcome(data []byte) string {
 	if err != nil {
 		return err.Error()
 	}
-	return fmt.Sprint(f)
+	return fmt.Sprintf("{%v %v} %v", f.Addresses, f.Skipped, f.Ignored)
 }
 
 func TestRead(t *testing.T) {

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // mostTitleLines is how many lines may be above a header.
@@ -18,6 +21,7 @@ type table struct {
 	separator rune
 	addresses []int  // the columns whose names say that they have the address
 	body      string // all below the header
+	ignored   []bool // by column: row has found a cell there that means nothing to us
 }
 
 // findTable looks for a header above the first address. What is above the header is a title.
@@ -49,6 +53,7 @@ func (r *reader) readTable(t table) {
 		r.fail(t.line, errors.New("several columns are named like that of the addresses; name only one of them email"))
 		return
 	}
+	t.ignored = make([]bool, len(t.header))
 	rows := csvReader(withoutTrailingSpaces(t.body), t.separator)
 	for {
 		cells, err := rows.Read()
@@ -57,6 +62,7 @@ func (r *reader) readTable(t table) {
 			continue
 		}
 		if err != nil { // A text can only end.
+			r.file.Ignored = t.ignoredNames()
 			return
 		}
 		line, _ := rows.FieldPos(0)
@@ -98,13 +104,30 @@ func (t table) row(cells []string) (row, error) {
 	cells = append(cells, make([]string, len(t.header)-len(cells))...)
 	one := row{address: cells[t.addresses[0]]}
 	for i, name := range t.header {
-		skip, err := judge(name, cells[i], one.address)
+		skip, counts, err := judge(name, cells[i], one.address)
 		if err != nil {
 			return row{}, err
+		}
+		isPadding := name == "" && cells[i] == ""
+		if !counts && !isPadding {
+			t.ignored[i] = true
 		}
 		if one.skip == taken || skip == NotByMail {
 			one.skip = skip
 		}
 	}
 	return one, nil
+}
+
+func (t table) ignoredNames() (all []string) {
+	for i, name := range t.header {
+		switch {
+		case !t.ignored[i] || i == t.addresses[0]:
+		case name == "":
+			all = append(all, "number "+strconv.Itoa(i+1))
+		default:
+			all = append(all, strconv.Quote(events.Excerpt(name)))
+		}
+	}
+	return all
 }
