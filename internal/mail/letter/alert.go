@@ -87,6 +87,19 @@ func nameOf(ev *events.Outage) string {
 
 func sender(ev *events.Outage) string { return events.Cut(line(ev.ReportedBy), maxSender) }
 
+// caveatOf says why the end of an alert may be no recovery, as the end of a sentence; empty if its sender has given no reason, or end is nil.
+func caveatOf(end *events.Outage) string {
+	if end == nil || end.Alert == nil {
+		return ""
+	}
+	for _, v := range end.Votes {
+		if v.Status == events.Warning {
+			return "; " + firstLineOf(v.Output)
+		}
+	}
+	return ""
+}
+
 // unresolved says why an alert has ended that its sender hasn't resolved. The reason is that of the event, if it is known.
 func unresolved(reason string) string {
 	return strings.TrimSuffix(cmp.Or(events.Cut(line(reason), maxReason), "it has expired, or somebody has closed it"), ".")

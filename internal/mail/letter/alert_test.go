@@ -96,3 +96,22 @@ func TestAlertStaysText(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryMessageHasTheCaveatOfAnEnd(t *testing.T) {
+	vote := parisUp
+	vote.Status = events.Warning
+	vote.Output = "its series is missing"
+	disk := alerted("disk-1a2b", "Disk is full")
+	began := Item{Notice: noticeOf(disk)}
+	end := Item{Notice: noticeOf(closed(disk, time.Hour, vote))}
+	other := Item{Notice: noticeOf(alerted("load-3c4d", "Load"))}
+	o := optionsFor(end.Notice)
+	for _, items := range [][]Item{{end}, {began, end}, {end, other}, {began, end, other}} {
+		l := WriteGroup(items, o)
+		for _, text := range []string{l.Text, l.HTML, Short(Notify(items, o, nil), items, &events.Catalog{}, o).Text} {
+			if !strings.Contains(strings.Join(strings.Fields(text), " "), vote.Output) {
+				t.Error(text)
+			}
+		}
+	}
+}

@@ -14,6 +14,7 @@ import (
 func writeEnded(opened, closed Item, o Options) Letter {
 	o.Attempt, o.Failure, o.Closed, o.Removed = opened.Attempt, opened.Failure, closed.Outage.Time, closed.Outage.Event == events.Removed
 	opened.Outage.Gap, o.whyRemoved = closed.Outage.Gap, closed.Outage.Reason
+	o.caveat = caveatOf(&closed.Outage)
 	if o.Failure == "" {
 		o.Failure = closed.Failure
 	}
@@ -48,7 +49,7 @@ func (v *view) describeEnded(n events.Notice, o Options) {
 	}
 	v.Sentences = []string{
 		fmt.Sprintf("%s on %s was DOWN for %s, from %s to %s%s.", v.Test, v.Host, down, stamp(ev.Opened), stamp(o.Closed), by),
-		"It is UP again.",
+		"It is UP again" + o.caveat + ".",
 	}
 	if g := ev.Gap; g != nil {
 		v.Sentences = append(v.Sentences, fmt.Sprintf("dmonitor did not run from %s to %s, so it may have ended earlier.", stamp(g.From), stamp(g.To)))

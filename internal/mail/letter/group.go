@@ -273,10 +273,10 @@ func (x *outageLine) news(now time.Time) []string {
 	case x.opened == nil && x.removed:
 		return append(r, "was down for "+lasted(x.closed.Opened, x.closed.Time, now), "since "+stamp(x.closed.Opened)+up+stamp(x.closed.Time))
 	case x.opened == nil:
-		return append(r, downFor(lasted(x.closed.Opened, x.closed.Time, now)), "up since "+stamp(x.closed.Time)+gapOf(x.closed))
+		return append(r, downFor(lasted(x.closed.Opened, x.closed.Time, now)), "up since "+stamp(x.closed.Time)+gapOf(x.closed)+caveatOf(x.closed))
 	case x.closed != nil:
 		return append(r, "was down for "+lasted(x.closed.Opened, x.closed.Time, now)+gapOf(x.closed),
-			"since "+stamp(x.opened.Time)+up+stamp(x.closed.Time)+outputOf(x.opened))
+			"since "+stamp(x.opened.Time)+up+stamp(x.closed.Time)+caveatOf(x.closed)+outputOf(x.opened))
 	case !x.ended.IsZero():
 		return append(r, "was down for "+lasted(x.opened.Opened, x.ended, now), "since "+stamp(x.opened.Time)+up+stamp(x.ended)+outputOf(x.opened))
 	}

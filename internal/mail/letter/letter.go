@@ -54,6 +54,7 @@ type Options struct {
 
 	acknowledged *events.Remark // as in Item
 	correction   bool           // likewise
+	caveat       string         // see caveatOf
 	whyRemoved   string         // the reason in the event that ended the outage; empty if that isn't known
 }
 

@@ -143,7 +143,7 @@ func (s *short) ended(x *outageLine) string {
 	case ev.Gap != nil:
 		return period + " at the latest: dmonitor did not run from " + s.clock(ev.Gap.From) + "."
 	default:
-		return period + "."
+		return period + caveatOf(x.closed) + "."
 	}
 }
 

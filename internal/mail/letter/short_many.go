@@ -26,6 +26,9 @@ func (s *short) many(lines []*outageLine) {
 		if x.acknowledged != nil {
 			o.Apart += " (" + acknowledgedBy(x.acknowledged) + ")"
 		}
+		if caveat := caveatOf(x.closed); caveat != "" {
+			o.Apart += " (" + strings.TrimPrefix(caveat, "; ") + ")"
+		}
 		if x.hasEnded() {
 			o.Output = ""
 			ended = append(ended, o)

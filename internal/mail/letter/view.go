@@ -138,6 +138,10 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 	case ev.Event == events.Closed:
 		v.State = "UP"
 		v.describeRecovery(ev, o)
+		if caveat := caveatOf(&ev); caveat != "" {
+			v.InBrief += caveat
+			v.Sentences = append(v.Sentences, "The problem may still exist"+caveat+".")
+		}
 	case ev.Event == events.Removed && v.Alert != nil:
 		v.State, v.InBrief = stateRemoved, events.Cut(unresolved(ev.Reason), maxSubject)
 		v.describeUnresolved(ev)
@@ -172,7 +176,7 @@ func (v *view) howEnded(o Options) string {
 		return "The outage ended because the check was removed from the configuration."
 	}
 	v.InBrief = "up again"
-	return "It is UP again."
+	return "It is UP again" + o.caveat + "."
 }
 
 // describeRecovery says for how long the check was down, and what isn't known of that.

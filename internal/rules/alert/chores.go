@@ -89,6 +89,9 @@ func (e entry) lastPending(by string) (last *events.Outage) {
 
 // expiry returns how long a firing lasts without a repetition; 0: for ever. What its file says now counts, also if it said otherwise then.
 func (b *Book) expiry(e *entry, firing Mark) time.Duration {
+	if firing.Test {
+		return firing.Expire
+	}
 	file := b.catalog.Inbound[e.owner.name]
 	if file.Forever || firing.Action != Fire || e.view.ID == e.owner.overflowID {
 		return 0
@@ -111,6 +114,9 @@ func (b *Book) chore(e *entry, majority bool, now time.Time) *Mark {
 	case after > 0 && now.Sub(heard) >= after:
 		m.Action, m.Said = expire, last.At
 		m.Reason = fmt.Sprintf("expired: %s has not repeated it for %s", e.view.Sender, events.Span(after))
+		if last.Test {
+			m.Reason = "it was only a test"
+		}
 	case e.state.on() && s.foreign && s.at.After(last.At) && now.Sub(s.at).Abs() >= foreignPause:
 		last.At, last.Waited = m.At, time.Time{}
 		m = last

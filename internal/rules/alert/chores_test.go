@@ -153,3 +153,16 @@ func TestAFileThatComesBackIsMissingAnewNextTime(t *testing.T) {
 	}
 	a.wantAfter(alert.RemovedAfter, "record removed record")
 }
+
+func TestASendersTestEndsWhateverItsFileSays(t *testing.T) {
+	t.Parallel()
+	for _, file := range []events.Inbound{{}, {Forever: true}, {Expire: events.Millis(time.Hour)}} {
+		a := newArbiter(t, small)
+		a.Configure(events.Catalog{Inbound: map[string]events.Inbound{"prom": file}})
+		r := expiring("a", time.Minute)
+		r.Test = true
+		a.commit(r)
+		a.wantAfter(time.Minute, "record removed record")
+		a.want(a.last("removed").Outage.Reason, "it was only a test")
+	}
+}

@@ -49,6 +49,10 @@ func ended(open *events.Outage, m Mark, by string) *events.Outage {
 	if m.Action == Resolve && m.Reason == "" {
 		o.Event, o.Round, o.Reason = events.Closed, roundOf(m), "resolved by "+o.ReportedBy
 		o.Votes = vote(m, events.OK, "resolved")
+		if m.Caveat != "" {
+			o.Reason += ": " + m.Caveat
+			o.Votes = vote(m, events.Warning, m.Caveat)
+		}
 	}
 	if m.Action == Fire {
 		o.Reason = o.ReportedBy + " now reports it as a warning"

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func TestAnOutageSaysWhyItBeganAndEnded(t *testing.T) {
@@ -97,4 +98,19 @@ func TestEachEventHasTheSeverityOfItsFiring(t *testing.T) {
 	a.commit(mild, grave)
 	a.want(a.last("warning").Finding.Alert.Severity, "info")
 	a.want(a.last("opened").Outage.Alert.Severity, "critical")
+}
+
+// A removal would end flapping and crash loops.
+func TestAResolveWithACaveatIsARecovery(t *testing.T) {
+	t.Parallel()
+	a := newArbiter(t, small)
+	a.commit(fire("a"))
+	r := resolve("a")
+	r.Caveat = "no data"
+	a.commit(r)
+	o := a.last("closed").Outage
+	a.want(o.Reason, "resolved by prom: no data")
+	if err := o.Validate(); err != nil || o.Votes[0].Status != events.Warning || o.Votes[0].Output != r.Caveat {
+		t.Error(o.Votes, err)
+	}
 }

@@ -58,6 +58,7 @@ func (r Report) Tidied() Report {
 	r.Sender, r.Name = events.CleanText(r.Sender, maxName), events.CleanText(r.Name, maxName)
 	r.By, r.Reason = events.CleanText(r.By, maxName), events.CleanText(r.Reason, events.MaxReason/2)
 	r.Key = strings.ToValidUTF8(r.Key, "\uFFFD") // as JSON carries it
+	r.Caveat = events.CleanText(r.Caveat, events.MaxReason/2)
 	r.Member = events.CleanText(r.Member, maxName)
 	r.Starts, r.Ends = plausible(r.Starts), plausible(r.Ends)
 	a := r.Alert.Tidied()

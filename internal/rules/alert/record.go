@@ -31,6 +31,9 @@ type Mark struct {
 	By       string        `json:"by,omitempty"`
 	Reason   string        `json:"reason,omitempty"`
 	Closer   Closer        `json:"closer,omitzero"` // of a Close that a person has reported
+	// An older arbiter drops these two. It then ends the outage with the same kind of event, in other words or later.
+	Test   bool   `json:"test,omitempty"`
+	Caveat string `json:"caveat,omitempty"`
 	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
 	More int  `json:"more,omitempty"`
 	News bool `json:"news,omitempty"`
@@ -78,12 +81,14 @@ func (r *Report) record() Record {
 	switch r.Action {
 	case Fire:
 		m.Said, m.Check, m.Warning, m.Severity, m.Expire = r.Starts, CheckOf(*r), r.Warning, r.Alert.Severity, r.Expire
+		m.Test = r.Test
 		record.Alert, record.Worded = new(r.Alert), m.At
 		if r.Alert.Manual {
 			m.Expire = 0
 		}
 	case Resolve:
 		m.Said = r.Ends
+		m.Caveat = r.Caveat
 		if !r.Starts.IsZero() { // It ends the firing that it names, also one that took no time.
 			m.Said = moment.Later(r.Ends, r.Starts.Add(1))
 		}

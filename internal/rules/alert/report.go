@@ -38,10 +38,12 @@ type Report struct {
 	Starts time.Time     `json:"starts,omitzero"`  // by the sender's clock; zero: it didn't say
 	Ends   time.Time     `json:"ends,omitzero"`    // of Resolve, by the sender's clock; zero: it didn't say
 	Expire time.Duration `json:"expire,omitempty"` // of Fire: the alert ends unless it is repeated within this time; 0: never
+	Test   bool          `json:"test,omitempty"`   // of Fire: it is the sender's test, so Expire holds whatever the sender's file says
 
 	Check  events.Check `json:"check,omitzero"`   // of Close, which has no key
 	By     string       `json:"by,omitempty"`     // of Acknowledge and Close: who did it
 	Reason string       `json:"reason,omitempty"` // of Close; of a Resolve that doesn't say that all is well, what the sender has done
+	Caveat string       `json:"caveat,omitempty"` // of a Resolve that counts as a recovery: why it may be none
 
 	Node     string    `json:"node"`     // that received it; the Intake sets it, and Received
 	Received time.Time `json:"received"` // by that node's clock

@@ -55,6 +55,9 @@ func (m Message) Reports(from events.Inbound) []alert.Report {
 			m.label(r, &from)
 			r.Host, r.Expire = cmp.Or(r.Host, from.Name), expire
 		}
+		if r.Test {
+			r.Expire = from.For.Duration() + testLasts
+		}
 		if r.Action == alert.Acknowledge {
 			r.By = cmp.Or(oneLine(r.By, longestKey), from.Name)
 		}
@@ -91,6 +94,7 @@ type firing struct {
 
 	vendor []events.AlertLabel // the vendor's fields that count as labels
 	linked []events.AlertLabel // the labels that have become links
+	isTest bool
 }
 
 // stateInTitle matches what tools put before a title. It would be untrue in the notification about the end.
@@ -112,6 +116,7 @@ func (f firing) report() alert.Report {
 	r := alert.Report{Key: f.key, Action: alert.Fire, Name: cmp.Or(name, a.Title), Alert: *a.Tidied()}
 	r.Alert.Fields = f.unlisted(r.Alert.Labels)
 	r.Warning = isWarning(a.Severity)
+	r.Test = f.isTest || f.isOlderTest()
 	for _, text := range append([]string{f.labels["host"], f.labels["instance"]}, f.hosts...) {
 		r.Host = cmp.Or(r.Host, hostIn(text))
 	}

@@ -83,22 +83,23 @@ type groupScope struct {
 }
 
 // resolvedSet has the members that a sender lists as resolved.
-type resolvedSet map[string]bool
+type resolvedSet map[string]member
 
 func (l list) resolvedSet() resolvedSet {
-	set := resolvedSet{missingMember: true, "": true} // These two are ours, so no sender lists them.
+	set := resolvedSet{missingMember: {}, "": {}} // These two are ours, so no sender lists them.
 	for _, a := range l.resolved {
-		set[a.identity()] = true
+		set[a.identity()] = a
 	}
 	return set
 }
 
 // about returns the same report about a member. An end says so if the member has only left the list.
 func (s resolvedSet) about(r alert.Report, member string) alert.Report {
-	if s != nil && !s[member] {
+	listed, isListed := s[member]
+	if s != nil && !isListed {
 		r.Reason = "no longer lists it: resolved, silenced or inhibited there"
 	}
-	return about(r, member)
+	return about(listed.explain(r), member)
 }
 
 func (groupScope) question(Message) alert.Question { return alert.Question{Members: true} }

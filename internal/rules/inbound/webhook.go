@@ -43,6 +43,7 @@ type member struct {
 	Panel       text   `json:"panelURL"`
 	Image       text   `json:"imageURL"`
 	Values      fields `json:"values"` // of Grafana's queries and expressions
+	ValueText   text   `json:"valueString"`
 }
 
 // Webhook reads a message of Alertmanager or Grafana, or one plain alert.
@@ -127,7 +128,7 @@ func (a member) report(ofGroup text) alert.Report {
 		key = a.identity()
 	}
 	if cmp.Or(a.Status, ofGroup) == "resolved" {
-		return alert.Report{Key: key, Action: alert.Resolve, Starts: a.Starts.time(), Ends: a.Ends.time()}
+		return a.explain(alert.Report{Key: key, Action: alert.Resolve, Starts: a.Starts.time(), Ends: a.Ends.time()})
 	}
 	r := a.firing(key).report()
 	r.Starts = a.Starts.time()
@@ -135,7 +136,7 @@ func (a member) report(ofGroup text) alert.Report {
 }
 
 func (a member) firing(key string) firing {
-	f := firing{key: key, severity: a.Labels["severity"], labels: a.Labels}
+	f := firing{key: key, severity: a.Labels["severity"], labels: a.Labels, isTest: a.isTest()}
 	a.Annotations = maps.Clone(a.Annotations)
 	take := func(names ...string) string {
 		for _, name := range names {
