@@ -64,7 +64,7 @@ func TestItself(t *testing.T) {
 		},
 		{
 			"one that waits for long", func(s *status) { s.Pending, s.Waiting = 2, ago(10*time.Minute) }, false,
-			"  WAITING  2 notifications queued, the oldest for 10 min\n  hint:  the logs of the nodes have the mail server's replies",
+			"  WAITING  2 notifications queued, the oldest for 10 min\n  hint:  the logs of the nodes have each service's replies",
 		},
 		{
 			"one that could not be sent", func(s *status) {

@@ -175,7 +175,7 @@ func (s *Status) findWaiting(now time.Time) (found []Finding) {
 	if s.Waiting != nil && now.Sub(*s.Waiting) > waits {
 		found = append(found, Finding{
 			What: "WAITING", Later: now.Sub(*s.Waiting) <= waitsLong, Text: fmt.Sprintf("%s queued, the oldest for %s", events.Count(int(s.Pending), "notification"), events.Span(now.Sub(*s.Waiting))),
-			Remedy: "the logs of the nodes have the mail server's replies; check smtp_url in cluster.yaml, or DMONITOR_SMTP_URL. " +
+			Remedy: "the logs of the nodes have each service's replies, and `dmonitor notify --test` shows who can't be reached. " +
 				"A call counts as queued until it is acknowledged or missed, and a storm's notifications during its pauses",
 		})
 	}

@@ -42,6 +42,7 @@ func TestReplies(t *testing.T) {
 		{"telegram", 403, `{"ok":false,"error_code":403,"description":"Forbidden: bot was blocked by the user"}`, Misconfigured, "unblock the bot"},
 		{"telegram", 404, `{"ok":false,"error_code":404,"description":"Not Found"}`, Misconfigured, "correct token"},
 		{"twilio", 400, `{"code": 21610, "message": "Attempt to send to unsubscribed recipient", "status": 400}`, Misconfigured, "send START"},
+		{"twilio", 400, `{"code": 572006, "status": 400}`, Misconfigured, "upgrade the account"},
 		{"twilio", 429, `{"code": 20429, "message": "Too Many Requests", "status": 429}`, Temporary, "Too Many Requests"},
 		{"zulip", 400, `{"result":"error","msg":"Channel 'ops' does not exist","code":"STREAM_DOES_NOT_EXIST"}`, Misconfigured, "correct channel"},
 	} {

@@ -21,10 +21,11 @@ var twilioLogin = []key{
 // lacksPermission is in Twilio's reply if it knows a restricted API key, but doesn't allow it the request.
 const lacksPermission = "required permission"
 
-// refusedLogins are Twilio's refusals of the login, for calls and SMS.
+// refusedLogins are Twilio's refusals of the login or the account, for calls and SMS.
 var refusedLogins = []saying{
 	{lacksPermission, badLogin, "give the API key in user this permission in the console"},
 	{`"code":20003`, badLogin, ""},
+	{`"code":572006`, badSetting, "a trial account sends only Twilio's own texts: upgrade the account in the console"},
 }
 
 // twilioAuth authorises a request. An API key replaces the account as the user's name, but not in the path.
