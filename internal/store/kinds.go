@@ -22,7 +22,7 @@ import (
 // an error for whoever asks for that one. Lists pass over it.
 var kinds = []row{
 	checkKind.row(), historyKind.row(), pieceKind.row(), conflictsKind.row(), editsKind.row(),
-	alertKind.row(), diagnosisKind.row(), heardKind.row(),
+	alertKind.row(), diagnosisKind.row(), heardKind.row(), shownKind.row(),
 	dutyKind.row(), callsKind.row(), repliesKind.row(), shiftsKind.row(), servedKind.row(), prunedKind.row(), drillKind.row(),
 	pageKind.row(), updateKind.row(), maintenanceKind.row(), departureKind.row(), subscribersKind.row(), mailingKind.row(),
 	spentKind.row(), feedKind.row(), certificateKind.row(), expiryKind.row(),
@@ -140,6 +140,14 @@ var (
 		life:       untilDeleted[string],
 		unreadable: isEmpty,
 		share:      estimated(usage{largeChecks + mostOpenAlerts, 140}), // everything is down
+	}
+	// The id of the last remark that a mailer has undertaken to show in the chats.
+	shownKind = kind[string]{
+		name:       "shown",
+		encoding:   verbatim[string](),
+		life:       untilDeleted[string],
+		unreadable: isAbsent,
+		share:      enforced(1<<10, "it is one id"),
 	}
 )
 

@@ -21,6 +21,11 @@ func Expiry(b *bus.Bus) Record[expiry.Record] {
 	return expiryKind.at(bus.RawOf(b), "all").about("which credentials are in use")
 }
 
+// Shown returns the record with the id of the last remark that a mailer has undertaken to show in the chats.
+func Shown(b *bus.Bus) Record[string] {
+	return shownKind.at(bus.RawOf(b), "all").about("which acknowledgements the chats show")
+}
+
 // Feed returns the record with the secret of a person's calendar feed. The caller encrypts it.
 func Feed(b *bus.Bus, person string) Record[string] {
 	return feedKind.at(bus.RawOf(b), person).about("the address of a calendar feed")

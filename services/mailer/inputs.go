@@ -28,7 +28,7 @@ func (m *Mailer) hear() (stop func(), err error) {
 			}
 		},
 		Trouble:  func(t bus.CommittedTrouble) { m.input(outbox.Committed{Event: ofTrouble(t)}) },
-		Remark:   func(r events.Remark) { m.input(outbox.Remarked{Remark: r}) },
+		Remark:   func(r events.Remark) { m.input(outbox.Remarked{Remark: r}); m.chats.hear(r) },
 		Silence:  func(s events.Silence) { m.input(outbox.Silenced{Silence: s}); m.wakeBulletins() },
 		Again:    func() { m.input(outbox.Gap{}) },
 		Complete: func() { m.input(outbox.Gap{Complete: true}) },

@@ -99,6 +99,7 @@ type timing struct {
 	mention    time.Duration // how long the notification of an outage may wait for the last text of the warning before it
 	diagnosis  time.Duration // how long a later notification may wait for the newest diagnoses
 	bulletin   time.Duration // how soon a source of bulletins is called again after an error
+	chats      time.Duration // how long chats wait for a further acknowledgement
 
 	phone phone.Patience
 }
@@ -107,7 +108,7 @@ var defaultTiming = timing{
 	Timing: outbox.DefaultTiming, attempt: 50 * time.Minute, call: 15 * time.Second, grace: proc.StopTimeout - time.Second,
 	configured: 5 * time.Second, due: time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute, verify: time.Minute,
 	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second, secondHand: 50 * time.Millisecond, gather: 5 * time.Second,
-	earlier:   500 * time.Millisecond,
+	earlier: 500 * time.Millisecond, chats: 3 * time.Second,
 	diagnosis: 500 * time.Millisecond, phone: phone.DefaultPatience,
 }
 
@@ -138,6 +139,7 @@ type Mailer struct {
 	others     otherHosts
 
 	channels *channelSender
+	chats    *chats
 	drills   *drills
 	problems Problems // nil: they are reported nowhere
 	metrics  metrics
@@ -179,6 +181,7 @@ func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 		m.log.Error().Err(err).Msg("can't use the journal of notifications without a majority; after a restart people may be notified twice")
 	}
 	m.channels = newChannelSender(m, o)
+	m.chats = newChats(m)
 	m.drills = newDrills(m)
 	m.bulletins = m.bulletinSources()
 	return m
@@ -219,6 +222,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("watch the channels", func(ctx context.Context) error { m.channels.watch(ctx); return nil })
 	part("follow up on calls and SMS", m.channels.followUps.run)
 	part("read answers to notifications", newAnswers(m).run)
+	part("show acknowledgements in chats", m.chats.run)
 	part("verify settings of channels", (&verifier{m: m}).run)
 	part("read how far outages reach", m.readOtherHosts)
 	part("follow warnings", m.followWarnings)

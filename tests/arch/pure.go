@@ -36,6 +36,7 @@ var purePackages = []string{
 	"services/arbiter/trouble",
 	"services/arbiter/unheard",
 	"services/mailer/batch",
+	"services/mailer/chat",
 	"services/mailer/digest",
 	"services/mailer/outbox",
 	"services/mailer/quiet",

@@ -37,6 +37,7 @@ type call struct {
 	buttons int // how many of the actions have a button, so that they need no link
 
 	titleOnly bool // the service has refused the text
+	purpose   purpose
 }
 
 // newCall prepares a call. Each has its own connections, so none that a server has closed meanwhile swallows a notification.

@@ -39,7 +39,7 @@ func sendSignal(ctx context.Context, c *call) (string, *Failure) {
 			continue
 		}
 		chains = append(chains, []step{{name: c.ID + " " + to, do: func(ctx context.Context) *Failure {
-			a, f := c.do(ctx, request{url: c.at("v2/send"), body: object{"number": c.values["from"], "recipients": []string{to}, "message": text}})
+			a, f := c.do(ctx, request{url: c.at("v2/send"), body: object{"number": c.values["from"], "recipients": []string{to}, "message": strings.TrimSpace(text)}})
 			if f != nil || strings.HasPrefix(to, "group.") { // If one member of a group can't be reached, the others have the message.
 				return f
 			}

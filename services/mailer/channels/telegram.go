@@ -108,6 +108,9 @@ func (c *call) sendTelegram(ctx context.Context, buttons [][]object) (string, *F
 		if thread, err := strconv.Atoi(c.values["thread"]); err == nil {
 			body["message_thread_id"] = thread
 		}
+		if c.purpose == toSay {
+			body["disable_notification"] = true
+		}
 		if len(buttons) > 0 {
 			body["reply_markup"] = object{"inline_keyboard": buttons}
 		}
@@ -118,7 +121,11 @@ func (c *call) sendTelegram(ctx context.Context, buttons [][]object) (string, *F
 	}
 	edit := func(ctx context.Context, c *call, id string) *Failure {
 		number, _ := strconv.ParseInt(id, 10, 64)
-		_, f := api(ctx, "editMessageText", object{"chat_id": c.values["chat"], "message_id": number, "text": telegramMarkup.write(c, false)})
+		body := object{"chat_id": c.values["chat"], "message_id": number, "text": telegramMarkup.write(c, false)}
+		if len(buttons) > 0 && !c.over() { // An edit without them removes them.
+			body["reply_markup"] = object{"inline_keyboard": buttons}
+		}
+		_, f := api(ctx, "editMessageText", body)
 		if f != nil && f.verdict == unchanged {
 			return nil
 		}

@@ -79,6 +79,9 @@ func asIs(s string) string { return s }
 // plain returns the text without the title, for services that show the title by itself. However short it gets, it keeps the
 // address that acknowledges it.
 func (c *call) plain(most int, size func(string) int) string {
+	if c.purpose == toSay {
+		return ""
+	}
 	news, details := c.paragraphs()
 	if text := strings.TrimSpace(news + "\n\n" + details); text != "" {
 		return c.fitWithLinks(text, most, size)
@@ -99,7 +102,7 @@ func (c *call) sign() string {
 	switch {
 	case c.over():
 		return signOver
-	case c.Kind == "test", toRead(c.Kind):
+	case c.Kind == "test", c.Kind == string(events.Acknowledged), toRead(c.Kind):
 		return signRead
 	case c.State == "FLAPPING", warns(c.Kind):
 		return signWarning

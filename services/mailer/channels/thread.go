@@ -88,6 +88,9 @@ func (c *call) ended(ctx context.Context, do func(ctx context.Context, c *call, 
 // several outages end at once, one message notifies people, and then the first message of each gets its title.
 func (c *call) follow(ctx context.Context, post func(ctx context.Context, to string, brief bool) (string, *Failure), edit func(ctx context.Context, c *call, id string) *Failure) (string, *Failure) {
 	reference := c.earlier()
+	if c.purpose == toEdit {
+		return reference, edit(ctx, c, reference)
+	}
 	if to, several := strings.CutPrefix(reference, shared); to != "" {
 		changed := false
 		if !several && len(c.Subjects) == 1 && c.over() {
@@ -106,7 +109,7 @@ func (c *call) follow(ctx context.Context, post func(ctx context.Context, to str
 			return "", f
 		}
 	}
-	id, f := post(ctx, "", false)
+	id, f := post(ctx, "", c.purpose == toSay)
 	if f == nil && len(c.Subjects) > 1 {
 		c.ended(ctx, edit)
 	}

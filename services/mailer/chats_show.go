@@ -1,0 +1,103 @@
+package mailer
+
+import (
+	"context"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/channels"
+	"github.com/dmonitor/dmonitor/services/mailer/chat"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+)
+
+const (
+	showFor   = 5 * time.Minute // after so long, a chat that hangs is given up
+	showTries = 3               // requests for one edit or line, with corrections
+)
+
+// show edits the messages of one chat, and posts a line if that isn't enough.
+func (c *chats) show(ctx context.Context, recipient string, changes []chat.Change) {
+	ctx, cancel := context.WithTimeout(ctx, showFor)
+	defer cancel()
+	pause(ctx, c.m.channels.pause(recipient, c.m.now()))
+	way, err := c.m.channels.route(recipient)
+	if err != nil {
+		return
+	}
+	edited := map[string]bool{}
+	var remarks []events.Remark
+	for _, change := range changes {
+		remarks = append(remarks, change.Remark)
+		if channels.CanEdit(change.Reference) && len(edited) < chat.MostEdits {
+			edited[change.Outage] = c.edit(ctx, recipient, way, change)
+		}
+	}
+	catalog := *c.m.catalog.Load()
+	if !chat.NeedsLine(catalog, recipient, changes, edited) {
+		return
+	}
+	for range showTries {
+		line, ok := chat.Line(recipient, c.changes(remarks)[recipient], reach.Zone(catalog, recipient)) // Outages may have ended meanwhile.
+		if !ok {
+			return
+		}
+		f := channels.Say(ctx, way.channel, channels.Settings(way.settings), line)
+		if !c.awaitRetry(ctx, recipient, f) {
+			return
+		}
+	}
+}
+
+// edit changes a message until it says what is true, and reports whether the chat has accepted that.
+func (c *chats) edit(ctx context.Context, recipient string, way route, change chat.Change) (accepted bool) {
+	written := ""
+	for range showTries {
+		state, err := c.state(ctx, change)
+		if err != nil || state.ID() == written {
+			break
+		}
+		o := c.m.letterOptions()
+		o.Answer = c.m.answerToken
+		n := chat.Edited(recipient, change, state, c.m.catalog.Load(), o)
+		f := channels.Edit(ctx, way.channel, channels.Settings(way.settings), n)
+		accepted = f == nil
+		if !c.awaitRetry(ctx, recipient, f) {
+			written = state.ID() // Also after a failure: perhaps only the reply was lost.
+		}
+	}
+	return accepted
+}
+
+// state reads how an outage is now.
+func (c *chats) state(ctx context.Context, change chat.Change) (state chat.State, err error) {
+	ctx, cancel := context.WithTimeout(ctx, c.m.timing.call)
+	defer cancel()
+	last, err := c.m.bus.LastOutage(ctx, change.Check)
+	if err == nil && last.Outage.Outage != change.Outage { // The check is down again already.
+		err = c.m.bus.OutagesOf(ctx, change.Check, time.Time{}, func(o bus.Committed) error {
+			if o.Outage.Outage == change.Outage {
+				last = o
+			}
+			return nil
+		})
+	}
+	state.Event = last.Outage
+	state.Event.Where = nil // It may have been refuted since. The page has the newest diagnosis.
+	c.m.ask(func(s *outbox.State, _ time.Time) { state.By = s.Acknowledged(change.Check, change.Outage) })
+	return state, err
+}
+
+// awaitRetry logs a failure, which may be nil. If the chat has asked for a pause, it waits that long and returns true.
+func (c *chats) awaitRetry(ctx context.Context, recipient string, f *channels.Failure) bool {
+	if f == nil {
+		return false
+	}
+	c.m.log.Info().Msgf("%s may not show who has acknowledged an outage: %s", recipient, f.Text)
+	if f.After <= 0 {
+		return false
+	}
+	pause(ctx, f.After+c.m.timing.chats) // Notifications that wait go first.
+	return ctx.Err() == nil
+}
