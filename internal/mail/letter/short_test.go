@@ -156,3 +156,18 @@ func TestShortSaysWhySheGetsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestShortSaysHowLateItsOldestNoticeIs(t *testing.T) {
+	c, items, _ := group(2)
+	oldest := Due(items[1].Notice)
+	items[0].Due = oldest.Add(LateAfter)
+	for age, want := range map[time.Duration]string{LateAfter: "", 2 * time.Hour: "This message is 2 h late."} {
+		o := linking()
+		o.Now = oldest.Add(age)
+		text := Short(Notify(items, o, nil), items, c, o).Text
+		saysLate := strings.Contains(text, " late.")
+		if saysLate != (want != "") || !strings.Contains(text, want) {
+			t.Errorf("after %v: got %q, want the aside %q", age, text, want)
+		}
+	}
+}

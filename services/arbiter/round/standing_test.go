@@ -102,3 +102,15 @@ func TestCommittedProposalNeedsNoTick(t *testing.T) {
 		t.Errorf("a tick is needed at %s", seconds(at))
 	}
 }
+
+func TestRunsAreTheLatestOfTheNodesThatAreUp(t *testing.T) {
+	s := probedState()
+	round.Apply(s, probed("1", "a", events.OK, nil), start)
+	round.Apply(s, probed("2", "c", events.OK, nil), start) // That node isn't up.
+	round.Apply(s, probed("3", "b", events.OK, nil), start)
+	round.Apply(s, probed("4", "b", events.Fail, nil), start.Add(time.Second))
+	want := []round.LatestRun{{Node: "a", Status: events.OK}, {Node: "b", Status: events.Fail}}
+	if got := slices.Collect(standingOf(t, s).Runs()); !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}

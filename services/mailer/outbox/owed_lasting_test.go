@@ -44,3 +44,25 @@ func TestOnlyAQueuedNoticeCountsAsLostAfterAWhile(t *testing.T) {
 		}
 	}
 }
+
+// The rota is handed over at 12:02, in a series that has begun at noon.
+func TestHandOverInASeriesCountsOnlyForADueRotaWithNext(t *testing.T) {
+	o, _ := oneOutage(t)
+	turn := events.Turn{Days: 1, First: noon.AddDate(0, 0, -1).Format(time.DateOnly), At: "12:02", People: []string{ann, bob}}
+	o.catalog = new(events.Merge([]events.Contribution{{Node: "a", Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{turn}}}}}))
+	for name, c := range map[string]struct {
+		next, after, lastOutage time.Duration
+		want                    bool
+	}{
+		"before the last outage":  {10 * minute, 0, 5 * minute, true},
+		"during the last outage":  {10 * minute, 0, minute, false},
+		"before the rota was due": {10 * minute, 3 * minute, 5 * minute, false},
+		"without next":            {0, 0, 5 * minute, false},
+	} {
+		rota := after(c.after, "rota/ops")
+		rota.Next = events.Millis(c.next)
+		if got := o.changedHands([]events.Recipient{rota}, noon, noon.Add(c.lastOutage)); got != c.want {
+			t.Errorf("%s: it counts: %t", name, got)
+		}
+	}
+}

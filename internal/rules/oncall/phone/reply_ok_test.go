@@ -141,3 +141,30 @@ func TestDoubt(t *testing.T) {
 		t.Errorf("she has had no other message, so our clock is ahead: got %q", got)
 	}
 }
+
+func TestOKInAPauseMeansTheLastMessageThatSheHasGot(t *testing.T) {
+	inSeries := func(minute int, outage string) Message {
+		m := message("call/ann", minute, outage)
+		m.Outages[0].InSeries = true
+		return m
+	}
+	missed := inSeries(2, "B")
+	missed.RangOut = true
+	for name, c := range map[string]struct {
+		last Message
+		want string
+	}{
+		"she has got both":               {inSeries(2, "B"), "B"},
+		"she has missed the last":        {missed, "A"},
+		"the last has crossed her reply": {inSeries(11, "B"), "A"},
+		"the series of the last is over": {message("call/ann", 2, "B"), ""},
+	} {
+		var got []string
+		for _, m := range MeantInSeries([]Message{inSeries(1, "A"), c.last}, night.Add(10*time.Minute)) {
+			got = append(got, m.Outages[0].Outage)
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package phone
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -36,6 +37,25 @@ func TestOurMessages(t *testing.T) {
 	} {
 		if c.got != c.want {
 			t.Errorf("got %q, want %q", c.got, c.want)
+		}
+	}
+}
+
+func TestReplyMayMeanOnlyAnOpenOutageThatBeganBefore(t *testing.T) {
+	before := night.Add(-time.Minute)
+	for name, c := range map[string]struct {
+		last events.Outage
+		want bool
+	}{
+		"open":                  {events.Outage{Event: events.Opened, Opened: before}, true},
+		"closed":                {events.Outage{Event: events.Closed, Opened: before}, false},
+		"removed":               {events.Outage{Event: events.Removed, Opened: before}, false},
+		"clocks differ":         {events.Outage{Event: events.Opened, Opened: night.Add(30 * time.Second)}, true},
+		"began after the reply": {events.Outage{Event: events.Opened, Opened: night.Add(time.Minute)}, false},
+		"a clock was far ahead": {events.Outage{Event: events.Opened, Opened: night.AddDate(1, 0, 0)}, true},
+	} {
+		if got := MayMean(&c.last, night, night.Add(5*time.Minute)); got != c.want {
+			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }
