@@ -42,7 +42,7 @@ func (c *chats) run(ctx context.Context) error {
 	for {
 		heard := c.gather(ctx)
 		if ctx.Err() != nil {
-			return nil
+			return ctx.Err()
 		}
 		if !slices.ContainsFunc(c.m.recipients(), isChat) || len(c.changes(chat.Unshown(heard, ""))) == 0 {
 			continue
