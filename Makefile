@@ -186,7 +186,14 @@ FAR = ./tests/far -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)"
 test-far: ## three nodes on three continents, with loss and a month of history; needs root and an idle machine (10 minutes)
 	@.ci/need ip=iproute2 nsenter=util-linux git=git
 	@rm -rf .cache/far
-	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 29m $(TESTFLAGS) $(FAR)
+	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 29m -skip '^TestSoak$$' $(TESTFLAGS) $(FAR)
+
+DURATION ?= 90m
+
+.PHONY: soak
+soak: ## the example team on three continents, with outages, alerts, edits and restarts; DURATION=90m SEED=7; needs root (DURATION and 8 minutes)
+	@.ci/need ip=iproute2 nsenter=util-linux git=git
+	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 0 -run '^TestSoak$$' $(TESTFLAGS) $(FAR) -duration "$(DURATION)" -seed "$(SEED)"
 
 .PHONY: test-upgrade
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)

@@ -12,6 +12,13 @@
 //
 // TestGroupFails has a cluster of its own, in which 15 hosts fail at once: three mails, the extent, and one press.
 //
+// TestSoak runs the example team, with 200 more checks and stand-ins for all that it names; they have no TLS, and flapping is off. In
+// each round, hosts and a cron job fail, alerts fire, files are applied, and nodes restart and crash. The seed decides the order and the
+// nodes, but not which packets are lost. One round warms the nodes up. The first node is never restarted, and is measured after that
+// round and at the end. The package verdict judges the inboxes. The soak goes on after a finding, and lists all at the end. Its
+// progress, the inboxes and the nodes' logs stay in .cache/soak.
+//
+//	make soak DURATION=90m SEED=7                   # it takes COMMIT and PROGRAM, too
 //	make test-far
 //	make test-far TESTFLAGS="-run TestFar/backup"   # one step
 //	make test-far COMMIT=13e2ff08                   # or PROGRAM=path/to/dmonitor

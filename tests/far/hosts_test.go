@@ -105,6 +105,13 @@ func (h *hosts) mend() time.Time {
 	return time.Now()
 }
 
+// mendOne lets one host recover.
+func (h *hosts) mendOne(host string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	delete(h.down, host)
+}
+
 // failedAt returns when a node first saw the latest outage of a host; zero if it never had one.
 func (h *hosts) failedAt(host string) time.Time {
 	h.mu.Lock()

@@ -37,6 +37,7 @@ type Node struct {
 	done    chan struct{}
 	mu      sync.Mutex
 	log     bytes.Buffer
+	kept    *os.File // see KeepLog
 	exitErr error
 }
 
@@ -184,7 +185,19 @@ type lockedWriter struct{ n *Node }
 func (w lockedWriter) Write(p []byte) (int, error) {
 	w.n.mu.Lock()
 	defer w.n.mu.Unlock()
+	if w.n.kept != nil {
+		_, _ = w.n.kept.Write(p) // A full disk must not stop the node.
+	}
 	return w.n.log.Write(p)
+}
+
+// KeepLog writes the log to a file while the node runs, whether the test fails or not. Call it before the node starts.
+func (n *Node) KeepLog(path string) {
+	n.t.Helper()
+	file, err := os.Create(path)
+	must(n.t, err)
+	n.LogFile = path
+	n.kept = file
 }
 
 // Log returns what the node has logged so far.
@@ -253,6 +266,9 @@ func (n *Node) Ended() (code int, ended bool) {
 func (n *Node) Data() string { return filepath.Join(n.dir, "var") }
 
 func (n *Node) cleanUp() {
+	if n.kept != nil {
+		defer n.kept.Close()
+	}
 	if n.cmd == nil {
 		return
 	}
