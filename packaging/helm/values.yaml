@@ -1,4 +1,4 @@
-# docs/guides/kubernetes.md explains these values.
+# docs/guides/kubernetes.md has examples.
 
 # Such as registry.example.com/dmonitor:1. The chart of a release names the image of that release.
 image: ""
