@@ -25,7 +25,8 @@ func (c repairCmd) Run(a *app) error {
 	if err := bus.Repair(a.ctx, b, c.Node); err != nil {
 		return err
 	}
-	fmt.Fprintf(a.stdout, "node %s starts again, and gets the history from the other nodes; keep them running until its /readyz says ok\n"+
+	fmt.Fprintf(a.stdout, "node %s starts again, and gets the history from the other nodes; "+
+		"keep them running until dmonitor status counts all copies of the data again\n"+
 		"its old copy stays in its data folder as bus-cluster.diverged-*, and may be deleted\n", c.Node)
 	return nil
 }
