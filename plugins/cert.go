@@ -19,7 +19,9 @@ type certCheck struct {
 	start string // the protocol that leads to TLS; empty: TLS from the first byte on
 	name  string
 	trust trust
-	given dayBounds // -w and -c; 0: as due has it
+	given dayBounds // -w and -c
+
+	hasWarn, hasCrit bool // whether they were given, because 0 is a limit, too
 }
 
 // cert implements check_cert. It checks how long the server's certificate and its chain are valid, whether it is valid for
@@ -90,6 +92,8 @@ func (k *certCheck) check() error {
 	case k.given.warn > 0 && k.given.crit > k.given.warn:
 		return errors.New("want more days for the warning than for the fail")
 	}
+	k.hasWarn = k.call.flags.Changed("warning")
+	k.hasCrit = k.call.flags.Changed("critical")
 	if k.port == 0 {
 		k.port = start.port
 	}
@@ -157,7 +161,7 @@ func (k *certCheck) noCertificate(ctx context.Context, conn net.Conn, connected 
 // depend on this node's clock only count if the clock is right, which mine shows.
 func (k *certCheck) judge(f findings, now time.Time, mine clockState) outcome {
 	left := f.ends.Sub(now)
-	bounds := k.given.due(f.last)
+	bounds := k.limits(f.last)
 	o := outcome{exit: bounds.judge(left), perf: []string{bounds.perf(left)}}
 	var wrong []string
 	if !k.trust.insecure {
@@ -194,19 +198,26 @@ func (k *certCheck) judge(f findings, now time.Time, mine clockState) outcome {
 	return o
 }
 
-// due sets the default limits for this certificate: 14 and 7 days. ACME clients renew when a third of a certificate's
-// lifetime is left, which for 90 days is 30 before the end (Let's Encrypt, "Integration Guide"). So 14 days left mean that
-// renewing has failed for half of that time. Shorter lifetimes have the same proportion: a sixth, and a twelfth.
-func (b dayBounds) due(c *x509.Certificate) dayBounds {
-	life := c.NotAfter.Sub(c.NotBefore).Hours() / 24
-	warn, crit := min(14, life/6), min(7, life/12)
-	if b.warn == 0 {
-		b.warn = max(warn, b.crit)
+// limits returns the days for this certificate. A default gives way to the other option.
+func (k *certCheck) limits(c *x509.Certificate) dayBounds {
+	b := defaultDays(c)
+	if k.hasWarn {
+		b.warn = k.given.warn
+		b.crit = min(b.crit, b.warn)
 	}
-	if b.crit == 0 {
-		b.crit = min(crit, b.warn)
+	if k.hasCrit {
+		b.crit = k.given.crit
+		b.warn = max(b.warn, b.crit)
 	}
 	return b
+}
+
+// defaultDays returns the default limits for this certificate: 14 and 7 days. ACME clients renew when a third of a certificate's
+// lifetime is left, which for 90 days is 30 before the end (Let's Encrypt, "Integration Guide"). So 14 days left mean that
+// renewing has failed for half of that time. Shorter lifetimes have the same proportion: a sixth, and a twelfth.
+func defaultDays(c *x509.Certificate) dayBounds {
+	life := c.NotAfter.Sub(c.NotBefore).Hours() / 24
+	return dayBounds{warn: min(14, life/6), crit: min(7, life/12)}
 }
 
 // starttlsNames returns the valid values of --starttls.

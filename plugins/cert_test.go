@@ -68,6 +68,7 @@ func TestCert(t *testing.T) {
 	root := issued{ca.cert, ca.key} // ends in 10 days, as made there
 	const ip = "127.0.0.1"
 	good := issue(t, root, ip, false, 80*day, 9*day)
+	old := issue(t, root, ip, false, 88*day, 2*day)
 	middle := issue(t, root, "Middle CA", true, 300*day, 5*day)
 	gone := issue(t, root, "Gone CA", true, 300*day, -2*day)
 	long := issue(t, middle, ip, false, day, 60*day)
@@ -84,6 +85,13 @@ func TestCert(t *testing.T) {
 		{"too few", shows(t, nil, good), "-w 20 -c 10", exitFail, "cert_days=9.0;20:;10:"},
 		{"a bound for the warning alone", shows(t, nil, good), "-w 5", exitOK, "cert_days=9.0;5:;5:"},
 		{"a bound for the fail alone", shows(t, nil, good), "-c 20", exitFail, "cert_days=9.0;20:;20:"},
+		{"0 days: it only has to be valid", shows(t, nil, old), "-w 0 -c 0", exitOK, "expires in 2 days"},
+		{"0 days, and it isn't", shows(t, nil, issue(t, root, ip, false, 80*day, -time.Hour)), "-w 0 -c 0", exitFail, "expired "},
+		{"0 days for the fail", shows(t, nil, old), "-w 30 -c 0", exitWarning, "cert_days=2.0;30:"},
+		{"0 days for the fail alone", shows(t, nil, old), "-c 0", exitWarning, "cert_days=2.0;14:"},
+		{"0 days for the warning", shows(t, nil, old), "-w 0 -c 1", exitOK, "expires in 2 days"},
+		{"0 days for the warning don't hide the fail", shows(t, nil, old), "-w 0 -c 5", exitFail, "expires in 2 days"},
+		{"0 days for the warning alone", shows(t, nil, old), "-w 0", exitOK, "expires in 2 days"},
 		{"bounds the wrong way round", "1", "-w 5 -c 6", exitUnknown, "want more days for the warning"},
 		{"no number of days", "1", "-w NaN", exitUnknown, "want 0 to 36500"},
 		{"a short life has short bounds", shows(t, nil, issue(t, root, ip, false, 4*day, 2*day)), "", exitOK, "cert_days=2.0;1"},

@@ -13,7 +13,7 @@ func (d *dueCertificate) note(chain findings, host string, now time.Time) {
 	if chain.last == nil {
 		return
 	}
-	bounds := dayBounds{}.due(chain.last)
+	bounds := defaultDays(chain.last)
 	isDue := bounds.judge(chain.ends.Sub(now)) != exitOK
 	isFirst := d.host == "" || chain.ends.Before(d.chain.ends)
 	if isDue && isFirst {
