@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 )
@@ -11,14 +14,21 @@ import (
 // Nobody is woken by what they only have to read, and it opens no incident.
 func TestNobodyHasToGetUp(t *testing.T) {
 	t.Parallel()
-	for kind, want := range map[string]struct {
+	kinds := map[string]struct {
 		tag      string
 		priority int
 		incident bool
 	}{
 		"opened": {"red_circle", 4, true}, "digest": {"large_blue_circle", 3, false}, "turn": {"large_blue_circle", 3, false},
-		"report": {"large_blue_circle", 3, false}, "warning": {"yellow_circle", 3, true},
-	} {
+		"report": {"large_blue_circle", 3, false}, "warning": {"yellow_circle", 3, true}, "incident": {"large_blue_circle", 3, false},
+		"group": {"yellow_circle", 3, false}, "source": {"yellow_circle", 3, false},
+	}
+	for _, kind := range bulletinKinds(t) {
+		if _, ok := kinds[kind]; !ok {
+			t.Errorf("the bulletin %s has no row in this test", kind)
+		}
+	}
+	for kind, want := range kinds {
 		var got struct {
 			Tags     []string
 			Priority int
@@ -39,4 +49,24 @@ func TestNobodyHasToGetUp(t *testing.T) {
 			t.Errorf("%s: got %v and %d incidents", kind, f, len(m.all()))
 		}
 	}
+}
+
+// bulletinKinds reads the source of pkg/events, so it also finds kinds that are added later.
+func bulletinKinds(t *testing.T) (kinds []string) {
+	t.Helper()
+	declaration := regexp.MustCompile(`BulletinKind += "(.+?)"`)
+	files, _ := filepath.Glob("../../../pkg/events/*.go") // The pattern is valid.
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range declaration.FindAllStringSubmatch(string(source), -1) {
+			kinds = append(kinds, match[1])
+		}
+	}
+	if len(kinds) == 0 {
+		t.Fatal("pkg/events declares no kinds of bulletins")
+	}
+	return kinds
 }

@@ -102,9 +102,11 @@ func (c *call) sign() string {
 	switch {
 	case c.over():
 		return signOver
+	case warns(c.Kind):
+		return signWarning
 	case c.Kind == "test", c.Kind == string(events.Acknowledged), toRead(c.Kind):
 		return signRead
-	case c.State == "FLAPPING", warns(c.Kind):
+	case c.State == "FLAPPING":
 		return signWarning
 	default:
 		return signDown
@@ -113,12 +115,14 @@ func (c *call) sign() string {
 
 // warns reports whether a kind of notification is about something that may need attention, but isn't down.
 func warns(kind string) bool {
-	return slices.Contains([]string{string(events.BulletinWarning), string(events.BulletinGroup)}, kind)
+	return slices.Contains([]events.BulletinKind{events.BulletinWarning, events.BulletinGroup, events.BulletinSource}, events.BulletinKind(kind))
 }
 
 // toRead reports whether a kind of notification is only to be read some time: there is nothing to acknowledge, and it has no end.
 func toRead(kind string) bool {
-	return slices.Contains([]events.BulletinKind{events.BulletinDigest, events.BulletinReport, events.BulletinTurn, events.BulletinIncident}, events.BulletinKind(kind))
+	return slices.Contains([]events.BulletinKind{
+		events.BulletinDigest, events.BulletinReport, events.BulletinTurn, events.BulletinIncident, events.BulletinGroup, events.BulletinSource,
+	}, events.BulletinKind(kind))
 }
 
 // calm reports whether nobody has to get up for the notification.
