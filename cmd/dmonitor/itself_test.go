@@ -57,6 +57,8 @@ func TestItself(t *testing.T) {
 				s.Members = view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "x:2929"}, embed.Listed{Addr: "y:2929"})}, nil, "a")
 			}, false, "NOT OK (1 of 2 nodes up",
 		},
+		{"an empty queue", func(*status) {}, true, "1 recipient; 0 notifications queued\n"},
+		{"no majority: the queue is unknown", func(s *status) { s.Trouble = view.NoMajority }, false, "1 recipient; queued notifications unknown\n"},
 		{"a notice that has just been queued", func(s *status) { s.Pending, s.Waiting = 1, ago(30*time.Second) }, true, "dmonitor itself: OK (2"},
 		{
 			"one that waits for longer than the mailer gathers", func(s *status) { s.Pending, s.Waiting = 1, ago(2*time.Minute) }, true,

@@ -26,7 +26,11 @@ func (s *status) print(w io.Writer, now time.Time) {
 	for _, o := range s.OnCall {
 		printOnCall(w, o, now)
 	}
-	fmt.Fprintf(w, "%s; %s; %s queued\n", events.Count(s.Checks, "check"), events.Count(s.Recipients, "recipient"), events.Count(int(s.Pending), "notification"))
+	queue := events.Count(int(s.Pending), "notification") + " queued"
+	if s.Trouble != "" { // Only the queue's leader knows the number.
+		queue = "queued notifications unknown"
+	}
+	fmt.Fprintf(w, "%s; %s; %s\n", events.Count(s.Checks, "check"), events.Count(s.Recipients, "recipient"), queue)
 	for _, note := range s.Notes {
 		fmt.Fprintln(w, "note: "+note)
 	}

@@ -74,6 +74,9 @@ func withChecks(s events.Silence, b *board.Board) silenced {
 
 const noticesSince = 7 * 24 * time.Hour
 
+// QueueUnread reports whether the number of queued notifications is unknown, as it is without a majority.
+func (n apiNotices) QueueUnread() bool { return slices.Contains(n.Lacks, "waiting") }
+
 func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 	n := apiNotices{
 		Failed: []events.Delivery{}, Sent: []events.Delivery{}, Suppressed: []events.Remark{}, Queued: []queued{}, Silences: []silenced{},

@@ -149,7 +149,7 @@ schemas:
             rota: {type: string}
             people: {type: array, items: {type: string}}
             until: {type: string, format: date-time, nullable: true}
-      notices_pending: {type: integer, description: How many notifications are queued.}
+      notices_pending: {type: integer, description: How many notifications are queued. Ignore it if trouble is set.}
       notices_waiting_since: {type: string, format: date-time, description: Since when notifications wait.}
       notices_failed: {type: array, description: The notifications of the last day that could not be sent., items: {$ref: "#/components/schemas/Delivery"}}
       recipients: {type: integer, description: How many recipients there are.}
