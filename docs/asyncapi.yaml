@@ -1327,6 +1327,7 @@ components:
         rings_again: {type: boolean, description: 'The settings of a call have the key tries.'}
         has_api_key: {type: boolean, description: 'The settings of a call or an SMS have the key user.'}
         interactive: {type: boolean, description: 'The settings of a recipient in Slack have the key answers or mention.'}
+        mentioned_rotas: {type: array, items: {type: string}, description: 'The rotas in the setting mention, as rota/NAME.'}
         sealed: {type: string, maxLength: 65536, description: 'The url and settings of a channel, encrypted with the cluster key.'}
         holder: {$ref: '#/components/schemas/Node', description: 'Without a cluster key, url and settings stay on this node.'}
         secrets: {type: array, maxItems: 256, items: {type: string}, description: 'The secrets that url and settings name.'}
@@ -1410,7 +1411,7 @@ components:
         time: {type: string, format: date-time}
         by: {type: string, maxLength: 256, description: "The operator, the recipient who was notified, or the mailer."}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
-        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, first, sms or with_earlier. Treat any other value as plain. Old messages lack it.'}
+        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, first, sms, button or with_earlier. Treat any other value as plain. Old messages lack it.'}
         for_ms: {type: number, description: 'If the cause for suppresses an opening: how long the outage has to last.'}
     Silence:
       type: object

@@ -102,6 +102,11 @@ func parseChannelRecipient(file string, data []byte, mode fs.FileMode, name, zon
 	_, hasAnswers := s.Values["answers"]
 	_, hasMention := s.Values["mention"]
 	r.Interactive = (hasAnswers || hasMention) && strings.HasPrefix(name, "slack/")
+	for who := range strings.FieldsSeq(strings.ReplaceAll(s.Values["mention"], ",", " ")) {
+		if r.Interactive && events.RotaOf(who) != "" {
+			r.MentionedRotas = append(r.MentionedRotas, who)
+		}
+	}
 	return r, s, l.problems
 }
 

@@ -161,6 +161,9 @@ type Recipient struct {
 	// Interactive is set for a recipient in Slack whose ChannelSettings have the key answers or mention, which nodes of format 6 refuse.
 	Interactive bool `json:"interactive,omitempty"`
 
+	// MentionedRotas are the rotas in its setting mention, as rota/NAME. Not every reader can open the ChannelSettings.
+	MentionedRotas []string `json:"mentioned_rotas,omitempty"`
+
 	// InGroups is Hosts in a message, if Hosts names a group. Merge puts it into Hosts.
 	InGroups []string `json:"in_groups,omitempty"`
 	Groups   Groups   `json:"-"` // all groups, if Hosts names one; set by Merge

@@ -25,6 +25,7 @@ func (r Recipient) meaning() Recipient {
 	r.RingsAgain = false                                          // It follows from the settings, and an older node doesn't set it.
 	r.HasAPIKey = false
 	r.Interactive = false
+	r.MentionedRotas = nil
 	return r
 }
 

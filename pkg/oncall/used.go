@@ -36,7 +36,8 @@ func Named(c *events.Catalog) []string {
 	return Once(all)
 }
 
-// UsedRotas returns the names of the rotas that get outages, also as somebody's else, in lower case. A turn in another rota wakes nobody.
+// UsedRotas returns the names of the rotas that get outages, also as somebody's else or by a mention, in lower case.
+// A turn in another rota wakes nobody.
 func UsedRotas(c *events.Catalog) (names []string) {
 	if len(c.Rotas) == 0 {
 		return nil
@@ -44,6 +45,7 @@ func UsedRotas(c *events.Catalog) (names []string) {
 	recipients := Named(c)
 	for _, r := range c.Recipients {
 		recipients = append(recipients, r.Else...)
+		recipients = append(recipients, r.MentionedRotas...)
 	}
 	for _, r := range recipients {
 		name := strings.ToLower(events.RotaOf(r))

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -225,6 +227,7 @@ func (a *answers) handle(ctx context.Context, recipients []string, got channels.
 	answer := bus.Answer{Time: got.Time, For: got.For}
 	if got.By != "" {
 		answer.Because = events.CleanText(got.By, 100) + " pressed the button"
+		answer.Code = remarkcode.Button
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.m.timing.call)
 	defer cancel()
@@ -251,6 +254,9 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 	a.m.log.Info().Msgf("%s is acknowledged by %s, in the channel", is.Check, is.By.By)
 	a.m.drills.noteAnswer(ctx, proved.Recipient, drill.ByButton, answer.Time)
 	left := a.m.stillEscalating(proved.Recipient, is)
+	if reply, taken := takenByOthers(answer, is); taken {
+		return left + reply, nil
+	}
 	if is.Alert != nil { // The reply follows the message with its title.
 		return left + "Acknowledged the alert about " + is.Host + ". " + aboutReminders("No more reminders for it.", answer, is), nil
 	}
@@ -273,7 +279,24 @@ func (a *answers) handleBundle(ctx context.Context, recipient string, answer bus
 	a.m.log.Info().Msgf("%s acknowledged %s, in the channel", answer.By, events.Count(acknowledged, "outage"))
 	a.m.drills.noteAnswer(ctx, recipient, drill.ByButton, answer.Time)
 	left := a.m.stillEscalating(recipient, all...)
+	if reply, taken := takenByOthers(answer, all...); taken {
+		return left + reply, nil
+	}
 	return left + "Acknowledged " + events.Count(acknowledged, "outage") + ". " + aboutReminders("No more reminders.", answer, all...), nil
+}
+
+// takenByOthers returns the reply to an answer that has changed nothing, because other people have all its outages.
+func takenByOthers(answer bus.Answer, all ...bus.Answered) (reply string, taken bool) {
+	for _, is := range all {
+		if is.By == nil {
+			continue
+		}
+		if isHers := is.By.By == answer.By && is.By.Reason == answer.Because; isHers {
+			return "", false
+		}
+		reply = "Nothing has changed: " + letter.WhoAcknowledged(is.By) + " before you."
+	}
+	return reply, reply != ""
 }
 
 // aboutReminders says when the reminder after "Remind me" comes, or else returns never. Somebody may have acknowledged for good before.

@@ -74,7 +74,7 @@ func TestSlackButtons(t *testing.T) {
 		t.Errorf("got %+v", is.By)
 	}
 	s.press(second, 0, "No more reminders")
-	s.press(first, 1, "No more reminders")
+	s.press(first, 1, "Nothing has changed: annika pressed the button and acknowledged before you.")
 	first.Buttons = []slacktest.Button{{ID: "acknowledge", Value: "nonsense"}}
 	s.press(first, 0, notValid)
 }
@@ -90,6 +90,10 @@ func TestSlackRemindsOfABundle(t *testing.T) {
 	m := s.message(0)
 	m.Buttons = []slacktest.Button{{ID: "remind", Value: s.m.token(notices, patience)}}
 	s.press(m, 0, "Acknowledged 2 outages. A reminder comes in 1")
+	m.Buttons[0].ID = "acknowledge"
+	s.Press(m, 0, "bob")
+	testkit.Eventually(t, "bob has them", func() bool { return len(s.Now().Replies) == 2 })
+	s.press(m, 0, "Nothing has changed: bob pressed")
 }
 
 // A drill mentions its own person, and nobody else.
@@ -150,7 +154,7 @@ func TestPlainSlackOnlyPosts(t *testing.T) {
 	addRecipients(t, s.b, "slack/ops")
 	s.down("www")
 	m := s.message(0)
-	if m.Blocks != "" || len(newAnswers(s.m).sources())+len(s.m.channels.mentions.routes()) > 0 {
+	if m.Blocks != "" || len(newAnswers(s.m).sources()) > 0 || !slices.Equal(s.Now().Requests, []string{"chat.postMessage"}) {
 		t.Errorf("got %+v", s.Now())
 	}
 }

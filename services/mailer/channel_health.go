@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
@@ -90,9 +89,6 @@ func (c *channelSender) pause(recipient string, now time.Time) time.Duration {
 func (c *channelSender) watch(ctx context.Context) {
 	reported := map[string]events.Problem{}
 	chats := reach.FailingChats{}
-	var lookups sync.WaitGroup
-	defer lookups.Wait()
-	lookups.Go(func() { c.mentions.run(ctx) })
 	tick := proc.NewTicker(channelWatch)
 	defer tick.Stop()
 	for {

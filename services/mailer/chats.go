@@ -14,8 +14,10 @@ import (
 )
 
 const (
-	mostUnshown = 4096 // remarks that may wait while the bus is slow
-	mostPauses  = 7    // for so many times timing.chats, acknowledgements that keep coming are gathered
+	mostUnshown  = 4096 // remarks that may wait while the bus is slow
+	mostPauses   = 7    // for so many times timing.chats, acknowledgements that keep coming are gathered
+	shortestRest = 2    // times timing.chats: see run
+	longestRest  = 10
 )
 
 // chats shows acknowledgements in the chats that got their outages: see package chat.
@@ -38,8 +40,14 @@ func (c *chats) hear(r events.Remark) {
 	}
 }
 
+// run shows remarks until ctx ends. If somebody acknowledges a storm one by one, it rests longer after each batch: lines and edits use the
+// same quota as the next outage.
 func (c *chats) run(ctx context.Context) error {
-	for {
+	for rest := 0; ; rest = min(max(2*rest, shortestRest), longestRest) {
+		pause(ctx, time.Duration(rest)*c.m.timing.chats)
+		if len(c.heard) == 0 {
+			rest = 0
+		}
 		heard := c.gather(ctx)
 		if ctx.Err() != nil {
 			return ctx.Err()

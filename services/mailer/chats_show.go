@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -58,9 +59,7 @@ func (c *chats) edit(ctx context.Context, recipient string, way route, change ch
 		if err != nil || state.ID() == written {
 			break
 		}
-		o := c.m.letterOptions()
-		o.Answer = c.m.answerToken
-		n := chat.Edited(recipient, change, state, c.m.catalog.Load(), o)
+		n := chat.Edited(recipient, change, state, c.m.catalog.Load(), c.options(recipient, way, state.Event))
 		f := channels.Edit(ctx, way.channel, channels.Settings(way.settings), n)
 		accepted = f == nil
 		if !c.awaitRetry(ctx, recipient, f) {
@@ -68,6 +67,17 @@ func (c *chats) edit(ctx context.Context, recipient string, way route, change ch
 		}
 	}
 	return accepted
+}
+
+// options returns what a notification would be written with now, so that an edited message still offers the other outages.
+func (c *chats) options(recipient string, way route, event events.Outage) letter.Options {
+	items := []letter.Item{{Notice: events.Notice{Recipient: recipient, Outage: event}}}
+	o := c.m.withOtherOutages(items, c.m.letterOptions())
+	o.Answer = c.m.answerToken
+	if channels.AcknowledgesAtOnce(way.channel, channels.Settings(way.settings)) {
+		o.Earlier = o.Open
+	}
+	return o
 }
 
 // state reads how an outage is now.

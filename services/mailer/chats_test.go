@@ -115,7 +115,7 @@ func TestChatShowsWhoHasIt(t *testing.T) {
 			_, stop := c.start("first")
 			c.open(o)
 			c.do(events.OrderRemind, o.Check)
-			c.await("editMessageText", "ACKNOWLEDGED", "Since", "annika", "until", "inline_keyboard", "/ack/")
+			c.await("editMessageText", "ACKNOWLEDGED", "Since", "annika", "until", "inline_keyboard", "/ack/", "?sent=")
 			stop()
 			for _, node := range []string{"fra", "nyc", "osa"} {
 				c.start(node)
@@ -151,6 +151,48 @@ func TestChatGetsOneLineForThirty(t *testing.T) {
 	time.Sleep(chatPause)
 	if len(c.with("sendMessage", "annika")) != 1 || len(c.with("editMessageText")) > 3 {
 		t.Errorf("got %q", c.with("annika"))
+	}
+}
+
+// Ann acknowledges a storm one by one, too slowly for one batch.
+func TestChatIsNotFloodedOneByOne(t *testing.T) {
+	t.Parallel()
+	c := newChatRoom(t, "telegram/ops", func(w http.ResponseWriter, body string) bool {
+		isEdit := strings.Contains(body, "ACKNOWLEDGED")
+		if isEdit {
+			w.WriteHeader(http.StatusForbidden)
+		}
+		return isEdit
+	})
+	c.start("fra")
+	var all []events.Outage
+	for i := range 12 {
+		all = append(all, hostDown(i, time.Now()))
+	}
+	c.open(all...)
+	for _, o := range all {
+		c.do(events.OrderAcknowledge, o.Check)
+		time.Sleep(chatPause * 6 / 5)
+	}
+	c.await("annika acknowledged", " outages: ")
+	if lines := c.with("annika"); len(lines) > len(all)*2/3 {
+		t.Errorf("got %q", lines)
+	}
+}
+
+// In a crash loop, the outage has usually ended when somebody acknowledges it. Its message still says UP.
+func TestChatShowsWhoHasACrashLoop(t *testing.T) {
+	t.Parallel()
+	c := newChatRoom(t, "telegram/ops", nil)
+	c.start("fra")
+	opened := time.Now()
+	seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
+	commit(t, c.b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
+	c.await("sendMessage", "UP ssh")
+	c.do(events.OrderAcknowledge, ssh)
+	c.await("sendMessage", "annika acknowledged ssh")
+	if got := c.with("ACKNOWLEDGED"); len(got) > 0 {
+		t.Errorf("got %q", got)
 	}
 }
 

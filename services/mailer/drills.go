@@ -52,7 +52,7 @@ func (d *drills) run(ctx context.Context) error {
 	defer remarks.Stop()
 	var sending sync.WaitGroup
 	defer sending.Wait()
-	sending.Go(func() { d.findRunning(ctx) })
+	sending.Go(func() { d.catchUp(ctx) })
 	for ctx.Err() == nil {
 		people := d.people()
 		for _, person := range people {
@@ -68,6 +68,13 @@ func (d *drills) run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// catchUp looks for running drills twice. A drill that was offered just before this mailer listened may be stored only after the first look.
+func (d *drills) catchUp(ctx context.Context) {
+	d.findRunning(ctx)
+	pause(ctx, d.m.timing.call)
+	d.findRunning(ctx)
 }
 
 // findRunning watches the drills that began before this mailer started. After a restart, the nearest copy may lack one until there is a majority.

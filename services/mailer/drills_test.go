@@ -249,3 +249,19 @@ func TestReminderSuggestsADrill(t *testing.T) {
 		}
 	}
 }
+
+// The mailer hasn't heard the offer of ann's drill, and the stream stores it only after the mailer's first look.
+func TestDrillThatIsStoredDuringTheStartIsFound(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	annsSteps(t, b, "ann@example.com")
+	m, _ := idle(t, b, "127.0.0.1:1")
+	startDrill(t, b, 0)
+	changeDrill(t, b, func(r drill.Record) drill.Record { r.Person = "earlier"; return r })
+	var looking sync.WaitGroup
+	t.Cleanup(looking.Wait)
+	looking.Go(func() { m.drills.catchUp(t.Context()) })
+	testkit.Eventually(t, "the first look is over", func() bool { return len(m.drills.people()) > 0 })
+	startDrill(t, b, 0)
+	testkit.Eventually(t, "her drill is watched", func() bool { return slices.Contains(m.drills.people(), "ann") })
+}

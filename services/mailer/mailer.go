@@ -220,6 +220,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	part("take notices", m.takeNotices)
 	part("watch the mail server", m.watchMail)
 	part("watch the channels", func(ctx context.Context) error { m.channels.watch(ctx); return nil })
+	part("look up whom chats mention", func(ctx context.Context) error { m.channels.mentions.run(ctx); return nil })
 	part("follow up on calls and SMS", m.channels.followUps.run)
 	part("read answers to notifications", newAnswers(m).run)
 	part("show acknowledgements in chats", m.chats.run)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/services/mailer/channels/slacktest"
 	"github.com/dmonitor/dmonitor/tests/rig"
@@ -34,19 +35,21 @@ func TestSlackPressOutlivesItsConnection(t *testing.T) {
 	}
 	rig.Until(t, "status names the stranger", func() bool { out, _ := s.Nodes[0].Run("status"); return strings.Contains(out, "can't mention bob@") })
 	s.Host.Down()
-	var message slacktest.Message
+	i := -1
 	rig.Until(t, "the outage mentions ann, and has buttons", func() bool {
-		return slices.ContainsFunc(slack.Now().Messages, func(m slacktest.Message) bool {
-			message = m
+		i = slices.IndexFunc(slack.Now().Messages, func(m slacktest.Message) bool {
 			return len(m.Buttons) == 2 && strings.HasSuffix(m.Text, "<@UANN>")
 		})
+		return i >= 0
 	})
+	message := slack.Now().Messages[i]
 	const acknowledge, remind = 0, 1
 
 	awaitSocket(t, slack, 0)
 	slack.Silence()
 	opened := awaitSocket(t, slack, 1)
 	pressInSlack(t, slack, message, remind, "A reminder comes in")
+	message = awaitOneEdit(t, slack, i)
 
 	listener, others := slackListener(t, s.Nodes)
 	listener.Kill()
@@ -69,6 +72,25 @@ func TestSlackPressOutlivesItsConnection(t *testing.T) {
 			}
 		}
 	}
+}
+
+// awaitOneEdit returns a message once it shows annika's acknowledgement. It keeps its buttons, and no other node repeats the news.
+func awaitOneEdit(t *testing.T, slack *slacktest.Server, i int) slacktest.Message {
+	t.Helper()
+	rig.Until(t, "the message is edited", func() bool { return strings.Contains(slack.Now().Messages[i].Text, "ACKNOWLEDGED") })
+	time.Sleep(5 * time.Second) // for the other nodes
+	now := slack.Now()
+	m := now.Messages[i]
+	if len(m.Buttons) != 2 || strings.Contains(m.Text, "<@") || !strings.Contains(m.Text, "annika pressed the button and acknowledged") {
+		t.Fatalf("got %+v", m)
+	}
+	edits := slices.DeleteFunc(slices.Clone(now.Requests), func(method string) bool { return method != "chat.update" })
+	naming := slices.DeleteFunc(slices.Clone(now.Messages), func(m slacktest.Message) bool { return !strings.Contains(m.Text, "annika") })
+	if len(edits) != 1 || len(naming) != 1 {
+		t.Errorf("got %d edits, and her name in %+v", len(edits), naming)
+	}
+	t.Log(m.Text)
+	return m
 }
 
 // awaitSocket waits until more sockets were opened than before, and exactly one listens. It returns how many were opened.

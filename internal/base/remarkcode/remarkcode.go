@@ -14,6 +14,7 @@ const (
 	Plain       = "plain"        // nothing beyond its kind
 	First       = "first"        // of a reminder: it is the first notification of its outage
 	SMS         = "sms"          // of an acknowledgement: it is a reply to an SMS
+	Button      = "button"       // of an acknowledgement: By is a chat, and Reason says who has pressed its button
 	WithEarlier = "with_earlier" // of an outage that waits because of `for`: the outages just before it count, too
 )
 

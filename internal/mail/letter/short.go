@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -110,12 +111,22 @@ func (s *short) lasting(x *outageLine) {
 	if x.alert {
 		s.add(firstOutput(*ev))
 	}
-	if r := x.acknowledged; r != nil {
+	if r := x.acknowledged; r != nil && r.Code == remarkcode.Button {
+		s.add(WhoAcknowledged(r), "it at", s.clock(r.Time)+".")
+	} else if r != nil {
 		s.add("It was", acknowledgedBy(r), "at", s.clock(r.Time)+".", firstLineOf(r.Reason))
 	}
 	if isEndless(ev) {
 		s.add(endless(ev))
 	}
+}
+
+// WhoAcknowledged begins a sentence with the person, such as "ann acknowledged". A button acts in its chat's name, so only the reason has her.
+func WhoAcknowledged(r *events.Remark) string {
+	if r.Code == remarkcode.Button {
+		return firstLineOf(r.Reason) + " and acknowledged"
+	}
+	return firstLineOf(r.By) + " acknowledged"
 }
 
 func acknowledgedBy(r *events.Remark) string { return "acknowledged by " + firstLineOf(r.By) }

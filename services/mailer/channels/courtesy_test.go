@@ -29,6 +29,13 @@ func TestCourtesy(t *testing.T) {
 			}
 		}
 		line := events.Notification{ID: "line", Kind: string(events.Acknowledged), Title: "ann acknowledged ssh"}
+		if channel == "signal" { // Only the group gets the line.
+			s.Values["to"] = "+491701234568"
+			if f := Say(t.Context(), channel, s, line); f != nil || len(m.all()) != 1 {
+				t.Fatalf("a line for a number: %v, %+v", f, m.all())
+			}
+			s.Values["to"] += ", group.b3Bz"
+		}
 		f := Say(t.Context(), channel, s, line)
 		if all := m.all(); f != nil || len(all) != 2 || strings.Count(all[1].text, line.Title) != 1 {
 			t.Fatalf("line: %v, %+v", f, all)

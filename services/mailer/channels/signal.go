@@ -38,9 +38,13 @@ func sendSignal(ctx context.Context, c *call) (string, *Failure) {
 		if to = strings.TrimSpace(to); to == "" {
 			continue
 		}
+		isGroup := strings.HasPrefix(to, "group.")
+		if c.purpose == toSay && !isGroup { // A line could wake the number's owner.
+			continue
+		}
 		chains = append(chains, []step{{name: c.ID + " " + to, do: func(ctx context.Context) *Failure {
 			a, f := c.do(ctx, request{url: c.at("v2/send"), body: object{"number": c.values["from"], "recipients": []string{to}, "message": strings.TrimSpace(text)}})
-			if f != nil || strings.HasPrefix(to, "group.") { // If one member of a group can't be reached, the others have the message.
+			if f != nil || isGroup { // If one member of a group can't be reached, the others have the message.
 				return f
 			}
 			return c.signalFailure(a)

@@ -88,7 +88,7 @@ func sendSlack(ctx context.Context, c *call) (string, *Failure) {
 	api := func(ctx context.Context, method string, body object) (string, *Failure) {
 		a, f := c.slackAPI(ctx, method, "token", body)
 		if f != nil && f.verdict == badButton { // The text says the same, and has the link.
-			delete(body, "blocks")
+			body["blocks"] = []object{}
 			a, f = c.slackAPI(ctx, method, "token", body)
 		}
 		var says struct{ Channel, TS string }
@@ -104,7 +104,10 @@ func sendSlack(ctx context.Context, c *call) (string, *Failure) {
 		return api(ctx, "chat.postMessage", body)
 	}
 	edit := func(ctx context.Context, c *call, id string) *Failure {
-		body := c.slackMessage(false, "") // Without blocks, it removes the buttons.
+		body := c.slackMessage(false, "")
+		if body["blocks"] == nil { // Slack may keep blocks that an update leaves out, and the old text with them.
+			body["blocks"] = []object{}
+		}
 		body["channel"], body["ts"], _ = strings.Cut(id, "/")
 		_, f := api(ctx, "chat.update", body)
 		return f

@@ -9,7 +9,7 @@ import (
 // MostEdits is how many messages of a chat are changed at once. Edits use the same quota as the next outage's notification.
 const MostEdits = 3
 
-// Change is news about an open outage, for a chat that has got the outage.
+// Change is news about an outage, for a chat that has got the outage.
 type Change struct {
 	events.Remark        // an acknowledgement, or its undoing
 	Title         string // of an alert

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,10 +33,11 @@ func TestUnshown(t *testing.T) {
 
 func TestLine(t *testing.T) {
 	pressed := taken
+	pressed.Code = remarkcode.Button
 	pressed.By = "slack/ops"
 	pressed.Reason = "Ann pressed the button"
 	for want, changes := range map[string][]Change{
-		"slack/ops acknowledged ssh on www (Ann pressed the button)": {pressed},
+		"Ann pressed the button and acknowledged ssh on www": {pressed},
 		"":                                     {runOut},
 		"ann acknowledged Disk is full on www": {{Remark: taken.Remark, Title: "Disk is\nfull"}},
 		"ann undid the acknowledgement of ssh on www":                                   {undone, runOut},

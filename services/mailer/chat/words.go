@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -57,11 +58,11 @@ func deedOf(c Change, zone *time.Location) deed {
 	if c.Kind == events.Unacknowledged {
 		return deed{what: c.By + " undid the acknowledgement of "}
 	}
-	d := deed{what: c.By + " acknowledged "}
+	d := deed{what: letter.WhoAcknowledged(&c.Remark) + " "}
 	if !c.Ends.IsZero() {
 		d.details = until(c.Ends, zone)
 	}
-	if c.Reason != "" { // A button acts in the chat's name, so only this says who has pressed it.
+	if c.Reason != "" && c.Code != remarkcode.Button {
 		d.details += " (" + events.Cut(c.Reason, mostReason) + ")"
 	}
 	return d

@@ -12,7 +12,8 @@ func (s *State) Acknowledged(c events.Check, outage string) *events.Remark {
 	return s.book.Standing(c, outage, s.now).Acknowledged
 }
 
-// Changes returns the remarks that still hold and whose outages are open, for each recipient who has got those outages.
+// Changes returns the remarks that still hold, for each recipient who has got their outages. In a crash loop, people acknowledge
+// outages that have ended.
 func (s *State) Changes(remarks []events.Remark) map[string][]chat.Change {
 	all := map[string][]chat.Change{}
 	for _, remark := range remarks {
@@ -22,7 +23,10 @@ func (s *State) Changes(remarks []events.Remark) map[string][]chat.Change {
 			continue
 		}
 		x := t.story(remark.Outage)
-		if x == nil || x.over() {
+		if x == nil {
+			continue
+		}
+		if endedSince := x.over() && !remark.Time.After(x.ended); endedSince {
 			continue
 		}
 		for _, line := range t.lines() {
@@ -32,7 +36,7 @@ func (s *State) Changes(remarks []events.Remark) map[string][]chat.Change {
 			}
 			first := got[0]
 			change := chat.Change{Remark: remark, Title: s.alerts[t.check].Title, Reminded: len(got) > 1}
-			if first.role() != flaps { // That message is about further outages, too.
+			if first.role() != flaps && !x.over() { // Otherwise the message is about further outages, too, or says UP.
 				change.Reference = reference(first)
 			}
 			all[first.to] = append(all[first.to], change)

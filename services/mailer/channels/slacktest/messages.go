@@ -45,7 +45,10 @@ func (s *Server) chat(method string, args map[string]string) (reply object, faul
 		if i < 0 {
 			return nil, "message_not_found"
 		}
-		s.state.Messages[i] = m // A text without blocks removes them.
+		keepsBlocks := m.Blocks == "" && len(s.state.Messages[i].Buttons) > 0 // Slack's users report that.
+		if !keepsBlocks {
+			s.state.Messages[i] = m
+		}
 	default:
 		m.TS = fmt.Sprintf("1700000000.%06d", len(s.state.Messages)+1)
 		s.state.Messages = append(s.state.Messages, m)
