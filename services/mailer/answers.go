@@ -212,7 +212,7 @@ func (s source) read(ctx context.Context) (f *channels.Failure) {
 	return s.Read(ctx)
 }
 
-const notValid = "This button is not valid any more."
+const notValid = "This button is not valid any more. Acknowledge on the web page, or with dmonitor ack."
 
 // handle acknowledges the outage that an answer is about, in the name of the recipient. It ignores outages that none of these recipients was notified of.
 func (a *answers) handle(ctx context.Context, recipients []string, got channels.Answer) (reply string, err error) {

@@ -79,6 +79,25 @@ func TestSlackButtons(t *testing.T) {
 	s.press(first, 0, notValid)
 }
 
+// The newest message's button is for the earlier outage, too. It still is after a colleague has taken that message's own outage.
+func TestSlackButtonIncludesEarlierOutages(t *testing.T) {
+	t.Parallel()
+	s := newSlackTeam(t)
+	addRecipients(t, s.b, "slack/ops")
+	s.down("www")
+	s.message(0)
+	o := s.down("db")
+	testkit.Eventually(t, "the chat has both", func() bool { return len(deliveries(t, s.b)) == 2 })
+	if m := s.message(1); m.Buttons[0].Label.Text != "Acknowledge all 2" {
+		t.Fatalf("got %+v", m)
+	}
+	if _, err := s.b.Do(t.Context(), events.Order{By: "bob", Kind: events.OrderAcknowledge, Check: &o.Check}, nil); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the message is edited", func() bool { return strings.Contains(s.message(1).Text, "ACKNOWLEDGED") })
+	s.press(s.message(1), 0, "Acknowledged 2 outages")
+}
+
 func TestSlackRemindsOfABundle(t *testing.T) {
 	t.Parallel()
 	s := newSlackTeam(t)

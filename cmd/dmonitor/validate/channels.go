@@ -98,6 +98,10 @@ func notesOnChannels(s confdir.Snapshot, secrets named.Secrets) (notes []string)
 			if name != "" && !exists {
 				notes = append(notes, path.Join(confdir.AlertDir, r.Address)+": settings: mention names a rota that is not in this folder's oncall.d; check its name")
 			}
+			person := events.PersonName(target)
+			if _, hasFile := s.Logins.Person(person); person != "" && !hasFile {
+				notes = append(notes, path.Join(confdir.AlertDir, r.Address)+": settings: mention names a person who is not in this folder's people.d; check her name")
+			}
 		}
 	}
 	return notes

@@ -11,12 +11,13 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
-// A mention puts a rota to use. A misspelled one doesn't, and gets a note.
-func TestRotaInAMention(t *testing.T) {
+// A mention puts a rota to use. A misspelled rota or person gets a note.
+func TestNamesInAMention(t *testing.T) {
 	t.Parallel()
-	for mention, misspelled := range map[string]bool{"rota/ops": false, "UANN,rota/Ops": false, "rota/opps": true} {
+	for mention, misspelled := range map[string]bool{"rota/ops": false, "UANN,person/ann,rota/Ops": false, "rota/opps person/an": true} {
 		s, problems := confdir.Read(fstest.MapFS{
 			"hosts.d/www.example.com/ssh": {},
+			"people.d/ann":                {Data: []byte("notify: [ann@example.com]\n")},
 			"oncall.d/ops":                {Data: []byte("weekly from 2020-01-06 09:00 UTC ann@example.com\n")},
 			"alert.d/slack/ops":           {Mode: 0o600, Data: []byte("settings: {token: xoxb-1, channel: C1, mention: '" + mention + "'}\n")},
 		}, confdir.Defaults{})
@@ -24,7 +25,7 @@ func TestRotaInAMention(t *testing.T) {
 			t.Fatal(problems)
 		}
 		got := fmt.Sprint(notesOnChannels(s, named.Secrets{}), confdir.FlawsOnCall(s.Catalog("fra"), time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)))
-		for _, note := range []string{"alert.d/slack/ops: settings: mention names a rota that is not", "nothing uses this rota"} {
+		for _, note := range []string{"alert.d/slack/ops: settings: mention names a rota that is not", "a person who is not", "nothing uses this rota"} {
 			if strings.Contains(got, note) != misspelled {
 				t.Errorf("%s: got %s", mention, got)
 			}

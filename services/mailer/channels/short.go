@@ -12,7 +12,15 @@ func IsShort(channel string) bool { return !HasNoPauses(channel) && !trait.Of(ch
 
 // AcknowledgesAtOnce reports whether the button of a message acknowledges without a page, which could offer the other outages.
 func AcknowledgesAtOnce(channel string, s Settings) bool {
-	return channel == "ntfy" || channel == "telegram" && trimmed(s).Values[keyAnswers] == "yes"
+	answers := trimmed(s).Values[keyAnswers]
+	switch channel {
+	case "telegram":
+		return answers == "yes"
+	case "slack":
+		return strings.HasPrefix(answers, "xapp-")
+	default:
+		return channel == "ntfy"
+	}
 }
 
 // paragraphs splits the text into what happened, and the details. A short message has no details, and keeps its lines. In a whole one the
