@@ -84,9 +84,15 @@ func TestSlackButtonIncludesEarlierOutages(t *testing.T) {
 	t.Parallel()
 	s := newSlackTeam(t)
 	addRecipients(t, s.b, "slack/ops")
-	s.down("www")
+	www := checkNotifying("www", "slack/ops")
+	db := checkNotifying("db", "slack/ops")
+	if err := s.b.PutContribution(t.Context(), events.Contribution{Node: "fra", Time: time.Now(), Checks: []events.Definition{www, db}}); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the checks are known", func() bool { return s.m.running.Load() && len(s.m.drills.catalog().Checks) == 2 })
+	s.down(www.Host)
 	s.message(0)
-	o := s.down("db")
+	o := s.down(db.Host)
 	testkit.Eventually(t, "the chat has both", func() bool { return len(deliveries(t, s.b)) == 2 })
 	if m := s.message(1); m.Buttons[0].Label.Text != "Acknowledge all 2" {
 		t.Fatalf("got %+v", m)

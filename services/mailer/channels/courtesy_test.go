@@ -1,6 +1,7 @@
 package channels
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -30,6 +31,7 @@ func TestCourtesy(t *testing.T) {
 		}
 		line := events.Notification{ID: "line", Kind: string(events.Acknowledged), Title: "ann acknowledged ssh"}
 		if channel == "signal" { // Only the group gets the line.
+			s.Values = maps.Clone(s.Values)
 			s.Values["to"] = "+491701234568"
 			if f := Say(t.Context(), channel, s, line); f != nil || len(m.all()) != 1 {
 				t.Fatalf("a line for a number: %v, %+v", f, m.all())
