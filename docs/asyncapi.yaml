@@ -289,8 +289,22 @@ channels:
       summaries:
         $ref: '#/components/messages/summaries'
     x-stream: HISTORY
+  audit:
+    address: dmonitor.audit.{kind}
+    title: Who changed what
+    parameters:
+      kind:
+        description: What the entries are about, such as actions or files.
+    messages:
+      audit:
+        $ref: '#/components/messages/audit'
+    x-stream: AUDIT
 
 operations:
+  audit:
+    action: send
+    channel: {$ref: '#/channels/audit'}
+    summary: A node stores what a person did, or how the configuration has changed.
   beat:
     action: send
     channel: {$ref: '#/channels/beats'}
@@ -465,6 +479,9 @@ components:
     contribution:
       title: Contribution
       payload: {$ref: '#/components/schemas/Contribution'}
+    audit:
+      title: Entries of the audit
+      summary: Only nodes read the body. Programs get the entries from the API.
     contributionStored:
       title: Contribution stored
       summary: Without a body.

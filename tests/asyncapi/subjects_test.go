@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
+	"os"
 	"reflect"
 	"regexp"
 	"slices"
@@ -50,7 +51,7 @@ func TestSubjects(t *testing.T) {
 	t.Parallel()
 	d := read(t)
 	subjects := slices.Collect(maps.Values(constants(t, "Subject")))
-	subjects = append(subjects, "$KV."+events.BucketConfig+".")
+	subjects = append(subjects, "$KV."+events.BucketConfig+".", strings.TrimSuffix(events.AllAudit, "*"))
 	var prefixes []string
 	for _, c := range d.Channels {
 		prefix, _, _ := strings.Cut(c.Address, "{")
@@ -60,6 +61,27 @@ func TestSubjects(t *testing.T) {
 	slices.Sort(prefixes)
 	if !slices.Equal(subjects, prefixes) {
 		t.Errorf("the code has %q,\nthe file %q", subjects, prefixes)
+	}
+}
+
+// The manual's table of subjects has the same addresses as the file.
+func TestSubjectsOfTheManual(t *testing.T) {
+	t.Parallel()
+	manual, err := os.ReadFile("../../docs/reference/events.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var inManual, inFile []string
+	for _, row := range regexp.MustCompile("(?m)^\\| `((?:dmonitor|\\$KV)\\..+?)`").FindAllStringSubmatch(string(manual), -1) {
+		inManual = append(inManual, strings.NewReplacer("<", "{", ">", "}").Replace(row[1]))
+	}
+	for _, c := range read(t).Channels {
+		inFile = append(inFile, c.Address)
+	}
+	slices.Sort(inManual)
+	slices.Sort(inFile)
+	if !slices.Equal(inManual, inFile) {
+		t.Errorf("the manual has %q,\nthe file %q", inManual, inFile)
 	}
 }
 
@@ -92,6 +114,7 @@ func TestAddresses(t *testing.T) {
 		"storedSilences":     events.SubjectStoredSilences + "{silence}",
 		"beats":              events.BeatSubject("{kind}", check),
 		"rounds":             events.RoundSubject("{verdict}", check),
+		"audit":              strings.Replace(events.AllAudit, "*", "{kind}", 1),
 		"summaries":          events.SubjectSummaries + "{period}.{part}",
 	}
 	got := map[string]string{}
@@ -112,6 +135,9 @@ func TestAddresses(t *testing.T) {
 		kinds := text(events.TroubleKinds)
 		if name == "remarks" || name == "storedRemarks" {
 			kinds = text(events.RemarkKinds)
+		}
+		if name == "audit" {
+			kinds = nil // Only nodes read them, so the file promises none.
 		}
 		if name == "beats" {
 			kinds = append(text(beat.Kinds), "added")
@@ -146,7 +172,9 @@ func TestStreams(t *testing.T) {
 	}
 	slices.Sort(got)
 	got = slices.Compact(got) // one stream may have two kinds of messages
-	if want := slices.Sorted(maps.Values(constants(t, "Stream"))); !slices.Equal(got, want) {
+	streams := constants(t, "Stream")
+	streams["StreamAudit"] = events.StreamAudit
+	if want := slices.Sorted(maps.Values(streams)); !slices.Equal(got, want) {
 		t.Errorf("streams %v, want %v", got, want)
 	}
 }
@@ -188,9 +216,10 @@ func TestParts(t *testing.T) {
 			t.Errorf("message %s is on no channel", name)
 		}
 		if m.Payload == nil {
-			if name != "contributionStored" {
+			if name != "contributionStored" && name != "audit" {
 				t.Errorf("message %s has no payload", name)
 			}
+			delete(used, name)
 			continue
 		}
 		if want := schemas + strings.ToUpper(name[:1]) + name[1:]; m.Payload.Ref != want {
@@ -198,7 +227,6 @@ func TestParts(t *testing.T) {
 		}
 		delete(used, name)
 	}
-	delete(used, "contributionStored")
 	if len(used) > 0 {
 		t.Errorf("messages that are nowhere: %v", used)
 	}
