@@ -18,6 +18,8 @@ func printSubscribers(w io.Writer, o *subscriber.Overview) {
 		fmt.Fprintln(w, "Nobody gets mail: the page was removed, or lacks `subscribe: mail`.")
 	case n.Waiting == 0:
 		fmt.Fprintln(w, "No mails are waiting.")
+	case !o.Failure.Since.IsZero():
+		fmt.Fprintf(w, "Still waiting: %s.\n", events.Count(n.Waiting, "mail"))
 	default:
 		fmt.Fprintf(w, "Still waiting: %s. That takes %s at %d a minute.\n",
 			events.Count(n.Waiting, "mail"), subscriber.TakesAbout(n.Waiting, o.PerMinute), o.PerMinute)

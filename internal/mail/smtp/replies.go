@@ -83,8 +83,16 @@ func (f *Failure) BlamesSender() bool {
 
 var aboutSender = sync.OnceValue(func() *regexp.Regexp {
 	return anyOf(`(daily|hourly|monthly|sending|submission) (\w+ ){0,3}(limit|quota)`, `credits`, `sender (address|identity)`, `send-?as-?denied`,
-		`client host`, `authentication required`)
+		`client host`, `authentication required`, `relay(ing)? (access )?(denied|not permitted)`, `unable to relay`, `(address|domain) is not verified`)
 })
+
+// BlamesAddress reports whether the reply begins with a status code for a wrong recipient. Postfix only puts off a mail to an unknown domain.
+func (f *Failure) BlamesAddress() bool {
+	code, _, _ := strings.Cut(f.Text, " ")
+	_, status, _ := strings.Cut(code, ".")
+	fault, ok := statuses[status]
+	return ok && fault == Recipient
+}
 
 // RejectsText reports whether the server may accept a shorter mail about the same.
 func (f *Failure) RejectsText() bool { return f.Fault() == Content }

@@ -2,7 +2,7 @@ package smtp
 
 import "context"
 
-// Verify tries whether the server accepts the login and a sender. It names no recipient, and sends no mail.
+// Verify tries whether the server accepts the login and a sender. It sends no mail.
 func (c *Client) Verify(ctx context.Context, from string) *Failure {
 	sender, err := parse(from)
 	if err != nil {
@@ -21,16 +21,23 @@ func (c *Client) Verify(ctx context.Context, from string) *Failure {
 	return nil
 }
 
-// trySender begins a mail. The caller ends the connection.
+// trySender begins a mail from the sender to itself, because Postfix judges a sender only at RCPT TO. The sender needs no mailbox.
+// The caller ends the connection.
 func (s *session) trySender(ctx context.Context, from string) *Failure {
 	stop := context.AfterFunc(ctx, func() { s.conn.Close() })
 	defer stop()
+	to := from
 	if !isASCII(from) {
 		from += " SMTPUTF8"
 	}
 	s.setDeadline(s.step)
 	if _, _, err := s.smtp.command(2, "MAIL FROM:"+from); err != nil {
 		return s.fail(MailFrom, err)
+	}
+	if _, _, err := s.smtp.command(2, "RCPT TO:"+to); err != nil {
+		if f := s.fail(RcptTo, err); f.BlamesSender() {
+			return f
+		}
 	}
 	return nil
 }

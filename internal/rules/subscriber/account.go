@@ -54,8 +54,8 @@ func (m *Mailing) ProbeIsDue(l List, untried bool, now time.Time) bool {
 		every = min(max(lasted/2, m.Failure.pause(m.Probed)), probeEvery)
 	}
 	isWanted := m.LoginFails() || slices.ContainsFunc(l, Entry.Subscribed)
-	isTime := untried || now.Sub(m.Probed).Abs() >= every
-	return isWanted && isTime
+	isTime := now.Sub(m.Probed).Abs() >= every
+	return untried || isWanted && isTime
 }
 
 // SettleProbe notes the result of a probe.
@@ -64,7 +64,9 @@ func (m *Mailing) SettleProbe(r Result, now time.Time) {
 		m.Skipped = stamp(now.Add(-BeginWithin))
 	}
 	m.Probed = stamp(now)
+	onlyMailEndsIt := !m.Failure.Since.IsZero() && !m.LoginFails()
 	switch {
+	case onlyMailEndsIt:
 	case r.Outcome != Accepted:
 		m.fails(r, now)
 	case m.LoginFails():

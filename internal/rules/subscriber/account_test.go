@@ -29,6 +29,7 @@ func TestAProbeEndsOnlyWhatItHasTried(t *testing.T) {
 	for r, stays := range map[Result]bool{{Outcome: Unreachable}: false, {Outcome: Unusable}: false, {Outcome: PutOff, BlamesSender: true}: true} {
 		var m Mailing
 		m.Note("a", r, start)
+		m.SettleProbe(Result{Outcome: Unreachable}, start)
 		m.SettleProbe(Result{}, start)
 		equal(t, fmt.Sprint(r), m.Failure.IsProblem(start.Add(time.Minute)), stays)
 	}
@@ -40,7 +41,7 @@ func TestProbesAreFew(t *testing.T) {
 		people      string
 		outcome     Outcome
 		least, most int
-	}{{"", Accepted, 0, 0}, {"a", Accepted, 24, 24}, {"a", Unusable, 25, 35}, {"a", Unreachable, 25, 45}} {
+	}{{"", Accepted, 1, 1}, {"a", Accepted, 24, 24}, {"a", Unusable, 25, 35}, {"a", Unreachable, 25, 45}} {
 		o := newOffice(c.people)
 		probes := 0
 		for ; o.now.Sub(start) < day; o.after(time.Second) {
@@ -95,5 +96,15 @@ func TestALinkThatWasNeverSentCanBeAskedForAgain(t *testing.T) {
 		}
 		equal(t, fmt.Sprint("lost after outcome ", outcome), m.Loss.Mails+b.ExpiredUnsent(b.now.Add(RequestLife)), want.lost)
 		equal(t, fmt.Sprint("links after outcome ", outcome), b.enter(ann, ann), want.again)
+	}
+}
+
+func TestALostLinkOutlastsItsRequestUnlessItWasATypo(t *testing.T) {
+	t.Parallel()
+	for isTypo, lost := range map[bool]int{true: 0, false: 1} {
+		var m Mailing
+		m.NoteLink(Entry{Request: Request{Retry: Retry{Tries: requestTries}}}, Result{Outcome: PutOff, BlamesAddress: isTypo}, start)
+		m.Advance(nil, nil, start.Add(RequestLife))
+		equal(t, fmt.Sprint("lost with a typo: ", isTypo), m.Loss.Mails, lost)
 	}
 }

@@ -48,7 +48,7 @@ type Mailing struct {
 
 	// A node of 1.0 drops these. That costs one more probe, and a skipped update may not be counted.
 	Probed  time.Time `json:"probed,omitzero"`    // when the account was last tried without a mail
-	AtLogin bool      `json:"at_login,omitempty"` // Failure came before any recipient, so a probe can end it
+	AtLogin bool      `json:"at_login,omitempty"` // a probe would meet Failure, too, and so can end it
 	Suspect ID        `json:"suspect,omitempty"`  // the first address that has failed since a mail was accepted
 	Skipped time.Time `json:"skipped,omitzero"`   // up to this time, skip counts no further update
 }
@@ -79,9 +79,8 @@ func (m *Mailing) Advance(updates []Update, l List, now time.Time) (givenUp int)
 	m.forget(now)
 	m.Loss.expire(now)
 	m.Loss.Add(givenUp, "", now)
-	if len(l) == 0 {
+	if len(l) == 0 && !m.LoginFails() { // No mail is left that could end the failure.
 		m.works()
-		m.Loss = Loss{}
 	}
 	return givenUp
 }

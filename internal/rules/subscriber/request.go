@@ -125,7 +125,7 @@ func (r Request) givesUp(last Result) bool {
 
 // NoteLink is Note for the mail with a link, to an entry from NextRequest. An address that doesn't exist is a visitor's typo, and no loss.
 func (m *Mailing) NoteLink(to Entry, r Result, now time.Time) time.Duration {
-	if to.Request.givesUp(r) {
+	if to.Request.givesUp(r) && !r.BlamesAddress {
 		m.Loss.Add(1, r.Text, now)
 	}
 	return m.Note(to.ID, r, now)

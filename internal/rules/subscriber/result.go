@@ -32,7 +32,8 @@ type Result struct {
 	Text    string
 	Remedy  string
 
-	BlamesSender bool // the reply to this one mail names our sender or our quota
+	BlamesSender  bool // the reply to this one mail names our sender or our quota
+	BlamesAddress bool // it says that the address is wrong, if only for now
 }
 
 // The pause before another attempt doubles each time.

@@ -156,7 +156,10 @@ func TestAFailingAccountKeepsThePositionForAWeek(t *testing.T) {
 	before := Audience{Counts: new(TallyOf(o.list, o.Mailing, o.now))}.Text()
 	equal(t, "whoever writes an update is told", strings.Contains(before, "account fails"), true)
 	o.Advance(nil, nil, o.now)
-	equal(t, "without subscribers", o.Failure, Failure{})
+	equal(t, "a failing login without subscribers", o.LoginFails(), true)
+	o.Note("a", Result{Outcome: PutOff, BlamesSender: true}, o.now)
+	o.Advance(nil, nil, o.now)
+	equal(t, "a quota without subscribers", o.Failure, Failure{})
 	equal(t, "busy", o.Busy(o.list, o.now), false)
 }
 

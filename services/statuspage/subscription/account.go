@@ -138,6 +138,7 @@ func (a *account) send(ctx context.Context, l letter.Letter) subscriber.Result {
 	}
 	r := subscriber.Result{Outcome: outcomeOf(f), Text: smtp.Brief(to.Hide(f.Error()), maxReply), Remedy: a.inFile(f.Remedy())}
 	r.BlamesSender = f.BlamesSender()
+	r.BlamesAddress = f.BlamesAddress()
 	switch f.Fault() {
 	case smtp.Content:
 		r.Remedy = "Have the mail server's filter accept the mails of this sender"

@@ -33,7 +33,7 @@ func (p *page) probeIsDue(st *state) bool {
 // probe tries the account, and stores the result. No rest follows a failure, so the next mail is tried at once.
 func (s *sender) probe(ctx, lease context.Context, st *state) error {
 	s.account.use(s.o.Node, st, subscriber.Secret{})
-	r := s.account.verify(lease)
+	r := s.account.verify(lease, s.o.Node.Name)
 	if lease.Err() != nil {
 		return lease.Err()
 	}
@@ -46,7 +46,8 @@ func (s *sender) probe(ctx, lease context.Context, st *state) error {
 	return nil
 }
 
-func (a *account) verify(ctx context.Context) subscriber.Result {
+// verify names the node in a failure, because a relay may refuse only that one.
+func (a *account) verify(ctx context.Context, node string) subscriber.Result {
 	if a.unusable != nil {
 		return a.wrongSettings(a.unusable)
 	}
@@ -54,5 +55,9 @@ func (a *account) verify(ctx context.Context) subscriber.Result {
 	if f == nil {
 		return subscriber.Result{Outcome: subscriber.Accepted}
 	}
-	return subscriber.Result{Outcome: outcomeOf(f), Text: smtp.Brief(f.Error(), maxReply), Remedy: a.inFile(f.Remedy())}
+	outcome := subscriber.Unusable
+	if f.Fault() == smtp.Temporary {
+		outcome = subscriber.Unreachable
+	}
+	return subscriber.Result{Outcome: outcome, Text: smtp.Brief(f.Error(), maxReply) + " (tried from " + node + ")", Remedy: a.inFile(f.Remedy())}
 }

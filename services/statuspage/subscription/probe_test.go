@@ -16,7 +16,6 @@ func TestARefusedLoginShowsBeforeAMailIsDue(t *testing.T) {
 	s := newShop(t, &smtptest.Inbox{User: "apikey", Password: "renewed"})
 	s.o.Node.Pager.URL = "smtp://apikey:pager@" + s.inbox.Addr
 	s.page.Mail.SMTPURL = "smtp://apikey:revoked@" + s.inbox.Addr
-	s.add(1)
 	s.run(s.Service)
 	testkit.Eventually(t, "there is a problem", func() bool { return s.problem().Text != "" })
 	if p := s.problem(); p.Urgent || !strings.Contains(p.Text, "AUTH") || strings.Contains(p.Text, "revoked") {
@@ -51,4 +50,35 @@ func TestALinkThatIsLostAtTheQuotaShowsAndCanBeAskedForAgain(t *testing.T) {
 	free.Store(true)
 	s.visit(form("ann@example.net"), 200)
 	s.visit(post(linkIn(s.mail(1), subscriber.Confirm)), 200)
+}
+
+func TestWhomAReplyToTheRecipientBlames(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		code   int
+		reply  string
+		probe  subscriber.Outcome
+		isTypo bool
+	}{
+		{553, "5.7.1 Sender address rejected: not owned by user", subscriber.Unusable, false},
+		{554, "Message rejected: Email address is not verified.", subscriber.Unusable, false},
+		{454, "4.7.1 Relay access denied", subscriber.Unreachable, false},
+		{450, "4.2.0 Greylisted", subscriber.Accepted, false},
+		{450, "4.1.2 Recipient address rejected: Domain not found", subscriber.Accepted, true},
+		{550, "5.1.1 User unknown", subscriber.Accepted, true},
+	} {
+		t.Run(c.reply, func(t *testing.T) {
+			s := newShop(t, &smtptest.Inbox{OnRcpt: func(string) error { return smtptest.Says(c.code, c.reply) }})
+			var a account
+			defer a.close()
+			a.use(s.o.Node, &state{settings: &s.page, catalog: s.files()}, subscriber.Secret{})
+			r := a.verify(t.Context(), "fra")
+			if r.Outcome != c.probe || accepted(r) == strings.Contains(r.Text, "from fra") {
+				t.Errorf("the probe: %+v", r)
+			}
+			if r := a.sendLink(t.Context(), subscriber.Entry{Address: "ann@example.net"}, time.Now()); r.BlamesAddress != c.isTypo {
+				t.Errorf("a link: %+v", r)
+			}
+		})
+	}
 }

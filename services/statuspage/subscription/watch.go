@@ -80,7 +80,7 @@ func (s *state) timer() <-chan time.Time {
 	switch {
 	case s.mailing.Busy(s.list, s.now), s.probe, mayPass:
 		return time.After(busyEvery)
-	case len(s.list) > 0:
+	case len(s.list) > 0, s.mailing.LoginFails(), s.mailing.Loss.Mails > 0:
 		return time.After(idleEvery)
 	default:
 		return nil

@@ -61,13 +61,13 @@ func judge(column, cell, address string) (skip Skip, counts bool, _ error) {
 		return skip, counts, nil
 	case "status", "state":
 		skip, known = statuses[word(cell)]
-	case "quarantined", "quarantinedat", "purgeat":
+	case "quarantined", "quarantinedat", "purgeat", "cleantime":
 		skip, known = either(cell, Quarantined, taken)
-	case "unsubscribed", "unsubscribedat", "optout", "optedout":
+	case "unsubscribed", "unsubscribedat", "unsubscribedon", "unsubscribedate", "unsubtime", "optout", "optedout":
 		skip, known = either(cell, Unsubscribed, taken)
 	case "subscribed", "active":
 		skip, known = either(cell, taken, Unsubscribed)
-	case "confirmed", "confirmedat":
+	case "confirmed", "confirmedat", "verified", "verifiedat", "emailverifiedat":
 		skip, known = either(cell, taken, Unconfirmed)
 	case "phone", "phonenumber", "endpoint", "workspacename":
 		if address == "" && cell != "" {

@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
@@ -59,13 +60,14 @@ func Read(name string, data []byte, parse Parser) (File, error) {
 	if bytes.IndexByte(data, 0) >= 0 {
 		return File{}, fmt.Errorf("%s: not a text file; save it as CSV in UTF-8", name)
 	}
-	r := reader{name: name, parse: parse, seen: map[string]bool{}, file: File{Skipped: map[Skip]int{}}}
+	r := reader{name: name, parse: parse, seen: map[string]bool{}, left: map[string]bool{}, file: File{Skipped: map[Skip]int{}}}
 	text := string(data)
 	if t, found := findTable(text); found {
 		r.readTable(t)
 	} else {
 		r.readLines(text)
 	}
+	r.dropUnsubscribed()
 	return r.result()
 }
 
@@ -75,6 +77,7 @@ type reader struct {
 	parse    Parser
 	file     File
 	seen     map[string]bool
+	left     map[string]bool // the addresses that some row lists as unsubscribed
 	mistakes []error
 	unnamed  int // mistakes beyond mostMistakes
 }
@@ -86,22 +89,34 @@ type row struct {
 }
 
 func (r *reader) add(line int, one row) {
+	address, err := r.parse(bare(one.address))
+	same := strings.ToLower(string(address))
+	if one.skip == Unsubscribed {
+		r.left[same] = true
+	}
 	if one.skip != taken {
 		r.file.Skipped[one.skip]++
 		return
 	}
-	address, err := r.parse(bare(one.address))
 	if err != nil {
 		r.fail(line, fmt.Errorf("%q is not one mail address; write it as ann@example.com, or remove the line", events.Excerpt(one.address)))
 		return
 	}
-	same := strings.ToLower(string(address))
 	if r.seen[same] {
 		r.file.Skipped[Repeated]++
 		return
 	}
 	r.seen[same] = true
 	r.file.Addresses = append(r.file.Addresses, address)
+}
+
+// dropUnsubscribed skips the addresses that one row takes and another lists as unsubscribed, in either order.
+func (r *reader) dropUnsubscribed() {
+	before := len(r.file.Addresses)
+	r.file.Addresses = slices.DeleteFunc(r.file.Addresses, func(a subscriber.Address) bool { return r.left[strings.ToLower(string(a))] })
+	if dropped := before - len(r.file.Addresses); dropped > 0 {
+		r.file.Skipped[Unsubscribed] += dropped
+	}
 }
 
 func (r *reader) fail(line int, err error) {

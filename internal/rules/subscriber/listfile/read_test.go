@@ -32,6 +32,9 @@ var files = []struct{ name, text, want string }{
 	{"statuses", "email,state\na@x.io,Active\nb@x.io,unsubscribed\n", "{[a@x.io] map[unsubscribed:1]}"},
 	{"yes and no", "email,unsubscribed,active\na@x.io,no,yes\nb@x.io,yes,yes\nc@x.io,no,no\n", "{[a@x.io] map[unsubscribed:2]}"},
 	{"other tools' names", "email,isUnsubscribed,Subscription Status\na@x.io,false,\nb@x.io,true,\nc@x.io,,pending", "{[a@x.io] map[unconfirmed:1 unsubscribed:1]} []"},
+	{"also unsubscribed", "email,status\na@x.io,active\nA@x.io,unsubscribed\nb@x.io,unsubscribed\nBen <b@x.io>,active", "{[] map[unsubscribed:4]}"},
+	{"times", "email,verified_at,UNSUB_TIME\na@x.io,1.2.26,\na@x.io,NULL,2.2.26\nb@x.io,NULL,", "{[] map[unconfirmed:1 unsubscribed:2]} []"},
+	{"our export", "email,status,since,reason\na@x.io,subscribed,2026,", "{[a@x.io] map[]} []"},
 	{"ignored columns", ",email,,Type,Wants\x1bnews\n,a@x.io,no,former,\n", `{[a@x.io] map[]} [number 3 "Type" "Wants\x1bnews"]`},
 
 	{"no address", "a@x.io\n\nben\n", `f:3: "ben" is not one mail address`},

@@ -112,7 +112,8 @@ func (t table) row(cells []string) (row, error) {
 		if !counts && !isPadding {
 			t.ignored[i] = true
 		}
-		if one.skip == taken || skip == NotByMail {
+		weighsMore := skip == NotByMail || skip == Unsubscribed && one.skip != NotByMail
+		if one.skip == taken || weighsMore {
 			one.skip = skip
 		}
 	}
@@ -120,6 +121,9 @@ func (t table) row(cells []string) (row, error) {
 }
 
 func (t table) ignoredNames() (all []string) {
+	if slices.Equal(t.header, ownHeader) {
+		return nil
+	}
 	for i, name := range t.header {
 		switch {
 		case !t.ignored[i] || i == t.addresses[0]:

@@ -9,9 +9,11 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 )
 
+var ownHeader = []string{"email", "status", "since", "reason"}
+
 // Write writes a table that Read takes again, and in which a spreadsheet finds no formula.
 func Write(w io.Writer, all []subscriber.Listed) error {
-	rows := [][]string{{"email", "status", "since", "reason"}}
+	rows := [][]string{ownHeader}
 	for _, one := range all {
 		address := string(one.Address)
 		if needsApostrophe(address) {
