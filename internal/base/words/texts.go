@@ -45,6 +45,7 @@ const (
 	CompletedText Key = "completed_text"
 	CalledOffText Key = "called_off_text"
 
+	MailDaily    Key = "mail_daily"
 	MailAffected Key = "mail_affected"
 	MailBegan    Key = "mail_began"
 	MailUpdated  Key = "mail_updated"
@@ -131,6 +132,7 @@ var texts = map[Key]text{
 	CompletedText: {"The maintenance is over.", "Die Wartung ist beendet."},
 	CalledOffText: {"The maintenance from {from} to {until} is cancelled.", "Die Wartung von {from} bis {until} ist abgesagt."},
 
+	MailDaily:    {"The same applies daily from then on.", "Das gilt von da an täglich."},
 	MailAffected: {"Affected: {components}", "Betroffen: {components}"},
 	MailBegan:    {"Began: {time}", "Beginn: {time}"},
 	MailUpdated:  {"Updated: {time}", "Stand: {time}"},

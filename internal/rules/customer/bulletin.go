@@ -69,6 +69,9 @@ func (m *maker) bulletins(to audience, since time.Time) (all []subscriber.Update
 		}
 	}
 	for _, one := range m.news(to, since) {
+		if one.isDaily() {
+			one.texts = []string{one.texts[0], m.words.Say(words.MailDaily)}
+		}
 		b := m.bulletin("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", m.affected(one.labels)))
 		slices.Sort(one.works)
 		all = append(all, subscriber.Update{Bulletin: b, Topic: "maintenance-" + ID(one.works...), Number: one.number, Rank: subscriber.Maintenance})
@@ -132,6 +135,18 @@ type news struct {
 	texts, labels []string
 	works         []string // their ids
 	number        int      // is higher for later news about the same works
+	nights        []*work  // those of the works that recur on several days of the week
+}
+
+// isDaily reports whether the news is about nothing but the same hours of every day.
+func (n *news) isDaily() bool {
+	for i, w := range n.nights {
+		later := time.Duration(i) * day
+		if w.From.Sub(n.nights[0].From) != later || w.Until.Sub(n.nights[0].Until) != later {
+			return false
+		}
+	}
+	return len(n.nights) == len(n.works) && len(n.nights) >= len(events.Weekdays())
 }
 
 // news returns the notes since a time. It leaves out what an older release has announced.
@@ -151,6 +166,9 @@ func (m *maker) news(to audience, since time.Time) (all []*news) {
 			all[i].texts, all[i].labels = added(all[i].texts, n.Text), added(all[i].labels, labels(w.Components)...)
 			all[i].works = added(all[i].works, w.ID)
 			all[i].number += number
+			if w.Daily {
+				all[i].nights = append(all[i].nights, w)
+			}
 		}
 	}
 	return all

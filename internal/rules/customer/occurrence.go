@@ -46,14 +46,14 @@ func (c *calendar) of(check events.Check) (all []occurrence) {
 	for _, s := range c.silences {
 		text, _ := events.PublicReason(s.Because)
 		if c.Catalog.Groups.Match(s.Pattern, check) {
-			all = append(all, occurrence{interval{s.From, s.Until}, text, s.From, false})
+			all = append(all, occurrence{interval: interval{s.From, s.Until}, text: text, known: s.From})
 		}
 	}
 	host := c.Catalog.Hosts[check.Host]
 	for _, w := range host.Windows {
 		if text, public := events.PublicReason(w.Because); public {
 			for _, i := range c.window(w) {
-				all = append(all, occurrence{i, text, host.Planned, len(w.Days) > 1})
+				all = append(all, occurrence{interval: i, text: text, known: host.Planned, daily: len(w.Days) > 1})
 			}
 		}
 	}
@@ -78,7 +78,8 @@ func (c *calendar) ofParents(host string) []occurrence {
 		var both []occurrence
 		for _, a := range all {
 			for _, b := range its {
-				if o := (occurrence{a.within(b.interval), a.text, moment.Later(a.known, b.known), a.daily && b.daily}); !o.empty() && !slices.Contains(both, o) {
+				o := occurrence{interval: a.within(b.interval), text: a.text, known: moment.Later(a.known, b.known), daily: a.daily && b.daily}
+				if !o.empty() && !slices.Contains(both, o) {
 					both = append(both, o)
 				}
 			}
