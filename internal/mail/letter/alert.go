@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -87,14 +88,25 @@ func nameOf(ev *events.Outage) string {
 
 func sender(ev *events.Outage) string { return events.Cut(line(ev.ReportedBy), maxSender) }
 
-// caveatOf says why the end of an alert may be no recovery, as the end of a sentence; empty if its sender has given no reason, or end is nil.
+// caveatOf is whyEnded for an alert that counts as UP, as the end of a sentence.
 func caveatOf(end *events.Outage) string {
+	if why := whyEnded(end); why != "" && end.Event == events.Closed {
+		return "; " + why
+	}
+	return ""
+}
+
+// whyEnded says why the end of an alert may be no recovery; empty if its sender has simply resolved it, or end is nil.
+func whyEnded(end *events.Outage) string {
 	if end == nil || end.Alert == nil {
 		return ""
 	}
+	if end.Event == events.Removed {
+		return events.Cut(unresolved(end.Reason), maxSubject)
+	}
 	for _, v := range end.Votes {
 		if v.Status == events.Warning {
-			return "; " + firstLineOf(v.Output)
+			return firstLineOf(v.Output)
 		}
 	}
 	return ""
@@ -105,13 +117,16 @@ func unresolved(reason string) string {
 	return strings.TrimSuffix(cmp.Or(events.Cut(line(reason), maxReason), "it has expired, or somebody has closed it"), ".")
 }
 
+// expectsResolve reports whether the sender of an alert would say when the problem is over.
+func expectsResolve(a *events.Alert) bool { return !a.Manual && !alert.IsTest(a) }
+
 // describeUnresolved says that an alert has expired, or that somebody has closed it.
 func (v *view) describeUnresolved(ev events.Outage) {
 	v.Sentences = []string{
 		fmt.Sprintf("The alert %s on %s has ended: %s.", v.Test, v.Host, unresolved(ev.Reason)),
 		fmt.Sprintf("It had been DOWN since %s, reported by %s.", stamp(ev.Opened), sender(&ev)),
 	}
-	if !ev.Alert.Manual {
+	if expectsResolve(ev.Alert) {
 		v.Sentences = append(v.Sentences, "Its sender has not resolved it, so the problem may still exist.")
 	}
 }

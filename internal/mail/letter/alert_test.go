@@ -115,3 +115,25 @@ func TestEveryMessageHasTheCaveatOfAnEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEndSaysWhetherTheProblemMayStillExist(t *testing.T) {
+	for reason, isTest := range map[string]bool{"grafana has paused its rule": false, "it was only a test": true} {
+		ev := closed(alerted("disk-1a2b", "Disk is full"), time.Hour)
+		ev.Event = events.Removed
+		ev.Reason = reason
+		if isTest {
+			ev.Alert.Fields = []events.AlertLabel{{Name: "dmonitor_test", Value: "true"}}
+		}
+		items := []Item{{Notice: noticeOf(ev)}, {Notice: noticeOf(alerted("load-3c4d", "Load"))}}
+		o := optionsFor(items[0].Notice)
+		chat := func(items []Item) string { return Short(Notify(items, o, nil), items, &events.Catalog{}, o).Text }
+		for _, text := range []string{WriteGroup(items[:1], o).HTML, chat(items[:1])} {
+			if strings.Contains(text, "may still exist") == isTest {
+				t.Error(text)
+			}
+		}
+		if text := chat(items); !strings.Contains(text, reason) {
+			t.Errorf("among others: %s", text)
+		}
+	}
+}

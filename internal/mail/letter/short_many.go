@@ -26,8 +26,8 @@ func (s *short) many(lines []*outageLine) {
 		if x.acknowledged != nil {
 			o.Apart += " (" + acknowledgedBy(x.acknowledged) + ")"
 		}
-		if caveat := caveatOf(x.closed); caveat != "" {
-			o.Apart += " (" + strings.TrimPrefix(caveat, "; ") + ")"
+		if why := whyEnded(x.closed); why != "" {
+			o.Apart += " (" + why + ")"
 		}
 		if x.hasEnded() {
 			o.Output = ""

@@ -164,5 +164,8 @@ func TestASendersTestEndsWhateverItsFileSays(t *testing.T) {
 		a.commit(r)
 		a.wantAfter(time.Minute, "record removed record")
 		a.want(a.last("removed").Outage.Reason, "it was only a test")
+		if !alert.IsTest(a.last("removed").Outage.Alert) {
+			t.Error("the end is not marked as that of a test")
+		}
 	}
 }

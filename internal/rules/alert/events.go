@@ -3,6 +3,7 @@ package alert
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,12 +13,21 @@ import (
 
 // An event has the time at which its report was received, and ids that follow from it. So all arbiters word it alike.
 
+// testField marks the alert of a sender's test. It is one of the Fields, which older nodes pass on.
+var testField = events.AlertLabel{Name: "dmonitor_test", Value: "true"}
+
+// IsTest reports whether an alert is only its sender's test.
+func IsTest(a *events.Alert) bool { return slices.Contains(a.Fields, testField) }
+
 func (r *Record) text(m Mark) *events.Alert {
 	a := events.Alert{Title: m.Check.Test, Manual: r.Manual}
 	if r.Alert != nil {
 		a = *r.Alert
 	}
 	a.Severity = m.Severity
+	if m.Test && len(a.Fields) < events.MaxAlertFields {
+		a.Fields = append(slices.Clip(a.Fields), testField)
+	}
 	if m.More > 0 {
 		a.Title = fmt.Sprintf("At least %s from %s", events.Count(m.More, "more "+kind(m.Warning)), r.Sender)
 	}

@@ -31,7 +31,7 @@ type Mark struct {
 	By       string        `json:"by,omitempty"`
 	Reason   string        `json:"reason,omitempty"`
 	Closer   Closer        `json:"closer,omitzero"` // of a Close that a person has reported
-	// An older arbiter drops these two. It then ends the outage with the same kind of event, in other words or later.
+	// An older arbiter drops these two. It then gives no caveat, and a test lasts as long as any alert of its sender.
 	Test   bool   `json:"test,omitempty"`
 	Caveat string `json:"caveat,omitempty"`
 	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
