@@ -103,20 +103,22 @@ func TestSubscribersHearOfDailyMaintenanceOnce(t *testing.T) {
 
 func TestMailsSayDailyInsteadOfEachDate(t *testing.T) {
 	for days, isDaily := range map[int]bool{7: true, 6: false} {
-		w := newWorld(t)
-		w.Catalog.Pages[0].Mail = &events.PageMail{}
-		line := func(at string) []events.Window {
-			return []events.Window{{Days: events.Weekdays()[:days], At: at, For: events.Millis(time.Hour), Because: "public: backup"}}
-		}
-		for minute, lines := range [][]events.Window{line("14:00"), line("16:00"), nil} { // announced, moved, cancelled
-			w.window("pay", minute, lines...)
-			w.page(minute)
-			all := w.ForSubscribers("shop")
-			text := all[len(all)-1].Text
-			isShort := strings.Count(text, "\n") < 7
-			if strings.Contains(text, "daily") != isDaily || isShort != isDaily {
-				t.Errorf("on %d days: %s", days, text)
+		t.Run(events.Count(days, "day"), func(t *testing.T) {
+			w := newWorld(t)
+			w.Catalog.Pages[0].Mail = &events.PageMail{}
+			line := func(at string) []events.Window {
+				return []events.Window{{Days: events.Weekdays()[:days], At: at, For: events.Millis(time.Hour), Because: "public: backup"}}
 			}
-		}
+			for minute, lines := range [][]events.Window{line("14:00"), line("16:00"), nil} { // announced, moved, cancelled
+				w.window("pay", minute, lines...)
+				w.page(minute)
+				all := w.ForSubscribers("shop")
+				text := all[len(all)-1].Text
+				isShort := strings.Count(text, "\n") < 7
+				if strings.Contains(text, "daily") != isDaily || isShort != isDaily {
+					t.Errorf("on %d days: %s", days, text)
+				}
+			}
+		})
 	}
 }

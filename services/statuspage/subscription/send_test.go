@@ -181,6 +181,7 @@ func TestAPageWithoutSubscribersIsLeftAlone(t *testing.T) {
 	if len(p.news) > 0 {
 		t.Error("a refresh without news wakes the watch")
 	}
+	p.probed.Store(loginOf(s.o.Node, &state{settings: &s.page, catalog: s.files()})) // Its account is tried once.
 	if st, err := p.read(t.Context()); err != nil || st.isDue() || st.timer() != nil {
 		t.Errorf("%+v, %v", st, err)
 	}
