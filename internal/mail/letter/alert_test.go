@@ -106,6 +106,9 @@ func TestEveryMessageHasTheCaveatOfAnEnd(t *testing.T) {
 	end := Item{Notice: noticeOf(closed(disk, time.Hour, vote))}
 	other := Item{Notice: noticeOf(alerted("load-3c4d", "Load"))}
 	o := optionsFor(end.Notice)
+	if text := Short(Notify([]Item{end}, o, nil), []Item{end}, &events.Catalog{}, o).Text; !strings.Contains(text, "may still exist") {
+		t.Error(text)
+	}
 	for _, items := range [][]Item{{end}, {began, end}, {end, other}, {began, end, other}} {
 		l := WriteGroup(items, o)
 		for _, text := range []string{l.Text, l.HTML, Short(Notify(items, o, nil), items, &events.Catalog{}, o).Text} {

@@ -145,7 +145,7 @@ func (s *short) ended(x *outageLine) string {
 	switch {
 	case x.state() == "STEADY":
 		return "It is no longer flapping, and has been UP since " + s.clock(x.end()) + "."
-	case x.removed && x.alert && ev.Alert.Manual:
+	case x.removed && x.alert && !expectsResolve(ev.Alert):
 		return period + "."
 	case x.removed && x.alert:
 		return period + ". Its sender has not resolved it, so the problem may still exist."
@@ -153,8 +153,10 @@ func (s *short) ended(x *outageLine) string {
 		return period + ", when it was removed from the configuration. No node checks it any more."
 	case ev.Gap != nil:
 		return period + " at the latest: dmonitor did not run from " + s.clock(ev.Gap.From) + "."
+	case caveatOf(x.closed) != "":
+		return period + ". The problem may still exist" + caveatOf(x.closed) + "."
 	default:
-		return period + caveatOf(x.closed) + "."
+		return period + "."
 	}
 }
 
