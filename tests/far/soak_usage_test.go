@@ -26,7 +26,7 @@ var (
 	memory     = gauge{"MB of own memory", 1.2, 16} // with the plugins, and without the program's file
 	heap       = gauge{"MB of heap", 1.2, 8}
 	goroutines = gauge{"goroutines", 1, 30}
-	openFiles  = gauge{"open files", 1, 10}
+	openFiles  = gauge{"open files", 1, 20} // Idle connections come and go.
 	traffic    = gauge{"kB/s between the nodes", 1.5, 0}
 
 	gauges = []gauge{memory, heap, goroutines, openFiles, traffic}
