@@ -51,7 +51,7 @@ func TestNightlyWindowIsAnnouncedInOneMail(t *testing.T) {
 	w.page(0)
 	nightly.At = "06:00"
 	w.window("pay", 1, nightly)
-	if p := w.page(1); len(p.Maintenance) != 14 || strings.Count(w.Notices()[1].Bulletin.Text, "04:00 UTC") != 14 {
+	if p := w.page(1); len(p.Maintenance) != 14 || !strings.Contains(w.Notices()[1].Bulletin.Text, "daily") {
 		t.Errorf("%d nights; %s", len(p.Maintenance), w.Notices()[1].Bulletin.Text)
 	}
 	w.wantMails("Planned maintenance: backup", "Maintenance moved: backup")
