@@ -44,6 +44,8 @@ type Options struct {
 	// Config is the configuration folder, to which operators can add Tests; no tests: they can't.
 	Config string
 	Tests  []Test
+	// Manual is the folder of the rendered manual. While it is missing, the page has no links to it.
+	Manual string
 	// Key is the cluster key, which verifies an operator's token; nil: nobody can log in.
 	Key key.Source
 	// Lists counts the subscribers of status pages; nil: a desk of its own.

@@ -27,6 +27,7 @@ type frame struct {
 	Who     string // the operator who has logged in; empty: nobody
 	Welcome bool   // that person has steps, and has just logged in
 	Keyed   bool   // there is a cluster key, so people can log in
+	Manual  bool   // the manual is installed
 	Node    string
 	Version string
 	Here    string // this page's own address, to return to
@@ -53,6 +54,7 @@ func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 	if name == "status" || name == "login" || d.isStranger(r) {
 		return f
 	}
+	f.Manual = d.hasManual()
 	file, _ := who.File()
 	f.Done, f.Welcome = d.done(r), name == "overview" && len(file.Steps) > 0 && f.Now.Sub(who.Since) < doneFor
 	f.Ready = d.watch.withBoard(r.Context(), func(b *board.Board) {

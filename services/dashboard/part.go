@@ -24,6 +24,7 @@ func part(p *proc.Process, tests []Test) (proc.Part, error) {
 		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p), Settings: channelSettings(p),
 		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure, Page: func() string { return env().HTTPURL },
 		Now:          func() time.Time { return wallclock.Moved(time.Now(), -p.Clock.Ahead()) },
+		Manual:       installedManual(),
 		LoginAlways:  p.Env.ForLAN(),
 		LoginWithTLS: !p.Env.HasCertificate(), // Then TLS is that of https: auto.
 	})

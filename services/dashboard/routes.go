@@ -57,6 +57,8 @@ func (d *Dashboard) table() []route {
 		{get, editPath, readers, plain(d.editPage)},
 		{get, editPath + "/{host}/{test}", readers, plain(d.editPage)},
 		{get, livePath, readers, plain(d.live)},
+		{get, manualPath, readers, plain(toManual)},
+		{get, manualPath + "/{file...}", readers, plain(d.manual)},
 		{get, "/status", strangers, page(d, "status", d.status)},
 
 		{post, "/do/{order}", operators, personal(d.doOneOrMany)},

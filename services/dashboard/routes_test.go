@@ -167,7 +167,7 @@ func (s *stage) below(named bool) string {
 func TestEveryLink(t *testing.T) {
 	t.Parallel()
 	ring := bustest.NewRing(t)
-	s := newStage(t, Options{Key: func() *key.Ring { return ring }, Public: []string{"shop.*", "mail.*"}})
+	s := newStage(t, Options{Key: func() *key.Ring { return ring }, Public: []string{"shop.*", "mail.*"}, Manual: smallManual(t)})
 	open, over := s.night()
 	token := token(t, ring, "ann", time.Now())
 
@@ -177,6 +177,7 @@ func TestEveryLink(t *testing.T) {
 		"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status",
 		"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
 		"/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
+		manualPath: manualPath, manualPath + "/{file...}": manualPath + "/index.html",
 	}
 	noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}"} // for an operator
 	for _, rt := range s.d.routes {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -66,6 +67,9 @@ var functions = template.FuncMap{
 	"noOutage": board.NoOutage,
 	"proof":    func(votes []events.NodeVote, decided bool) proof { return proof{votes, why.MissingResult(decided)} },
 	"sentence": sentence,
+
+	"problemAnchor": problem.Runbook[string],
+	"troubleAnchor": problem.Runbook[events.TroubleKind],
 
 	"otherAddress": why.OtherAddress,
 

@@ -31,23 +31,33 @@ func files(t *testing.T, pattern string) map[string]string {
 
 const product = `^(cmd|internal|pkg|plugins|services)/.*\.(go|html)$`
 
-// Each problem in the table names a section of the runbook, which has a row for its kind.
+// The web page links each problem of the table, and each kind of trouble, to a heading that the runbook has once.
 func TestRunbookHasEveryProblem(t *testing.T) {
 	t.Parallel()
-	sections := map[problem.Anchor]string{}
-	for _, section := range strings.Split(runbook(t), "\n## ")[1:] {
-		heading, text, _ := strings.Cut(section, "\n")
-		sections[problem.Anchor(slug(heading))] = text
+	headings := map[problem.Anchor]int{}
+	for _, m := range heading.FindAllStringSubmatch(runbook(t), -1) {
+		headings[problem.Anchor(slug(m[1]))]++
+	}
+	var kinds []string
+	for _, text := range files(t, `^pkg/events/.*\.go$`) {
+		for _, m := range regexp.MustCompile(`TroubleKind = "(.+?)"`).FindAllStringSubmatch(text, -1) {
+			kinds = append(kinds, m[1])
+		}
+	}
+	if len(kinds) < 9 {
+		t.Errorf("only these kinds of trouble were found: %q", kinds)
 	}
 	for _, code := range problem.Codes() {
-		row := code.Row()
-		if word := strings.ToUpper(row.Kind); !hasRow(sections[row.Runbook], word) {
-			t.Errorf("%s: the runbook has no section #%s with a row for %s", code, row.Runbook, word)
+		kinds = append(kinds, code.Row().Kind)
+	}
+	for _, kind := range kinds {
+		if anchor := problem.Runbook(kind); headings[anchor] != 1 {
+			t.Errorf("%s: the runbook has %d headings #%s, want 1", kind, headings[anchor], anchor)
 		}
 	}
 }
 
-// The runbook also has a row for each problem that status finds by itself.
+// The runbook also has a heading for each problem that status finds by itself.
 func TestRunbookHasEveryFinding(t *testing.T) {
 	t.Parallel()
 	page := runbook(t)
@@ -56,8 +66,8 @@ func TestRunbookHasEveryFinding(t *testing.T) {
 	for name, text := range files(t, product) {
 		for _, m := range word.FindAllStringSubmatch(text, -1) {
 			seen[m[1]] = true
-			if !hasRow(page, m[1]) {
-				t.Errorf("%s reports %s, and the runbook has no row for it", name, m[1])
+			if !strings.Contains(page, "\n### "+m[1]+"\n") {
+				t.Errorf("%s reports %s, and the runbook has no heading for it", name, m[1])
 			}
 		}
 	}
@@ -70,8 +80,6 @@ func runbook(t *testing.T) string {
 	t.Helper()
 	return files(t, `^docs/operations/runbook\.md$`)["docs/operations/runbook.md"]
 }
-
-func hasRow(text, word string) bool { return strings.Contains(text, "\n| `"+word+"` |") }
 
 // A message that names a page finds it.
 func TestMessagesNameExistingPages(t *testing.T) {

@@ -2,9 +2,8 @@ package problem
 
 // Row is what holds for all problems with one code.
 type Row struct {
+	// Kind is the word that status prints, and the heading in the runbook.
 	Kind string
-	// Runbook is the section that says what to do.
-	Runbook Anchor
 	// NeedsMajority is set if a lost majority can explain the problem. See FollowsLostMajority.
 	NeedsMajority bool
 	// Grouped is set if subjects with the same cause share a line, which ends with "the same for". Leave it out if the remedy for
@@ -16,135 +15,125 @@ type Row struct {
 	SparesHeartbeat bool
 }
 
-// Anchor is that of a heading in docs/operations/runbook.md.
-type Anchor string
-
-const (
-	nodes         Anchor = "nodes"
-	checks        Anchor = "checks"
-	notifications Anchor = "notifications"
-	pages         Anchor = "the-web-page-and-status-pages"
-)
-
 var table = map[Code]Row{
-	NodeUnlisted:    {Kind: KindJoin, Runbook: nodes},
-	JoinRefused:     {Kind: KindJoin, Runbook: nodes},
-	JoinUnanswered:  {Kind: KindJoin, Runbook: nodes},
-	JoinWithoutKey:  {Kind: KindJoin, Runbook: nodes},
-	JoinFailed:      {Kind: KindJoin, Runbook: nodes},
-	NodesNotApplied: {Kind: KindJoin, Runbook: nodes},
+	NodeUnlisted:    {Kind: KindJoin},
+	JoinRefused:     {Kind: KindJoin},
+	JoinUnanswered:  {Kind: KindJoin},
+	JoinWithoutKey:  {Kind: KindJoin},
+	JoinFailed:      {Kind: KindJoin},
+	NodesNotApplied: {Kind: KindJoin},
 
-	CopiesAdding:  {Kind: KindCopies, Runbook: nodes},
-	CopiesMissing: {Kind: KindCopies, Runbook: nodes},
+	CopiesAdding:  {Kind: KindCopies},
+	CopiesMissing: {Kind: KindCopies},
 
-	DiskHangs:        {Kind: KindDisk, Runbook: nodes, Grouped: true},
-	DiskFull:         {Kind: KindDisk, Runbook: nodes, Grouped: true},
-	DiskReadOnly:     {Kind: KindDisk, Runbook: nodes, Grouped: true},
-	DiskUnwritable:   {Kind: KindDisk, Runbook: nodes, Grouped: true},
-	DiskLow:          {Kind: KindDisk, Runbook: nodes, Grouped: true},
-	WritesUnanswered: {Kind: KindDisk, Runbook: nodes},
+	DiskHangs:        {Kind: KindDisk, Grouped: true},
+	DiskFull:         {Kind: KindDisk, Grouped: true},
+	DiskReadOnly:     {Kind: KindDisk, Grouped: true},
+	DiskUnwritable:   {Kind: KindDisk, Grouped: true},
+	DiskLow:          {Kind: KindDisk, Grouped: true},
+	WritesUnanswered: {Kind: KindDisk},
 
-	HistoryDiverged:  {Kind: KindHistory, Runbook: nodes},
-	HistoryShortened: {Kind: KindHistory, Runbook: nodes},
+	HistoryDiverged:  {Kind: KindHistory},
+	HistoryShortened: {Kind: KindHistory},
 
-	ClockBehind:  {Kind: KindClock, Runbook: nodes},
-	ClockSetBack: {Kind: KindClock, Runbook: nodes},
-	ClockDiffers: {Kind: KindClock, Runbook: nodes},
+	ClockBehind:  {Kind: KindClock},
+	ClockSetBack: {Kind: KindClock},
+	ClockDiffers: {Kind: KindClock},
 
-	DecidesAlone: {Kind: KindAgree, Runbook: nodes},
+	DecidesAlone: {Kind: KindAgree},
 
-	NodeLacksFeatures: {Kind: KindUpgrade, Runbook: nodes},
-	SafetyNetWaits:    {Kind: KindUpgrade, Runbook: nodes},
+	NodeLacksFeatures: {Kind: KindUpgrade},
+	SafetyNetWaits:    {Kind: KindUpgrade},
 
-	KeyUnusable: {Kind: KindKey, Runbook: nodes},
+	KeyUnusable: {Kind: KindKey},
 
-	CredentialExpires: {Kind: KindExpiry, Runbook: nodes},
+	CredentialExpires: {Kind: KindExpiry},
 
-	RecordsLow:  {Kind: KindRecords, Runbook: nodes},
-	RecordsFull: {Kind: KindRecords, Runbook: nodes},
+	RecordsLow:  {Kind: KindRecords},
+	RecordsFull: {Kind: KindRecords},
 
-	SiteUnproven: {Kind: KindSite, Runbook: nodes},
+	SiteUnproven: {Kind: KindSite},
 
-	Overloaded: {Kind: KindOverload, Runbook: checks},
+	Overloaded: {Kind: KindOverload},
 
-	RunnerGone:   {Kind: KindPlugins, Runbook: checks},
-	WorkerFailed: {Kind: KindPlugins, Runbook: checks},
+	RunnerGone:   {Kind: KindPlugins},
+	WorkerFailed: {Kind: KindPlugins},
 
-	FileInvalid:       {Kind: KindConfig, Runbook: checks, Grouped: true},
-	MoreFilesInvalid:  {Kind: KindConfig, Runbook: checks, Grouped: true},
-	FileFlawed:        {Kind: KindConfig, Runbook: checks, Grouped: true},
-	FileLacksSecret:   {Kind: KindConfig, Runbook: checks, Grouped: true, GroupedWith: ChannelLacksSecret},
-	SecretDiffers:     {Kind: KindConfig, Runbook: checks},
-	ListWaits:         {Kind: KindConfig, Runbook: checks, Grouped: true},
-	FolderUnwatched:   {Kind: KindConfig, Runbook: checks, Grouped: true},
-	ConfigUnpublished: {Kind: KindConfig, Runbook: checks, Grouped: true, NeedsMajority: true},
-	FilesUnstored:     {Kind: KindConfig, Runbook: checks, Grouped: true, NeedsMajority: true},
-	FilesLost:         {Kind: KindConfig, Runbook: checks},
-	FilesOutdated:     {Kind: KindConfig, Runbook: checks},
-	SourceWithoutNode: {Kind: KindConfig, Runbook: checks},
-	NodesUnreadable:   {Kind: KindConfig, Runbook: checks},
-	SettingIgnored:    {Kind: KindConfig, Runbook: checks},
-	HeartbeatUnusable: {Kind: KindConfig, Runbook: checks},
-	HeartbeatFails:    {Kind: KindConfig, Runbook: checks, Grouped: true},
+	FileInvalid:       {Kind: KindConfig, Grouped: true},
+	MoreFilesInvalid:  {Kind: KindConfig, Grouped: true},
+	FileFlawed:        {Kind: KindConfig, Grouped: true},
+	FileLacksSecret:   {Kind: KindConfig, Grouped: true, GroupedWith: ChannelLacksSecret},
+	SecretDiffers:     {Kind: KindConfig},
+	ListWaits:         {Kind: KindConfig, Grouped: true},
+	FolderUnwatched:   {Kind: KindConfig, Grouped: true},
+	ConfigUnpublished: {Kind: KindConfig, Grouped: true, NeedsMajority: true},
+	FilesUnstored:     {Kind: KindConfig, Grouped: true, NeedsMajority: true},
+	FilesLost:         {Kind: KindConfig},
+	FilesOutdated:     {Kind: KindConfig},
+	SourceWithoutNode: {Kind: KindConfig},
+	NodesUnreadable:   {Kind: KindConfig},
+	SettingIgnored:    {Kind: KindConfig},
+	HeartbeatUnusable: {Kind: KindConfig},
+	HeartbeatFails:    {Kind: KindConfig, Grouped: true},
 
-	EditsUnpublished: {Kind: KindChecks, Runbook: checks, NeedsMajority: true},
+	EditsUnpublished: {Kind: KindChecks, NeedsMajority: true},
 
-	AlertsUnstored: {Kind: KindAlerts, Runbook: checks}, // It keeps its line without a majority, because it says how many alerts wait.
+	AlertsUnstored: {Kind: KindAlerts}, // It keeps its line without a majority, because it says how many alerts wait.
 
-	SenderLacksKey:      {Kind: KindInbound, Runbook: checks},
-	SenderSharesKey:     {Kind: KindInbound, Runbook: checks, Grouped: true},
-	ResponderUnknown:    {Kind: KindInbound, Runbook: checks, Grouped: true},
-	RequestUnclear:      {Kind: KindInbound, Runbook: checks},
-	SenderUsesFormerKey: {Kind: KindInbound, Runbook: checks},
-	RequestRefused:      {Kind: KindInbound, Runbook: checks},
+	SenderLacksKey:      {Kind: KindInbound},
+	SenderSharesKey:     {Kind: KindInbound, Grouped: true},
+	ResponderUnknown:    {Kind: KindInbound, Grouped: true},
+	RequestUnclear:      {Kind: KindInbound},
+	SenderUsesFormerKey: {Kind: KindInbound},
+	RequestRefused:      {Kind: KindInbound},
 
-	BeatPortUnusable:   {Kind: KindBeats, Runbook: checks},
-	BeatSecretMissing:  {Kind: KindBeats, Runbook: checks},
-	BeatSecretUnusable: {Kind: KindBeats, Runbook: checks},
-	BeatsUnstored:      {Kind: KindBeats, Runbook: checks},
-	AlertAsBeat:        {Kind: KindBeats, Runbook: checks, Grouped: true},
+	BeatPortUnusable:   {Kind: KindBeats},
+	BeatSecretMissing:  {Kind: KindBeats},
+	BeatSecretUnusable: {Kind: KindBeats},
+	BeatsUnstored:      {Kind: KindBeats},
+	AlertAsBeat:        {Kind: KindBeats, Grouped: true},
 
-	OutageUnheard: {Kind: KindUnheard, Runbook: notifications},
+	OutageUnheard: {Kind: KindUnheard},
 
-	ServiceMissing: {Kind: KindService, Runbook: notifications},
+	ServiceMissing: {Kind: KindService},
 
-	MailServerFails:    {Kind: KindMail, Runbook: notifications},
-	MailServerUnusable: {Kind: KindMail, Runbook: notifications},
-	MailboxRefused:     {Kind: KindMail, Runbook: notifications, Grouped: true},
-	MailFromInvalid:    {Kind: KindMail, Runbook: notifications, Grouped: true},
-	TokenUnrenewed:     {Kind: KindMail, Runbook: notifications},
-	QueueFails:         {Kind: KindMail, Runbook: notifications, NeedsMajority: true},
-	RetriesUnstored:    {Kind: KindMail, Runbook: notifications, NeedsMajority: true},
+	MailServerFails:    {Kind: KindMail},
+	MailServerUnusable: {Kind: KindMail},
+	MailboxRefused:     {Kind: KindMail, Grouped: true},
+	MailFromInvalid:    {Kind: KindMail, Grouped: true},
+	TokenUnrenewed:     {Kind: KindMail},
+	QueueFails:         {Kind: KindMail, NeedsMajority: true},
+	RetriesUnstored:    {Kind: KindMail, NeedsMajority: true},
 
-	ChannelLacksSecret: {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	PersonLacksSteps:   {Kind: KindChannel, Runbook: notifications},
-	ChannelUnusable:    {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	ChannelInvalid:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	ChannelFails:       {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	ChannelGivenUp:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	ChatFails:          {Kind: KindChannel, Runbook: notifications, Grouped: true, GroupedWith: ChannelLacksSecret, SparesHeartbeat: true},
-	CallLimitReached:   {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	AnswersUnread:      {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	AnswersShared:      {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	MentionsMissing:    {Kind: KindChannel, Runbook: notifications, Grouped: true},
-	ButtonsMissing:     {Kind: KindChannel, Runbook: notifications, Grouped: true},
+	ChannelLacksSecret: {Kind: KindChannel, Grouped: true},
+	PersonLacksSteps:   {Kind: KindChannel},
+	ChannelUnusable:    {Kind: KindChannel, Grouped: true},
+	ChannelInvalid:     {Kind: KindChannel, Grouped: true},
+	ChannelFails:       {Kind: KindChannel, Grouped: true},
+	ChannelGivenUp:     {Kind: KindChannel, Grouped: true},
+	ChatFails:          {Kind: KindChannel, Grouped: true, GroupedWith: ChannelLacksSecret, SparesHeartbeat: true},
+	CallLimitReached:   {Kind: KindChannel, Grouped: true},
+	AnswersUnread:      {Kind: KindChannel, Grouped: true},
+	AnswersShared:      {Kind: KindChannel, Grouped: true},
+	MentionsMissing:    {Kind: KindChannel, Grouped: true},
+	ButtonsMissing:     {Kind: KindChannel, Grouped: true},
 
-	CertificateNeedsKey:  {Kind: KindCertificate, Runbook: pages},
-	CertificateMissing:   {Kind: KindCertificate, Runbook: pages},
-	CertificateUnrenewed: {Kind: KindCertificate, Runbook: pages},
-	CertificateExpires:   {Kind: KindCertificate, Runbook: pages},
-	CertificateExpired:   {Kind: KindCertificate, Runbook: pages},
+	CertificateNeedsKey:  {Kind: KindCertificate},
+	CertificateMissing:   {Kind: KindCertificate},
+	CertificateUnrenewed: {Kind: KindCertificate},
+	CertificateExpires:   {Kind: KindCertificate},
+	CertificateExpired:   {Kind: KindCertificate},
 
-	PagePortUnusable:       {Kind: KindPage, Runbook: pages},
-	SecurePortUnusable:     {Kind: KindPage, Runbook: pages},
-	PageCertificateInvalid: {Kind: KindPage, Runbook: pages},
-	PageSettingInvalid:     {Kind: KindPage, Runbook: pages},
-	PageLostBus:            {Kind: KindPage, Runbook: pages, NeedsMajority: true},
+	PagePortUnusable:       {Kind: KindPage},
+	SecurePortUnusable:     {Kind: KindPage},
+	PageCertificateInvalid: {Kind: KindPage},
+	PageSettingInvalid:     {Kind: KindPage},
+	PageLostBus:            {Kind: KindPage, NeedsMajority: true},
 
-	StatusPagesStale: {Kind: KindStatusPage, Runbook: pages, NeedsMajority: true},
+	StatusPagesStale: {Kind: KindStatusPage, NeedsMajority: true},
 
-	SubscriberMailFails: {Kind: KindSubscribers, Runbook: pages},
-	SubscriberMailWaits: {Kind: KindSubscribers, Runbook: pages, NeedsMajority: true},
-	SubscriberMailLost:  {Kind: KindSubscribers, Runbook: pages},
-	SubscriptionsClosed: {Kind: KindSubscribers, Runbook: pages},
+	SubscriberMailFails: {Kind: KindSubscribers},
+	SubscriberMailWaits: {Kind: KindSubscribers, NeedsMajority: true},
+	SubscriberMailLost:  {Kind: KindSubscribers},
+	SubscriptionsClosed: {Kind: KindSubscribers},
 }

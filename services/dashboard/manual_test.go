@@ -1,0 +1,74 @@
+package dashboard
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// smallManual returns the folder of a manual with two pages.
+func smallManual(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	must(t, os.CopyFS(dir, fstest.MapFS{
+		"index.html":              {Data: []byte(`<a href="operations/runbook.html">Runbook</a>`)},
+		"operations/runbook.html": {Data: []byte(`<a href="../index.html">Manual</a>`)},
+	}))
+	return dir
+}
+
+// Urgent problems, calm ones and troubles link to the runbook, but only while it is installed.
+func TestProblemsLinkToTheRunbook(t *testing.T) {
+	t.Parallel()
+	dir := smallManual(t)
+	s := newStage(t, Options{Manual: dir})
+	s.configure(events.Check{Host: "db1", Test: "ssh"})
+	now := time.Now()
+	s.reportProblems(events.Problem{Kind: "disk", Text: "Almost full", Since: now}, events.Problem{Kind: "mail", Text: "No mail", Urgent: true, Since: now})
+	s.d.watch.withBoard(t.Context(), func(b *board.Board) {
+		b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"}, Event: events.Began, Began: now, Reason: "gone"}, 1)
+	})
+	const link = `href="./manual/operations/runbook.html#`
+	for _, page := range []string{"/", "/nodes"} {
+		s.until(page, link+`disk"`, link+`mail"`, link+`away"`, `href="./manual/index.html"`)
+	}
+
+	must(t, os.Remove(filepath.Join(dir, "operations/runbook.html")))
+	if page := s.until("/", "Almost full"); strings.Contains(page, "/manual") {
+		t.Errorf("the page links to a manual that is gone:\n%s", page)
+	}
+	if a := s.get("/manual/index.html"); a.code != http.StatusNotFound || !strings.Contains(a.body, "installed on this node") {
+		t.Errorf("without a manual: %d %s", a.code, a.body)
+	}
+}
+
+// Readers get the manual's files and no others, under the page's own policy.
+func TestManualIsServed(t *testing.T) {
+	t.Parallel()
+	dir, other := smallManual(t), smallManual(t)
+	must(t, os.Symlink(other, filepath.Join(dir, "link")))
+	s := newStage(t, Options{Manual: dir})
+	for page, want := range map[string]int{
+		"/manual/":                http.StatusSeeOther,
+		"/manual/index.html":      http.StatusOK,
+		"/manual/operations/":     http.StatusNotFound,
+		"/manual/missing.html":    http.StatusNotFound,
+		"/manual/link/index.html": http.StatusNotFound,
+		"/manual/..%2F" + filepath.Base(other) + "/index.html": http.StatusNotFound,
+	} {
+		if a := s.get(page); a.code != want || a.header.Get("Content-Security-Policy") != policy {
+			t.Errorf("%s: %d with %v, want %d", page, a.code, a.header, want)
+		}
+	}
+	stranger := newReader(t, s.below(false))
+	if _, at, _ := stranger.open(stranger.first + "manual/index.html"); !strings.HasSuffix(at.Path, "/login") {
+		t.Errorf("a stranger is led to %s", at)
+	}
+}
