@@ -156,7 +156,7 @@ test-alertmanager: ## alerts of a real Alertmanager in three formats, on three n
 
 .PHONY: test-browser
 test-browser: ## the page in a real browser (Chromium), while nodes are killed; pictures in tests/browser/artefacts
-	@.ci/need /usr/bin/python3=python3 /usr/lib/python3/dist-packages/icalendar=python3-icalendar chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
+	@.ci/need /usr/bin/python3=python3 /usr/lib/python3/dist-packages/icalendar=python3-icalendar hugo=hugo chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	$(GO) test -tags browser -count=1 -v -timeout 14m $(TESTFLAGS) ./tests/browser
 
 .PHONY: test-metrics
@@ -211,18 +211,26 @@ ARCHS ?= amd64 arm64
 
 .PHONY: deb
 deb: $(NFPM) $(MD2MAN) ## dist/dmonitor_VERSION_ARCH.deb for each of ARCHS (amd64 arm64); the same commit gives the same bytes
+	@.ci/need hugo=hugo
 	@mkdir -p .cache && NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/build deb $(ARCHS)
 
 .PHONY: tarball
 tarball: $(MD2MAN) ## the same as tarballs for any Linux
+	@.ci/need hugo=hugo
 	@mkdir -p .cache && MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/build tarball $(ARCHS)
 
-FOR_RELEASE := apt-ftparchive=apt-utils gpg=gnupg gpg-agent=gnupg gpgv=gpgv jq=jq skopeo=skopeo /usr/share/ca-certificates/mozilla=ca-certificates
+FOR_RELEASE := hugo=hugo apt-ftparchive=apt-utils gpg=gnupg gpg-agent=gnupg gpgv=gpgv jq=jq skopeo=skopeo /usr/share/ca-certificates/mozilla=ca-certificates
 
 .PHONY: release
 release: $(NFPM) $(MD2MAN) ## dist/release, signed, for any web server; needs RELEASE_URL, IMAGE and SIGNING_KEY
 	@.ci/need $(FOR_RELEASE)
 	@NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" packaging/release
+
+.PHONY: docs
+docs: ## the manual as a site with a search; open dist/manual/index.html
+	@.ci/need hugo=hugo
+	rm -rf dist/manual
+	packaging/manual/render dist/manual
 
 .PHONY: man
 man: $(MD2MAN) ## the manual pages, in dist/man
@@ -250,7 +258,7 @@ test-container: ## from "docker run" to an outage's push, with Chromium and a re
 	@SUITE=trixie .ci/unpack .cache/ntfy ntfy
 	$(GO) test -tags browser,compose -count=1 -v -timeout 14m -run '^TestContainer$$' $(TESTFLAGS) ./tests/browser
 
-FOR_DEB := debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
+FOR_DEB := hugo=hugo debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
 
 .PHONY: test-deb
 test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its systemd; needs root (5 minutes)
@@ -259,7 +267,7 @@ test-deb: $(NFPM) $(MD2MAN) ## the package on a real Debian, and under its syste
 
 .PHONY: test-setup
 test-setup: $(NFPM) $(MD2MAN) ## "dmonitor setup" on containers with real systemd and sshd; needs Docker and "make images"
-	@.ci/need git=git ssh=openssh-client curl=curl unshare=util-linux
+	@.ci/need git=git ssh=openssh-client hugo=hugo curl=curl unshare=util-linux
 	NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" $(GO) test -tags setup -count=1 -v -parallel 3 -timeout 43m $(TESTFLAGS) ./tests/setup
 
 .PHONY: test-release

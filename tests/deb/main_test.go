@@ -41,7 +41,7 @@ func run(m *testing.M) int {
 	if os.Geteuid() != 0 {
 		return refuse("a Debian of its own needs root: sudo make test-deb")
 	}
-	for _, tool := range []string{"debootstrap", "systemd-nspawn", "nsenter", "lintian", "dpkg-deb"} {
+	for _, tool := range []string{"debootstrap", "systemd-nspawn", "nsenter", "lintian", "hugo", "dpkg-deb"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			return refuse(tool + " is missing: make test-deb installs it")
 		}

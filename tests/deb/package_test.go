@@ -11,6 +11,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 // TestLintian: Debian's own checker reports no error and no warning for the packages of either architecture.
@@ -22,6 +24,16 @@ func TestLintian(t *testing.T) {
 			t.Errorf("lintian %s: %v\n%s", filepath.Base(pkg), err, out)
 		}
 	}
+}
+
+// TestManualIsWhole: no link in the package is broken, in the Markdown or in the site.
+func TestManualIsWhole(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if out, err := exec.Command("dpkg-deb", "-x", olderPkg, dir).CombinedOutput(); err != nil {
+		t.Fatalf("unpack: %v\n%s", err, out)
+	}
+	rig.WantWholeManual(t, filepath.Join(dir, "usr/share/doc/dmonitor"))
 }
 
 // TestReproducible: the same source makes the same bytes, independent of the builder's time zone, language, umask and flags.
@@ -57,6 +69,7 @@ func TestReproducible(t *testing.T) {
 	if out, err := exec.Command(filepath.Join(dir, "dmonitor"), "version").Output(); err != nil || !strings.Contains(string(out), older+" ") {
 		t.Errorf("the tarball's dmonitor says %q (%v)", out, err)
 	}
+	rig.WantWholeManual(t, filepath.Join(dir, "html"))
 	for _, example := range []string{"examples/subscriber.py", "examples/subscriber/main.go"} { // It gets them from the package's tree.
 		if !bytes.Equal(content(t, filepath.Join(dir, example)), content(t, "../../docs/"+example)) {
 			t.Errorf("the tarball has another %s", example)

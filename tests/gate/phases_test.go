@@ -48,9 +48,9 @@ func TestNoTestIsInNeitherRun(t *testing.T) {
 	c := newClone(t, `echo "ran $*"`)
 	calls := matches(`^ran (.*)`, c.must(".ci/run && .ci/long", 0))
 	calls = slices.DeleteFunc(calls, regexp.MustCompile(`-run |-skip |-exec=|PACKAGES=|TARGETS=`).MatchString)
-	// The target chaos is a test of test-cluster with more rounds, test-deb and test-release build the packages and the release, and
+	// The target chaos is a test of test-cluster with more rounds, test-deb and test-release build the manual, the packages and the release, and
 	// compare measures for a page.
-	noTests := strings.Fields("help demo up down pictures compare deb tarball release man chaos fmt clean")
+	noTests := strings.Fields("help demo up down pictures compare deb tarball release docs man chaos fmt clean")
 	targets := slices.DeleteFunc(matches(`^([a-z-]+):.*## `, read(t, filepath.Join(tree, "Makefile"))), func(n string) bool {
 		return slices.Contains(noTests, n)
 	})

@@ -39,6 +39,7 @@ func (p *published) needsParameters(t *testing.T) {
 func (p *published) hasSignedSums(t *testing.T) {
 	p.run(t, `cd good; cmp ../key.gpg dmonitor.gpg; gpgv --keyring ../key.gpg SHA256SUMS.sig SHA256SUMS; sha256sum -c SHA256SUMS
 		diff <(find * -type f | sort) <((cut -c67- SHA256SUMS; ls InRelease SHA256SUMS*) | sort)`)
+	p.run(t, `test -s good/manual/index.html; diff -r good/manual amd64/html`)
 	p.run(t, `for a in amd64 arm64; do grep $(sha256sum $a/dmonitor | cut -c-64) good/sbom/$a/dmonitor.cdx.json; done`)
 }
 

@@ -1,0 +1,90 @@
+// Searches the "pages" of search-index.js. Each result is a page, with a link to its best section.
+"use strict";
+
+const mostResults = 20;
+const fillers = new Set("a an and are can do does how i in is it my of the to what with".split(" "));
+
+// stem makes one word of "silence", "silences" and "silenced".
+const stem = (word) => word.replace(/(...)ie[sd]$/, "$1y").replace(/(..[^s])s$/, "$1").replace(/(...)(ing|ed|e)$/, "$1");
+const stems = (text) => (text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []).filter((word) => !fillers.has(word)).map(stem);
+const sum = (list, value) => list.reduce((total, item) => total + value(item), 0);
+
+// likeness is 1 for the same word, and less if one begins with the other, as "postgres" and "postgresql" do.
+function likeness(word, term) {
+  if (word === term) return 1;
+  const isLonger = term.length >= 3 && word.startsWith(term);
+  const isShorter = word.length >= 4 && term.startsWith(word) && !term.includes("_");
+  return isLonger || isShorter ? 0.4 : 0;
+}
+
+const count = (words, term) => sum(words, (word) => likeness(word, term));
+
+// inText grows towards 1 with each mention, and more slowly in a long text.
+function inText(words, term, usualLength) {
+  const mentions = count(words, term);
+  return mentions / (mentions + 0.5 + words.length / usualLength);
+}
+
+// inName is 1 if a title or a heading is only this term, and less if it has more words.
+const inName = (words, term) => Math.min(1, count(words, term)) * (0.5 + 0.5 / Math.max(1, words.length));
+
+for (const page of pages) {
+  page.name = [...new Set(stems(page.title + " " + page.address.replace(/.*\/|\.html$/g, "")))];
+  for (const section of page.sections) {
+    section.name = stems(section.heading);
+    section.words = [...section.name, ...stems(section.text)];
+  }
+  page.tasks = stems(page.tasks);
+  page.words = [...page.tasks, ...page.sections.flatMap((section) => section.words)];
+}
+
+function search(terms) {
+  const pagesWith = (term) => pages.filter((page) => count(page.words, term) > 0).length;
+  const rarity = new Map(terms.map((term) => [term, Math.log(2 + pages.length / (1 + pagesWith(term)))]));
+  // The score of a page or a section. One that lacks some of the terms gets much less.
+  function score({ name, words, tasks = [] }, usualLength) {
+    const share = terms.filter((term) => count(words, term) > 0).length / terms.length;
+    const fit = (term) => inName(name, term) + inName(tasks, term) + inText(words, term, usualLength);
+    return share ** 2 * sum(terms, (term) => rarity.get(term) * fit(term));
+  }
+  const byScore = (a, b) => b.score - a.score;
+  const results = pages.map((page) => {
+    const [best] = page.sections.map((section) => ({ section, score: score(section, 100) })).sort(byScore);
+    return { page, section: best.section, score: best.score + score(page, 300) };
+  });
+  return results.filter((result) => result.score > 0).sort(byScore);
+}
+
+function element(tag, ...children) {
+  const made = document.createElement(tag);
+  made.append(...children);
+  return made;
+}
+
+// excerpt returns a paragraph with the words around the first match.
+function excerpt(text, terms) {
+  const matches = (word) => terms.some((term) => count(stems(word), term) > 0);
+  const words = text.split(" ");
+  const from = Math.max(0, words.findIndex(matches) - 8);
+  const shown = words.slice(from, from + 30).flatMap((word) => [matches(word) ? element("mark", word) : word, " "]);
+  return element("p", from > 0 ? "… " : "", ...shown, "…");
+}
+
+function item({ page, section }, terms) {
+  const isTop = section === page.sections[0];
+  const link = element("a", isTop ? page.title : `${page.title} › ${section.heading}`);
+  link.href = isTop ? page.address : `${page.address}#${section.anchor}`;
+  return element("li", link, excerpt(section.text, terms));
+}
+
+function show(query) {
+  const terms = stems(query);
+  const results = search(terms).slice(0, mostResults);
+  const summary = results.length > 0 ? `The best pages for “${query}”:` : `No page was found for “${query}”. Try another word.`;
+  document.getElementById("found").textContent = query ? summary : "Type a word into the field above.";
+  document.getElementById("results").replaceChildren(...results.map((result) => item(result, terms)));
+}
+
+const field = document.querySelector("input[name=q]");
+field.value = new URLSearchParams(location.search).get("q") ?? "";
+show(field.value.trim());

@@ -1,0 +1,109 @@
+//go:build browser
+
+package browser
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
+)
+
+// searches has what people type, and the page that must come first.
+var searches = map[string]string{
+	"cron job":         "guides/cron-jobs.html",
+	"slack":            "guides/slack.html",
+	"restore backup":   "operations/backup.html",
+	"disk full":        "operations/runbook.html",
+	"silence":          "guides/quiet.html",
+	"on call rotation": "guides/oncall.html",
+	"telegram":         "reference/channels.html",
+	"upgrade":          "operations/upgrading.html",
+	"status page":      "guides/status-pages.html",
+	"replace a node":   "operations/nodes.html",
+}
+
+// A node that is installed with the rendered manual serves it, under the web page's content policy.
+func TestManual(t *testing.T) {
+	usr := t.TempDir()
+	program, dir := filepath.Join(usr, "bin/dmonitor"), filepath.Join(usr, "share/doc/dmonitor/html")
+	install := exec.Command("sh", "-c", `install -D "$1" "$2" && ../../packaging/manual/render "$3"`, "-", rig.Binary(t), program, dir)
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Fatalf("install the program and its manual: %v\n%s", err, out)
+	}
+	node := rig.NewNodes(t, 1, map[string]string{"hosts.d/localhost/tcp": "intervall: 3s\n"})[0]
+	node.Use(program)
+	node.Start()
+	rig.WaitClients(t, []*rig.Node{node})
+	home := "http://" + node.Addr + ":8080/"
+
+	t.Run("links", func(t *testing.T) { rig.WantWholeManual(t, dir) })
+	t.Run("remedy", func(t *testing.T) { leadsToRemedy(t, home) })
+	t.Run("search", func(t *testing.T) { findsPages(t, home+"manual/") })
+	t.Run("disk", func(t *testing.T) { findsPages(t, "file://"+dir+"/") })
+	t.Run("phone", func(t *testing.T) { manualFitsPhone(t, home+"manual/") })
+}
+
+func leadsToRemedy(t *testing.T, home string) {
+	b := newTab(t, 390, 844)
+	b.open(home)
+	const link = `document.querySelector("[data-problem=config] a")`
+	b.until("the mistake in the file has a link", link+` !== null`)
+	b.picture("problem")
+	eval[bool](b, link+`.click(); true`)
+	b.until("its heading is at the top", `document.querySelector(":target")?.getBoundingClientRect().top < 100`)
+	if remedy := b.text(":target + *"); !strings.Contains(remedy, "dmonitor validate") {
+		t.Errorf("the link leads to %q", remedy)
+	}
+	b.wantNoErrors()
+}
+
+// searchManual sends the form of the page that is open.
+func (b *tab) searchManual(query string) {
+	b.t.Helper()
+	eval[bool](b, fmt.Sprintf(`document.forms[0].q.value = %q; document.forms[0].requestSubmit(); true`, query))
+	b.until("the results for "+query, fmt.Sprintf(`document.getElementById("found")?.innerText.includes(%q)`, query))
+}
+
+func findsPages(t *testing.T, manual string) {
+	b := newTab(t, 1280, 900)
+	b.open(manual + "index.html")
+	for query, want := range searches {
+		b.searchManual(query)
+		results := b.text("#results")
+		eval[bool](b, `document.querySelector("#results a").click(); true`)
+		b.until("the first result is open", `!document.getElementById("results") && (!location.hash || !!document.querySelector(":target"))`)
+		if at := eval[string](b, `location.href`); !strings.HasPrefix(at, manual+want) {
+			t.Errorf("%q leads to %s, want %s: %.600s", query, at, want, results)
+		}
+	}
+	b.searchManual("<xyzzy>(")
+	if found := b.text("#found"); !strings.HasPrefix(found, "No page") {
+		t.Errorf("for nonsense, the search says %q", found)
+	}
+	b.wantNoErrors()
+}
+
+// manualFitsPhone opens each page of the navigation, which must have all pages of the manual.
+func manualFitsPhone(t *testing.T, manual string) {
+	b := newTab(t, 390, 844)
+	b.open(manual + "search.html")
+	const navigation = `[...document.querySelectorAll("#all-pages a")].map((a) => a.getAttribute("href"))`
+	if missing := eval[[]string](b, `pages.map((p) => p.address).filter((a) => !`+navigation+`.includes(a))`); len(missing) > 0 {
+		t.Errorf("the navigation lacks %q", missing)
+	}
+	for _, page := range append(eval[[]string](b, navigation), "index.html", "search.html?q=mail") {
+		b.open(manual + page)
+		if wide := eval[int](b, `document.documentElement.scrollWidth`); wide > 390 {
+			t.Errorf("%s is %d pixels wide", page, wide)
+		}
+		if !eval[bool](b, `[...document.images].every((picture) => picture.naturalWidth > 0)`) {
+			t.Errorf("%s lacks a picture", page)
+		}
+	}
+	b.picture("search")
+	b.wantNoErrors()
+}
