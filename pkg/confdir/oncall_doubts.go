@@ -54,7 +54,7 @@ func (d *doubts) words(file string, l writtenLine) {
 		case hasFile:
 		case name == "utc" || slices.Contains(smallZones, name):
 			d.note(file, l.number, quoted(name)+" is read as a person", "for a time zone, write UTC or a name such as Europe/Berlin before the people, without a comma")
-		case vagueHours.MatchString(name):
+		case vagueHours().MatchString(name):
 			d.note(file, l.number, quoted(name)+" is read as a person", "for hours, write for example only 22:00 to 06:00")
 		}
 	}

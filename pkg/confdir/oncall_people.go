@@ -19,12 +19,12 @@ func recipientOf(name string) string {
 
 // arePeople reports whether a text is nothing but names with commas between them.
 func arePeople(text string) bool {
-	if severalDays.MatchString(text) {
+	if severalDays().MatchString(text) {
 		return false
 	}
 	for name := range strings.SplitSeq(text, ",") {
 		name = strings.TrimSpace(name)
-		if events.ValidateRecipient(recipientOf(name)) != nil || severalDays.MatchString(name) {
+		if events.ValidateRecipient(recipientOf(name)) != nil || severalDays().MatchString(name) {
 			return false
 		}
 	}

@@ -68,7 +68,7 @@ func (p *windowParser) clock(when string, apart bool) clock {
 		p.fail(quoted(m[0])+" may be the start or the end of the day", "write 00:00 or 24:00")
 		return clock{}
 	}
-	m := clockPhrase.FindStringSubmatch(p.rest)
+	m := clockPhrase().FindStringSubmatch(p.rest)
 	if m == nil {
 		p.noClock(word)
 		return clock{}
@@ -78,7 +78,7 @@ func (p *windowParser) clock(when string, apart bool) clock {
 		text, half = word, ""
 	}
 	c, ok := clockOf(hour, minute, half)
-	if !ok || !clockEnds.MatchString(p.rest[len(text):]) {
+	if !ok || !clockEnds().MatchString(p.rest[len(text):]) {
 		p.noClock(word)
 	}
 	if utc != "" {
@@ -101,8 +101,8 @@ func (p *windowParser) noClock(word string) {
 
 // isHalfOfDay reports whether a word am or pm belongs to the time before it, judged by what follows. It may also begin a name or a reason.
 func (p *windowParser) isHalfOfDay(follows string, apart bool) bool {
-	isName := p.inRota && afterName.MatchString(follows) && arePeople("pm"+follows) && !p.sawTwelve
-	return apart && clockEnds.MatchString(follows) && !isName
+	isName := p.inRota && afterName().MatchString(follows) && arePeople("pm"+follows) && !p.sawTwelve
+	return apart && clockEnds().MatchString(follows) && !isName
 }
 
 // clockOf returns the time that some digits stand for. Half is a, p or empty.

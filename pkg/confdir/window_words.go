@@ -3,6 +3,7 @@ package confdir
 import (
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // windowParser reads words from the start of a line, until the first wrong one.
@@ -41,18 +42,25 @@ func (p *windowParser) skip() { p.drop(len(p.next())) }
 // drop skips some bytes, and the space after them.
 func (p *windowParser) drop(n int) { p.rest = strings.TrimPrefix(p.rest[n:], " ") }
 
+// expression is compiled when it is first used. Most processes never read a window or a rota.
+type expression func() *regexp.Regexp
+
+func newExpression(pattern string) expression {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
 // phrase returns the expression for a pattern at the start of a text, in any case. The pattern has to end where a word ends, so that
 // "sun" isn't found in sun@example.com.
-func phrase(pattern string) *regexp.Regexp {
-	return regexp.MustCompile(`^(?i)(` + pattern + `)(?:$|[ ,;:)])`)
+func phrase(pattern string) expression {
+	return newExpression(`^(?i)(` + pattern + `)(?:$|[ ,;:)])`)
 }
 
 // mark is phrase for a pattern that the next word may follow without a space.
-func mark(pattern string) *regexp.Regexp { return regexp.MustCompile(`^(?i)(` + pattern + `)`) }
+func mark(pattern string) expression { return newExpression(`^(?i)(` + pattern + `)`) }
 
 // take reads a phrase or a mark, if it comes next. It returns that text, followed by the pattern's groups; nil if something else comes.
-func (p *windowParser) take(what *regexp.Regexp) []string {
-	m := what.FindStringSubmatch(p.rest)
+func (p *windowParser) take(what expression) []string {
+	m := what().FindStringSubmatch(p.rest)
 	if m == nil {
 		return nil
 	}
@@ -61,10 +69,10 @@ func (p *windowParser) take(what *regexp.Regexp) []string {
 }
 
 // took is take for a caller that doesn't need the text.
-func (p *windowParser) took(what *regexp.Regexp) bool { return p.take(what) != nil }
+func (p *windowParser) took(what expression) bool { return p.take(what) != nil }
 
 // at reports whether a phrase or a mark comes next.
-func (p *windowParser) at(what *regexp.Regexp) bool { return what.MatchString(p.rest) }
+func (p *windowParser) at(what expression) bool { return what().MatchString(p.rest) }
 
 // dash is any of the dashes that editors and chats make of a hyphen.
 const dash = `[-‐‑‒–—−]`
