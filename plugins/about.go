@@ -18,7 +18,7 @@ var optional = regexp.MustCompile(`\[[^\]]*\]`)
 
 // All describes every plugin, sorted by name.
 func All() (all []About) {
-	for _, p := range list() {
+	for _, p := range list {
 		needs := strings.TrimSpace(optional.ReplaceAllString(p.usage, ""))
 		all = append(all, About{strings.TrimPrefix(p.name, prefix), p.about, p.usage, needs == "HOST"})
 	}

@@ -22,40 +22,38 @@ type plugin struct {
 	open  func(*call) func(context.Context) outcome
 }
 
-func list() []plugin {
-	return []plugin{
-		{"check_cert", "HOST [-p PORT] [--starttls PROTOCOL] [-w DAYS] [-c DAYS]", "checks a server's certificate", cert},
-		{"check_dns", "HOST [-l NAME] [-T TYPE] [-a VALUE]", "queries a DNS server", dns},
-		{"check_domain", "HOST [-w DAYS] [-c DAYS]", "asks the registry when the host's domain expires", domain},
-		{"check_ftp", "HOST [-p PORT]", "connects to an FTP server, with TLS if the server offers it", ftp},
-		{"check_grpc", "HOST [-p PORT] [--tls] [--service NAME]", "asks the health service of a gRPC server", openGRPC},
-		{"check_http", "HOST [-p PORT] [-u PATH] [-s STRING]", "requests a page from a web server", plainHTTP},
-		{"check_https", "HOST [-p PORT] [-u PATH] [-s STRING]", "requests a page from a web server over TLS", overTLS},
-		{"check_imap", "HOST [-p PORT]", "connects to an IMAP server, with TLS if the server offers it", imap},
-		{"check_imaps", "HOST [-p PORT]", "connects to an IMAP server over TLS", imaps},
-		{"check_ldap", "HOST [-p PORT] [--tls] [-b BASE]", "binds to a directory server and reads its root entry", openLDAP},
-		{"check_ldaps", "HOST [-p PORT] [-b BASE]", "binds to a directory server over TLS and reads its root entry", openLDAPS},
-		{"check_mqtt", "HOST [-p PORT] [--tls] [--topic TOPIC] [-e STRING]", "connects to an MQTT broker", openMQTT},
-		{"check_mysql", "HOST [-p PORT] [--login-file FILE] [-q SQL]", "checks that a MySQL or MariaDB server accepts connections", openMySQL},
-		{"check_ntp", "HOST [-w OFFSET] [-c OFFSET]", "compares this node's clock with a time server", ntpServer},
-		{"check_ping", "HOST [-p PACKETS] [-w MS,LOSS%] [-c MS,LOSS%]", "sends ICMP echo requests", ping},
-		{"check_pop3", "HOST [-p PORT]", "connects to a POP3 server, with TLS if the server offers it", pop3},
-		{"check_pop3s", "HOST [-p PORT]", "connects to a POP3 server over TLS", pop3s},
-		{"check_postgres", "HOST [-p PORT] [--login-file FILE] [-q SQL]", "checks that a PostgreSQL server accepts connections", openPostgres},
-		{"check_redis", "HOST [-p PORT] [--login-file FILE]", "checks that a Redis server accepts connections", openRedis},
-		{"check_rsync", "HOST [-p PORT] [-m MODULE]", "connects to an rsync daemon and lists its modules", rsync},
-		{"check_smtp", "HOST [-p PORT] [-r ADDRESS]", "connects to a mail server, with TLS if the server offers it", smtp},
-		{"check_smtps", "HOST [-p PORT] [-r ADDRESS]", "connects to a mail server over TLS", smtps},
-		{"check_ssh", "HOST [-p PORT]", "reads the greeting of an SSH server", ssh},
-		{"check_tcp", "HOST -p PORT [-s STRING] [-e STRING] [--closed]", "opens a TCP connection", tcp},
-		{"check_websocket", "HOST [-p PORT] [--tls] [-u PATH] [-s STRING] [-e STRING]", "opens a WebSocket", openWebSocket},
-	}
+var list = []plugin{
+	{"check_cert", "HOST [-p PORT] [--starttls PROTOCOL] [-w DAYS] [-c DAYS]", "checks a server's certificate", cert},
+	{"check_dns", "HOST [-l NAME] [-T TYPE] [-a VALUE]", "queries a DNS server", dns},
+	{"check_domain", "HOST [-w DAYS] [-c DAYS]", "asks the registry when the host's domain expires", domain},
+	{"check_ftp", "HOST [-p PORT]", "connects to an FTP server, with TLS if the server offers it", ftp},
+	{"check_grpc", "HOST [-p PORT] [--tls] [--service NAME]", "asks the health service of a gRPC server", openGRPC},
+	{"check_http", "HOST [-p PORT] [-u PATH] [-s STRING]", "requests a page from a web server", plainHTTP},
+	{"check_https", "HOST [-p PORT] [-u PATH] [-s STRING]", "requests a page from a web server over TLS", overTLS},
+	{"check_imap", "HOST [-p PORT]", "connects to an IMAP server, with TLS if the server offers it", imap},
+	{"check_imaps", "HOST [-p PORT]", "connects to an IMAP server over TLS", imaps},
+	{"check_ldap", "HOST [-p PORT] [--tls] [-b BASE]", "binds to a directory server and reads its root entry", openLDAP},
+	{"check_ldaps", "HOST [-p PORT] [-b BASE]", "binds to a directory server over TLS and reads its root entry", openLDAPS},
+	{"check_mqtt", "HOST [-p PORT] [--tls] [--topic TOPIC] [-e STRING]", "connects to an MQTT broker", openMQTT},
+	{"check_mysql", "HOST [-p PORT] [--login-file FILE] [-q SQL]", "checks that a MySQL or MariaDB server accepts connections", openMySQL},
+	{"check_ntp", "HOST [-w OFFSET] [-c OFFSET]", "compares this node's clock with a time server", ntpServer},
+	{"check_ping", "HOST [-p PACKETS] [-w MS,LOSS%] [-c MS,LOSS%]", "sends ICMP echo requests", ping},
+	{"check_pop3", "HOST [-p PORT]", "connects to a POP3 server, with TLS if the server offers it", pop3},
+	{"check_pop3s", "HOST [-p PORT]", "connects to a POP3 server over TLS", pop3s},
+	{"check_postgres", "HOST [-p PORT] [--login-file FILE] [-q SQL]", "checks that a PostgreSQL server accepts connections", openPostgres},
+	{"check_redis", "HOST [-p PORT] [--login-file FILE]", "checks that a Redis server accepts connections", openRedis},
+	{"check_rsync", "HOST [-p PORT] [-m MODULE]", "connects to an rsync daemon and lists its modules", rsync},
+	{"check_smtp", "HOST [-p PORT] [-r ADDRESS]", "connects to a mail server, with TLS if the server offers it", smtp},
+	{"check_smtps", "HOST [-p PORT] [-r ADDRESS]", "connects to a mail server over TLS", smtps},
+	{"check_ssh", "HOST [-p PORT]", "reads the greeting of an SSH server", ssh},
+	{"check_tcp", "HOST -p PORT [-s STRING] [-e STRING] [--closed]", "opens a TCP connection", tcp},
+	{"check_websocket", "HOST [-p PORT] [--tls] [-u PATH] [-s STRING] [-e STRING]", "opens a WebSocket", openWebSocket},
 }
 
 // Names lists the plugins as their executables are called, sorted: "check_http" and so on.
 func Names() []string {
 	var names []string
-	for _, p := range list() {
+	for _, p := range list {
 		names = append(names, p.name)
 	}
 	return names
@@ -125,7 +123,7 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 
 func find(name string) (plugin, bool) {
 	name = prefix + strings.TrimPrefix(name, prefix)
-	for _, group := range [][]plugin{list(), reserved(), {tracer(), {name: prefix + restrictedName}}} {
+	for _, group := range [][]plugin{list, reserved(), {tracer(), {name: prefix + restrictedName}}} {
 		for _, p := range group {
 			if p.name == name {
 				return p, true

@@ -178,7 +178,7 @@ func TestWhatEditorsMayNotUse(t *testing.T) {
 func TestEveryOptionIsListedOrRefused(t *testing.T) {
 	t.Parallel()
 	refused := []string{"auth-file", "bootstrap", "ca-file", "client-cert", "client-id", "login-file", "private-key"}
-	for _, p := range append(list(), reserved()...) {
+	for _, p := range append(list, reserved()...) {
 		c := newCall(p, func(string) string { return "" }, nil)
 		p.open(c)
 		c.flags.VisitAll(func(f *pflag.Flag) {

@@ -114,7 +114,7 @@ func validateWord(what, s string, most int, underscore bool) error {
 	}
 	allowed := "lower-case letters, digits and -"
 	if underscore {
-		allowed += " _"
+		allowed = "lower-case letters, digits and - _"
 	}
 	for i := range len(s) {
 		b := s[i]
