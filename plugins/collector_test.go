@@ -16,7 +16,7 @@ func TestCollectorFollowsTheWork(t *testing.T) {
 	tuneCollector(func(percent int) int {
 		first.CompareAndSwap(0, int64(percent))
 		return int(latest.Swap(int64(percent)))
-	}, time.Time{})
+	}, time.Time{}, calmPercent)
 	if got := first.Load(); got != calmPercent {
 		t.Errorf("at the start: %d %%", got)
 	}
@@ -25,7 +25,17 @@ func TestCollectorFollowsTheWork(t *testing.T) {
 			t.Fatal("a worker that collects without a pause keeps the small heap")
 		}
 	}
-	if got := percentAfter(time.Minute); got != calmPercent {
+	if got := percentAfter(time.Minute, busyPercent); got != calmPercent {
 		t.Errorf("after a calm minute: %d %%", got)
+	}
+}
+
+// TestSteadyWorkKeepsItsHeap: a worker that changed its heap at each collection would return pages to the kernel, and ask for them again.
+func TestSteadyWorkKeepsItsHeap(t *testing.T) {
+	t.Parallel()
+	for _, percent := range []int{calmPercent, busyPercent} {
+		if got := percentAfter(3*time.Second, percent); got != percent {
+			t.Errorf("%d %% became %d %%", percent, got)
+		}
 	}
 }

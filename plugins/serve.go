@@ -25,7 +25,7 @@ const beat = 100 * time.Millisecond
 func Worker() int {
 	// The prober ends it by closing its input, so that checks can finish when a service manager stops all processes.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM)
-	tuneCollector(debug.SetGCPercent, time.Time{})
+	tuneCollector(debug.SetGCPercent, time.Time{}, calmPercent)
 	requests := os.Stdin
 	if syscall.SetNonblock(0, true) == nil { // reading then takes no thread
 		requests = os.NewFile(0, "requests")
