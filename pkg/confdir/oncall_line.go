@@ -26,7 +26,7 @@ var (
 	// dailyWords may be the length of turns, or the days of a window.
 	dailyWords = phrase(`daily|every ?day`)
 	firstLead  = mark(starting)
-	firstTurn  = newExpression(`(?i)\b` + starting + `(?:` + oneDay + `,? )?[0-9]+[-./][0-9]+[-./]`)
+	firstTurn  = regexp.MustCompile(`(?i)\b` + starting + `(?:` + oneDay + `,? )?[0-9]+[-./][0-9]+[-./]`)
 	clauseEnd  = mark(`[,;:]`)
 	afterFirst = mark(`(?:to|until|till|through|for|ending|` + dash + `) ?(?:` + oneDay + `,? )?[0-9]`)
 
@@ -99,7 +99,7 @@ func (p *windowParser) part(l *rotaLine) bool {
 		l.length = p.period()
 	case l.first == "" && p.atFirstDate():
 		p.firstTurn(l)
-	case l.length > 0 && l.first == "" && !firstTurn().MatchString(p.rest): // "from monday 09:00" isn't meant as hours.
+	case l.length > 0 && l.first == "" && !firstTurn.MatchString(p.rest): // "from monday 09:00" isn't meant as hours.
 		return false
 	case l.hours == nil && p.atHours():
 		l.hours = p.hours()
@@ -116,7 +116,7 @@ func (p *windowParser) atTurns() bool {
 	case !p.inRota:
 		return false
 	case ahead.took(dailyWords):
-		return !ahead.at(startsClock) && firstTurn().MatchString(p.rest)
+		return !ahead.at(startsClock) && firstTurn.MatchString(p.rest)
 	case p.at(firstLead):
 		return p.atFirstDate()
 	}

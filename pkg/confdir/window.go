@@ -191,7 +191,7 @@ func (p *windowParser) weekly(before []string) (w weeklyWindow) {
 
 // wholeDays reads the time zone of days without times. It refuses them if a name may have been taken for a day, or a day for a name.
 func (p *windowParser) wholeDays(list weekDays) {
-	if p.inRota && daysBySpace().MatchString(list.text) {
+	if p.inRota && daysBySpace.MatchString(list.text) {
 		p.fail("the end of "+quoted(list.text)+" may be a day or a name", "write commas between days, and times such as 00:00 to 24:00 before a name")
 	}
 	ahead := *p

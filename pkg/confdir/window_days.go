@@ -1,6 +1,7 @@
 package confdir
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -21,8 +22,8 @@ const (
 
 var (
 	dayList     = phrase(daysLead + `(` + someDays + `(?:` + andDays + someDays + `)*)`)
-	dayListPart = newExpression(`(?i)` + someDays)
-	daysBySpace = newExpression(`(?i)\b` + oneDay + ` ` + oneDay + `$`)
+	dayListPart = regexp.MustCompile(`(?i)` + someDays)
+	daysBySpace = regexp.MustCompile(`(?i)\b` + oneDay + ` ` + oneDay + `$`)
 	singleDay   = phrase(oneDay)
 )
 
@@ -44,7 +45,7 @@ func (p *windowParser) days() (list weekDays, ok bool) {
 	}
 	list.text = m[1]
 	week := events.Weekdays()
-	for _, part := range dayListPart().FindAllStringSubmatch(list.text, -1) {
+	for _, part := range dayListPart.FindAllStringSubmatch(list.text, -1) {
 		first, last := dayRange(strings.ToLower(part[1]), part[2], part[3])
 		list.hasGroup = list.hasGroup || part[1] != ""
 		list.afterWeekend = slices.Contains(list.days, "sat") && slices.Contains(list.days, "sun")
