@@ -87,6 +87,8 @@ var kindsOfChange = []kindOfChange{
 	{viewer, events.SubjectDrill, "ack --drill person/$ME", "", "/do/drill acknowledge=1", true},
 	{fullOperator, events.SubjectAccept, "groups accept", "", "", true},
 	{fullOperator, events.SubjectForget, "nodes forget gone", "", "", true},
+	{fullOperator, events.SubjectMembers, "nodes repair fra", "", "", true},
+	{viewer, events.SubjectMembers, "nodes", "", "", false},
 
 	// The commands for these need the cluster key or the node's folder.
 	{from: viewer, page: "/do/feed seen=0"},
@@ -123,7 +125,7 @@ func requestsOfCommands() (all []string) {
 	for _, kind := range events.OrderKinds {
 		all = append(all, string(kind))
 	}
-	questions := []string{events.SubjectMembers, events.SubjectHours, events.SubjectHealth, events.SubjectStates, events.SubjectBeatsAsk, events.SubjectInboundAsk}
+	questions := []string{events.SubjectHours, events.SubjectHealth, events.SubjectStates, events.SubjectBeatsAsk, events.SubjectInboundAsk}
 	subjects, _ := events.Rights(events.CredentialOperator, "ann")
 	for _, s := range subjects {
 		onlyReads := strings.HasPrefix(s, events.OperatorAPI) || slices.Contains(questions, s)

@@ -14,7 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Questions on events.SubjectMembers.
+// Questions on events.SubjectMembers. Every role may ask them, unless mayRequest knows that one changes something.
 const (
 	askPositions = "positions" // the report has the positions of the member's copies
 	askRepair    = "repair "   // + <node>: only that member answers, with repaired

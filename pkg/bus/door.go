@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/nats-io/nats.go"
@@ -40,9 +41,14 @@ func (m *member) passOn(msg *nats.Msg) {
 	caller, subject := door.Split(m.o.Node, msg.Subject)
 	err := m.mayRequest(ctx, caller, subject, msg.Data)
 	if err == nil {
-		err = m.nc.PublishMsg(&nats.Msg{Subject: subject, Reply: door.Via(m.o.Node, msg.Reply), Data: msg.Data})
+		maps.DeleteFunc(msg.Header, func(name string, _ []string) bool { return name != headerHave }) // The server acts on some others.
+		err = m.nc.PublishMsg(&nats.Msg{Subject: subject, Reply: door.Via(m.o.Node, msg.Reply), Header: msg.Header, Data: msg.Data})
 	}
-	if err != nil {
+	switch {
+	case err == nil:
+	case subject == events.SubjectMembers:
+		m.answer(msg, repaired{Refusal: err.Error()})
+	default:
 		m.answer(msg, turnAway(err))
 	}
 }
@@ -54,6 +60,10 @@ func (m *member) passBack(msg *nats.Msg) {
 
 // mayRequest returns nil if a caller may make a request. What it doesn't know, or can't read, needs an operator without a limit of hosts.
 func (m *member) mayRequest(ctx context.Context, caller door.Caller, subject string, data []byte) error {
+	asksForReports := subject == events.SubjectMembers && !strings.HasPrefix(string(data), askRepair)
+	if asksForReports { // Every role may, also while no catalog can be read.
+		return nil
+	}
 	catalog := m.catalogInForce()
 	if catalog == nil { // The member has only just started.
 		read, err := m.Catalog(ctx)

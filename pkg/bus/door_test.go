@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,4 +55,30 @@ func TestTheDoorChecksRequestsThatAnotherNodeAnswers(t *testing.T) {
 		_, err := ann.AcceptLists(within(t), events.Acceptance{}, nodes)
 		return rights.IsDenied(err)
 	})
+	if err := bus.Repair(within(t), ann, c.Name(1)); err == nil || !strings.Contains(err.Error(), "ann has the role viewer") {
+		t.Errorf("a viewer's repair: %v", err)
+	}
+
+	t.Log("She still reads reports, also from a member that has started without a majority or a catalog.")
+	reads := func(b *bus.Bus, want int) {
+		testkit.Eventually(t, "the members report", func() bool {
+			ctx, stop := context.WithTimeout(t.Context(), time.Second)
+			defer stop()
+			reports := 0
+			for data := range bus.RawOf(b).Ask(ctx, events.SubjectMembers, nil) {
+				reports += strings.Count(string(data), `"listed"`)
+			}
+			return reports == want
+		})
+	}
+	reads(ann, c.Len())
+	for i := range c.Len() {
+		c.Stop(i)
+	}
+	c.Wipe(0)
+	c.Open(0)
+	later, err := bus.Open(within(t), bus.Options{URL: c.Bus(0).ClientURL(), Node: "laptop", Creds: file})
+	must(t, err)
+	t.Cleanup(func() { _ = later.Close(context.Background()) })
+	reads(later, 1)
 }

@@ -96,7 +96,7 @@ func destination(node, subject string) string {
 // destinationFor is destination for one credential. Requests for changes pass the node's door, unless their sender has the cluster key.
 func destinationFor(c key.Credential, node, subject string) string {
 	isPersonal := slices.Contains(personalSubjects, strings.TrimSuffix(subject, c.Name))
-	mayChange := isPersonal || strings.HasPrefix(subject, events.SubjectForget)
+	mayChange := isPersonal || strings.HasPrefix(subject, events.SubjectForget) || subject == events.SubjectMembers // It carries repairs, too.
 	if mayChange && c.Basis != key.BasisKey {
 		return door.Caller{Name: c.Name, Personal: c.Basis == key.BasisPerson}.Subject(node, subject)
 	}
