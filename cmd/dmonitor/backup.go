@@ -142,7 +142,8 @@ func (c restoreCmd) Run(a *app) error {
 		return nil
 	}
 	have := ring.IDs()
-	printTodo(a.stdout, slices.Concat(contents.KeyAdvice(have), contents.ApplyAdvice(have), contents.FileAdvice(), contents.ListAdvice(), contents.ProberAdvice()))
+	printTodo(a.stdout, slices.Concat(contents.KeyAdvice(have), contents.ApplyAdvice(have), contents.RevokeAdvice(have),
+		contents.FileAdvice(), contents.ListAdvice(), contents.ProberAdvice()))
 	return nil
 }
 

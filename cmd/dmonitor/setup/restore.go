@@ -61,7 +61,8 @@ func (s *Setup) readBackup(ctx context.Context) error {
 				"If it is lost, see docs/operations/backup.md#what-if-the-key-is-lost",
 		}
 	}
-	b.Todo = slices.Concat(contents.KeyAdvice(b.Keys), contents.ApplyAdvice(b.Keys), contents.FileAdvice(), contents.ListAdvice(), contents.SettingsAdvice())
+	b.Todo = slices.Concat(contents.KeyAdvice(b.Keys), contents.ApplyAdvice(b.Keys), contents.RevokeAdvice(b.Keys),
+		contents.FileAdvice(), contents.ListAdvice(), contents.SettingsAdvice())
 	s.want.Backup = b
 	return nil
 }

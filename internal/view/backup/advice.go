@@ -91,6 +91,15 @@ func (c Contents) ApplyAdvice(have []string) (todo []string) {
 	return todo
 }
 
+// RevokeAdvice says that a restore takes back later revocations. A cluster without a key has no credentials.
+func (c Contents) RevokeAdvice(have []string) []string {
+	needed, _ := c.Needs(nil)
+	if len(have) == 0 && len(needed) == 0 {
+		return nil
+	}
+	return []string{"revoke the credentials and tokens that you have revoked since the backup, because they are valid again: dmonitor creds revoke KIND NAME"}
+}
+
 // ListAdvice names the status pages with a list. A restore brings back the people who have left it.
 func (c Contents) ListAdvice() (todo []string) {
 	for _, page := range slices.Sorted(maps.Keys(c.Lists)) {

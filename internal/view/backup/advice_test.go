@@ -35,6 +35,23 @@ func TestAdvice(t *testing.T) {
 	}
 }
 
+func TestOnlyAClusterWithAKeyMustRevokeAgain(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		rule         string
+		needed, have []string
+		lines        int
+	}{
+		{"there never was a key", nil, nil, 0},
+		{"the key isn't back yet", []string{"key"}, nil, 1},
+		{"the key has encrypted nothing", nil, []string{"key"}, 1},
+	} {
+		if got := (Contents{Sources: []Source{{Keys: c.needed}}}).RevokeAdvice(c.have); len(got) != c.lines {
+			t.Errorf("%s: %q", c.rule, got)
+		}
+	}
+}
+
 // What only a variable may have said is named, if something needs it.
 func TestSettingsAdvice(t *testing.T) {
 	t.Parallel()
