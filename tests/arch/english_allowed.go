@@ -33,7 +33,7 @@ var mayRead = map[string][]string{
 		"services/prober/plugin/selftest.go",
 	},
 	"the fixed marks of a format or a protocol, which only look like English": {
-		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go",
+		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go", "pkg/bus/door.go mayRequest",
 		"pkg/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
 	},
 	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go", "cmd/dmonitor/demo/group.go groupFails"},
