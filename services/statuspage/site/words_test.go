@@ -77,6 +77,10 @@ func allSaid(t *testing.T, language string, own map[string]string) map[string]bo
 	s.Updates = append(s.Updates, customer.Update{ID: "u", Incident: "i", Page: "shop", Time: s.Now, Stage: customer.Resolved, Text: "0"}) // from format 3
 	s.after(time.Minute)
 	look()
+	nightly := events.Window{Days: events.Weekdays(), At: "04:00", For: events.Millis(time.Hour), Because: "public: 10"}
+	s.Catalog.Hosts = map[string]events.HostFile{"h3": {Windows: []events.Window{nightly}, Planned: s.Now}}
+	s.after(time.Minute)
+	look()
 	s.Unread, s.Records = true, nil
 	look()
 	return said
