@@ -59,7 +59,7 @@ func (c *chats) edit(ctx context.Context, recipient string, way route, change ch
 		if err != nil || state.ID() == written {
 			break
 		}
-		n := chat.Edited(recipient, change, state, c.m.catalog.Load(), c.options(recipient, way, state.Event))
+		n := chat.Edited(recipient, change, state, c.m.catalog.Load(), c.options(recipient, way, change, state.Event))
 		f := channels.Edit(ctx, way.channel, channels.Settings(way.settings), n)
 		accepted = f == nil
 		if !c.awaitRetry(ctx, recipient, f) {
@@ -69,13 +69,13 @@ func (c *chats) edit(ctx context.Context, recipient string, way route, change ch
 	return accepted
 }
 
-// options returns what a notification would be written with now, so that an edited message still offers the other outages.
-func (c *chats) options(recipient string, way route, event events.Outage) letter.Options {
+// options returns what a notification would be written with now, so that an edited message still offers the earlier outages.
+func (c *chats) options(recipient string, way route, change chat.Change, event events.Outage) letter.Options {
 	items := []letter.Item{{Notice: events.Notice{Recipient: recipient, Outage: event}}}
-	o := c.m.withOtherOutages(items, c.m.letterOptions())
+	o := c.m.withOtherOutages(items, c.m.letterOptions(), change.Sent)
 	o.Answer = c.m.answerToken
 	if channels.AcknowledgesAtOnce(way.channel, channels.Settings(way.settings)) {
-		o.Earlier = o.Open
+		o.Earlier = change.Earlier(o.Open)
 	}
 	return o
 }

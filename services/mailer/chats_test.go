@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -258,5 +259,40 @@ func TestChatlessClusterPaysNothing(t *testing.T) {
 	time.Sleep(2 * chatPause)
 	if _, seq, err := store.Shown(c.b).Get(t.Context()); err != nil || seq != 0 || len(c.with()) != 1 {
 		t.Errorf("%v: record %d, requests %q", err, seq, c.with())
+	}
+}
+
+func TestChatEditKeepsTheTimeOfItsLink(t *testing.T) {
+	t.Parallel()
+	c := newChatRoom(t, "telegram/ops", nil)
+	c.start("fra")
+	from := time.Now().UnixMilli()
+	c.open(alertOf(ssh))
+	until := time.Now().UnixMilli()
+	c.do(events.OrderAcknowledge, ssh)
+	c.await("editMessageText")
+	_, proof, _ := strings.Cut(c.with("editMessageText")[0], "?sent=")
+	digits, _, _ := strings.Cut(proof, ".")
+	if made, err := strconv.ParseInt(digits, 36, 64); err != nil || made < from || made > until {
+		t.Errorf("got %d (%v), want %d to %d", made, err, from, until)
+	}
+}
+
+// A removal acknowledges the outage, at a time from the arbiter's clock. That may be ahead.
+func TestChatShowsNobodyForARemovedOutage(t *testing.T) {
+	t.Parallel()
+	c := newChatRoom(t, "telegram/ops", nil)
+	c.start("fra")
+	opened := time.Now()
+	seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
+	end := outageOf(ssh, "r1", events.Removed, opened, opened.Add(time.Hour))
+	end.Votes = nil
+	end.Round = ""
+	end.Reason = "it was removed"
+	commit(t, c.b, end, seq)
+	c.await("sendMessage", "removed")
+	time.Sleep(4 * chatPause)
+	if got := c.with("dmonitor acknowledged"); len(got) > 0 {
+		t.Errorf("got %q", got)
 	}
 }

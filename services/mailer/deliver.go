@@ -56,7 +56,7 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 		h.progress = func() { silence.Reset(told.ClaimFor); m.input(outbox.Progress{}) }
 	}
 	message.Items = m.withNewestWhere(attempt, message.Items, o.Now)
-	o = m.withOtherOutages(message.Items, o)
+	o = m.withOtherOutages(message.Items, o, m.now())
 	var r outbox.Result
 	if first := &message.Items[0]; len(message.Items) == 1 && first.Outage.Event == events.Opened {
 		first.Warned = m.warningBefore(first.Outage)

@@ -28,7 +28,7 @@ func (m *Mailer) open(recipient string, about events.Check) (all []letter.Open) 
 
 // withOtherOutages adds what follows for a message from the other open outages: its extent, and a link that offers them. Programs and incident
 // managers get a message for each outage, and no more than that outage.
-func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options) letter.Options {
+func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options, sent time.Time) letter.Options {
 	catalog := m.catalog.Load()
 	first := &items[0]
 	opens := slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Event == events.Opened })
@@ -42,8 +42,7 @@ func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options) letter.
 	}
 	hasRoom := !trait.OfRecipient(first.Recipient).Phone
 	if hasRoom || len(o.Open) > 1 {
-		made := m.now()
-		o.Query = func(token string) string { return link.Sent + "=" + link.Proof(m.ring(), token, made) }
+		o.Query = func(token string) string { return link.Sent + "=" + link.Proof(m.ring(), token, sent) }
 	}
 	var latest fold.Latest
 	if read := m.others.latest.Load(); read != nil {

@@ -58,7 +58,7 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 	}
 	second := outageOf(files.Checks[1].Check, "r1", events.Opened, now, now)
 	items := []letter.Item{{Notice: events.Notice{Recipient: "ops@example.com", Outage: second}}}
-	extent := func() string { return m.withOtherOutages(items, m.letterOptions()).Extent }
+	extent := func() string { return m.withOtherOutages(items, m.letterOptions(), m.now()).Extent }
 	testkit.Eventually(t, "the results are read", func() bool { return strings.Contains(extent(), "1 of the other 2 answered") })
 	items[0].Outage.Event = events.Closed
 	if got := extent(); got != "ssh is still DOWN on a." {

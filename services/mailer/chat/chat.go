@@ -2,7 +2,9 @@ package chat
 
 import (
 	"slices"
+	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -11,10 +13,16 @@ const MostEdits = 3
 
 // Change is news about an outage, for a chat that has got the outage.
 type Change struct {
-	events.Remark        // an acknowledgement, or its undoing
-	Title         string // of an alert
-	Reference     string // of the chat's first message about the outage; empty: there is none to edit
-	Reminded      bool   // further messages have followed that one
+	events.Remark           // an acknowledgement, or its undoing
+	Title         string    // of an alert
+	Reference     string    // of the chat's first message about the outage; empty: there is none to edit
+	Reminded      bool      // further messages have followed that one
+	Sent          time.Time // when the first message arrived
+}
+
+// Earlier returns the outages that had begun when the first message was sent. Its button covers no others, even after an edit.
+func (c Change) Earlier(open []letter.Open) []letter.Open {
+	return slices.DeleteFunc(slices.Clone(open), func(x letter.Open) bool { return x.Opened.After(c.Sent) })
 }
 
 // Concerns reports whether a remark changes who has an outage.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -68,5 +69,12 @@ func TestNeedsLine(t *testing.T) {
 		if got := NeedsLine(catalog, c.to, []Change{c.change}, map[string]bool{c.change.Outage: c.edited}); got != c.want {
 			t.Errorf("%s: got %v", c.rule, got)
 		}
+	}
+}
+
+func TestAnEditCoversNoLaterOutage(t *testing.T) {
+	open := []letter.Open{{Opened: noon.Add(time.Second)}, {Opened: noon.Add(-time.Second)}}
+	if got := (Change{Sent: noon}).Earlier(open); !slices.Equal(got, open[1:]) {
+		t.Errorf("got %v", got)
 	}
 }

@@ -23,7 +23,7 @@ func (s *State) Changes(remarks []events.Remark) map[string][]chat.Change {
 			continue
 		}
 		x := t.story(remark.Outage)
-		if x == nil {
+		if x == nil || x.removed { // See noReminders.
 			continue
 		}
 		if endedSince := x.over() && !remark.Time.After(x.ended); endedSince {
@@ -35,7 +35,7 @@ func (s *State) Changes(remarks []events.Remark) map[string][]chat.Change {
 				continue
 			}
 			first := got[0]
-			change := chat.Change{Remark: remark, Title: s.alerts[t.check].Title, Reminded: len(got) > 1}
+			change := chat.Change{Remark: remark, Title: s.alerts[t.check].Title, Reminded: len(got) > 1, Sent: first.finishedAt()}
 			if first.role() != flaps && !x.over() { // Otherwise the message is about further outages, too, or says UP.
 				change.Reference = reference(first)
 			}
