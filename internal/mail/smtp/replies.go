@@ -81,9 +81,11 @@ func (f *Failure) BlamesSender() bool {
 	return f.Fault() != Recipient && aboutSender().MatchString(words)
 }
 
+const relayDenied = `relay(ing)? (access )?(denied|not permitted)|unable to relay`
+
 var aboutSender = sync.OnceValue(func() *regexp.Regexp {
 	return anyOf(`(daily|hourly|monthly|sending|submission) (\w+ ){0,3}(limit|quota)`, `credits`, `sender (address|identity)`, `send-?as-?denied`,
-		`client host`, `authentication required`, `relay(ing)? (access )?(denied|not permitted)`, `unable to relay`, `(address|domain) is not verified`)
+		`client host`, `authentication required`, relayDenied, `(address|domain) is not verified`)
 })
 
 // BlamesAddress reports whether the reply begins with a status code for a wrong recipient. Postfix only puts off a mail to an unknown domain.

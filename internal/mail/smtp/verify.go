@@ -1,6 +1,10 @@
 package smtp
 
-import "context"
+import (
+	"context"
+	"regexp"
+	"sync"
+)
 
 // Verify tries whether the server accepts the login and a sender. It sends no mail.
 func (c *Client) Verify(ctx context.Context, from string) *Failure {
@@ -35,9 +39,22 @@ func (s *session) trySender(ctx context.Context, from string) *Failure {
 		return s.fail(MailFrom, err)
 	}
 	if _, _, err := s.smtp.command(2, "RCPT TO:"+to); err != nil {
-		if f := s.fail(RcptTo, err); f.BlamesSender() {
+		if f := s.fail(RcptTo, err); f.failsProbe() {
 			return f
 		}
 	}
 	return nil
 }
+
+// failsProbe reports whether a failure at RCPT TO would meet other recipients, too. A 4xx may be greylisting.
+func (f *Failure) failsProbe() bool {
+	if f.Code == 0 {
+		return true
+	}
+	_, words := split(f.Text)
+	return f.Code >= 500 && f.BlamesSender() && !aboutDestination().MatchString(words)
+}
+
+var aboutDestination = sync.OnceValue(func() *regexp.Regexp {
+	return anyOf(`recipient address`, relayDenied)
+})

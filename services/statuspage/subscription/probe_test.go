@@ -62,7 +62,7 @@ func TestWhomAReplyToTheRecipientBlames(t *testing.T) {
 	}{
 		{553, "5.7.1 Sender address rejected: not owned by user", subscriber.Unusable, false},
 		{554, "Message rejected: Email address is not verified.", subscriber.Unusable, false},
-		{454, "4.7.1 Relay access denied", subscriber.Unreachable, false},
+		{454, "4.7.1 Relay access denied", subscriber.Accepted, false},
 		{450, "4.2.0 Greylisted", subscriber.Accepted, false},
 		{450, "4.1.2 Recipient address rejected: Domain not found", subscriber.Accepted, true},
 		{550, "5.1.1 User unknown", subscriber.Accepted, true},
