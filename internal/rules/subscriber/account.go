@@ -66,7 +66,7 @@ func (m *Mailing) SettleProbe(r Result, now time.Time) {
 	m.Probed = stamp(now)
 	onlyMailEndsIt := !m.Failure.Since.IsZero() && !m.LoginFails()
 	switch {
-	case onlyMailEndsIt:
+	case onlyMailEndsIt && r.Outcome != Unusable:
 	case r.Outcome != Accepted:
 		m.fails(r, now)
 	case m.LoginFails():

@@ -108,3 +108,11 @@ func TestALostLinkOutlastsItsRequestUnlessItWasATypo(t *testing.T) {
 		equal(t, fmt.Sprint("lost with a typo: ", isTypo), m.Loss.Mails, lost)
 	}
 }
+
+func TestARevokedPasswordReplacesAnotherFailure(t *testing.T) {
+	t.Parallel()
+	var m Mailing
+	m.Note("a", Result{Outcome: PutOff, BlamesSender: true, Text: "quota"}, start)
+	m.SettleProbe(Result{Outcome: Unusable, Text: "password"}, start)
+	equal(t, "the failure", m.Failure.Text, "password")
+}
