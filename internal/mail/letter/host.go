@@ -71,13 +71,13 @@ func (x HostOutage) name() string {
 	return cleanName(x.Test)
 }
 
-// namesOf returns the names of outages, the checks first, and how many are checks.
+// namesOf returns the names of outages, the checks first, and how many are checks. Equal titles appear once.
 func namesOf(down []HostOutage) (names []string, checks int) {
 	var alerts []string
 	for _, x := range down {
 		if x.Title == "" {
 			names = append(names, x.name())
-		} else {
+		} else if !slices.Contains(alerts, x.name()) {
 			alerts = append(alerts, x.name())
 		}
 	}

@@ -93,3 +93,10 @@ func TestDownAgain(t *testing.T) {
 		t.Errorf("%s\n%s", l.Subject, l.Text)
 	}
 }
+
+func TestEqualTitlesAreListedOnce(t *testing.T) {
+	h := Host{Name: "mq", Down: []HostOutage{{Test: "a", Title: "QueueFull"}, {Test: "b", Title: "Slow"}, {Test: "c", Title: "QueueFull"}}}
+	if got, want := h.news(nil), `mq: 3 alerts are still DOWN ("QueueFull", "Slow").`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
