@@ -1208,7 +1208,7 @@ type Status struct {
 	// NoticesFailed The notifications of the last day that could not be sent.
 	NoticesFailed *[]Delivery `json:"notices_failed,omitempty"`
 
-	// NoticesPending How many notifications are queued.
+	// NoticesPending How many notifications are queued. Ignore it if trouble is set.
 	NoticesPending *int `json:"notices_pending,omitempty"`
 
 	// NoticesWaitingSince Since when notifications wait.
@@ -2041,7 +2041,7 @@ type ClientInterface interface {
 
 	// AcknowledgeWithBody Acknowledge outages, so that there are no more reminders.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -2050,7 +2050,7 @@ type ClientInterface interface {
 
 	// Acknowledge Acknowledge outages, so that there are no more reminders.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -2383,7 +2383,7 @@ type ClientInterface interface {
 
 	// UnacknowledgeWithBody Undo acknowledgements.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -2392,7 +2392,7 @@ type ClientInterface interface {
 
 	// Unacknowledge Undo acknowledgements.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -2402,7 +2402,7 @@ type ClientInterface interface {
 
 // AcknowledgeWithBody Acknowledge outages, so that there are no more reminders.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes any type of body and a specified content type.
 //
@@ -2421,7 +2421,7 @@ func (c *Client) AcknowledgeWithBody(ctx context.Context, contentType string, bo
 
 // Acknowledge Acknowledge outages, so that there are no more reminders.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -3244,7 +3244,7 @@ func (c *Client) TryCheck(ctx context.Context, host Host, test Test, body TryChe
 
 // UnacknowledgeWithBody Undo acknowledgements.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes any type of body and a specified content type.
 //
@@ -3263,7 +3263,7 @@ func (c *Client) UnacknowledgeWithBody(ctx context.Context, contentType string, 
 
 // Unacknowledge Undo acknowledgements.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5641,7 +5641,7 @@ type ClientWithResponsesInterface interface {
 
 	// AcknowledgeWithBodyWithResponse Acknowledge outages, so that there are no more reminders.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -5650,7 +5650,7 @@ type ClientWithResponsesInterface interface {
 
 	// AcknowledgeWithResponse Acknowledge outages, so that there are no more reminders.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -6025,7 +6025,7 @@ type ClientWithResponsesInterface interface {
 
 	// UnacknowledgeWithBodyWithResponse Undo acknowledgements.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -6034,7 +6034,7 @@ type ClientWithResponsesInterface interface {
 
 	// UnacknowledgeWithResponse Undo acknowledgements.
 	//
-	// The reply is 404 if nothing that matches is down.
+	// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -8049,7 +8049,7 @@ func (r UnacknowledgeResponse) ContentType() string {
 
 // AcknowledgeWithBodyWithResponse Acknowledge outages, so that there are no more reminders.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -8064,7 +8064,7 @@ func (c *ClientWithResponses) AcknowledgeWithBodyWithResponse(ctx context.Contex
 
 // AcknowledgeWithResponse Acknowledge outages, so that there are no more reminders.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -8733,7 +8733,7 @@ func (c *ClientWithResponses) TryCheckWithResponse(ctx context.Context, host Hos
 
 // UnacknowledgeWithBodyWithResponse Undo acknowledgements.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -8748,7 +8748,7 @@ func (c *ClientWithResponses) UnacknowledgeWithBodyWithResponse(ctx context.Cont
 
 // UnacknowledgeWithResponse Undo acknowledgements.
 //
-// The reply is 404 if nothing that matches is down.
+// The reply is 404 if nothing that matches is down, or has recovered in the last 5 minutes.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
