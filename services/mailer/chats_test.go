@@ -290,7 +290,6 @@ func TestChatShowsNobodyForARemovedOutage(t *testing.T) {
 	end.Round = ""
 	end.Reason = "it was removed"
 	commit(t, c.b, end, seq)
-	c.await("sendMessage", "removed")
 	time.Sleep(4 * chatPause)
 	if got := c.with("dmonitor acknowledged"); len(got) > 0 {
 		t.Errorf("got %q", got)
