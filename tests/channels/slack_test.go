@@ -40,7 +40,8 @@ func TestSlackGoCallsTheStandIn(t *testing.T) {
 	if err != nil || len(server.Now().Messages[0].Buttons) != 1 {
 		t.Fatalf("got %v and %+v", err, server.Now())
 	}
-	if _, _, _, err := api.UpdateMessage(channel, ts, slack.MsgOptionText("UP", false)); err != nil || server.Now().Messages[0].Text != "UP" {
+	_, _, _, err = api.UpdateMessage(channel, ts, slack.MsgOptionText("UP", false), slack.MsgOptionBlocks())
+	if err != nil || server.Now().Messages[0].Text != "UP" {
 		t.Errorf("got %v and %+v", err, server.Now())
 	}
 }
