@@ -29,6 +29,7 @@ func TestAlertsAreClosedThroughTheLink(t *testing.T) {
 	for _, n := range nodes {
 		n.Start()
 	}
+	rig.Until(t, "all nodes are ready", func() bool { return allReady(nodes) }) // A mailer that is starting may not know of the first mail.
 	send := func(address, kind, body string) (int, string) {
 		res, err := http.Post(address, kind, strings.NewReader(body))
 		if err != nil {
