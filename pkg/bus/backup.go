@@ -12,7 +12,6 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -58,7 +57,7 @@ func WriteBackup(ctx context.Context, b *Bus, w io.Writer) (BackupInfo, error) {
 		return info, err
 	}
 	for _, name := range info.Streams {
-		err := snapshot(ctx, b.stores, name, replica.SmallestPage,
+		err := snapshotWithRetry(ctx, b.stores, name,
 			func(p packed) error { return out.json(frameStream, p) },
 			func(piece []byte) error { return out.frame(framePiece, piece) })
 		if err != nil {

@@ -41,14 +41,17 @@ type packed struct {
 func snapshot(ctx context.Context, nc *nats.Conn, stream string, pieceBytes int, start func(packed) error, take func([]byte) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	p, sub, err := askForSnapshot(ctx, nc, stream, pieceBytes)
-	if errors.Is(err, context.DeadlineExceeded) { // While a stream changes its leader, nobody answers.
-		p, sub, err = askForSnapshot(ctx, nc, stream, pieceBytes)
-	}
+	inbox := nc.NewInbox()
+	sub, err := nc.SubscribeSync(inbox)
 	if err != nil {
 		return fmt.Errorf("pack stream %s: %w", stream, err)
 	}
 	defer func() { _ = sub.Unsubscribe() }() // fails only if the connection is closed
+	var p packed
+	request := map[string]any{"deliver_subject": inbox, "chunk_size": pieceBytes, "window_size": replica.Window}
+	if err := callAPI(ctx, nc, apiSnapshot+stream, request, &p); err != nil {
+		return fmt.Errorf("pack stream %s: %w", stream, err)
+	}
 	if err := start(p); err != nil {
 		return err
 	}
@@ -72,20 +75,6 @@ func snapshot(ctx context.Context, nc *nats.Conn, stream string, pieceBytes int,
 			_ = nc.Publish(msg.Reply, nil) // without this reply the server stops after some pieces, and reports that
 		}
 	}
-}
-
-// askForSnapshot makes one request. Each has its own subscription for the pieces, so that those of a late answer don't mix with them.
-func askForSnapshot(ctx context.Context, nc *nats.Conn, stream string, pieceBytes int) (p packed, pieces *nats.Subscription, err error) {
-	pieces, err = nc.SubscribeSync(nc.NewInbox())
-	if err != nil {
-		return p, nil, err
-	}
-	request := map[string]any{"deliver_subject": pieces.Subject, "chunk_size": pieceBytes, "window_size": replica.Window}
-	if err := callAPI(ctx, nc, apiSnapshot+stream, request, &p); err != nil {
-		_ = pieces.Unsubscribe() // fails only if the connection is closed
-		return p, nil, err
-	}
-	return p, pieces, nil
 }
 
 // restoring is a stream that is being restored.
