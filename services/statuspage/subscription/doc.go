@@ -12,8 +12,8 @@
 //   - A node whose mails all fail gives the lease up, so that another one can try.
 //   - However many visitors there are, they keep the bus busy with two requests at a time: one for the form, and one for links.
 //   - No address is in a log, a problem or an answer.
-//   - While a list is empty, no timer runs for it.
+//   - While a list is empty, no timer runs for it, unless its account fails or mails were lost.
 //
-// What may go wrong: a probe ends before the recipient, so only a mail finds a quota that is used up.
+// What may go wrong: a probe sends nothing, so only a mail finds a quota that is used up, or a server that refuses to relay.
 // Whoever unsubscribes may still get the mail that is under way.
 package subscription
