@@ -3,7 +3,6 @@ package mailer
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -30,25 +29,6 @@ func (m *Mailer) reader(recipient string) string {
 // answerToken returns the token with which the recipient of some notices can acknowledge their outages; empty without a cluster key.
 // For several outages it first stores their bundle, and returns nothing if that takes too long: the notification matters more.
 func (m *Mailer) answerToken(notices ...events.Notice) string {
-	return m.token(notices, m.timing.Courtesy)
-}
-
-// answerTokenSoon gives up sooner. It is for a lone push, whose button is then only for its own outage.
-func (m *Mailer) answerTokenSoon(notices ...events.Notice) string {
-	return m.token(notices, m.timing.earlier)
-}
-
-func (m *Mailer) putBundle(b events.Bundle, recipient string, wait time.Duration) (stored bool) {
-	ctx, cancel := context.WithTimeout(context.Background(), wait)
-	defer cancel()
-	err := m.bus.Bundles().Put(ctx, b)
-	if err != nil {
-		m.log.Warn().Err(err).Msgf("the notification to %s has no link for all its outages, because their list can't be stored", recipient)
-	}
-	return err == nil
-}
-
-func (m *Mailer) token(notices []events.Notice, wait time.Duration) string {
 	latest := slices.MaxFunc(notices, func(a, b events.Notice) int { return letter.Due(a).Compare(letter.Due(b)) })
 	a := key.Answer{Recipient: latest.Recipient, Outage: latest.Outage.Outage, Expires: letter.Due(latest).Add(key.AnswerLife)}
 	if len(notices) == 1 {
@@ -61,7 +41,10 @@ func (m *Mailer) token(notices []events.Notice, wait time.Duration) string {
 	for _, n := range notices {
 		bundle.Outages = append(bundle.Outages, events.Bundled{Outage: n.Outage.Outage, Check: n.Outage.Check})
 	}
-	if !m.putBundle(bundle, latest.Recipient, wait) {
+	ctx, cancel := context.WithTimeout(context.Background(), m.timing.bundle)
+	defer cancel()
+	if err := m.bus.Bundles().Put(ctx, bundle); err != nil {
+		m.log.Warn().Err(err).Msgf("the notification to %s has no link for all its outages, because their list can't be stored", latest.Recipient)
 		return ""
 	}
 	a.Outage, a.Bundle = bundle.Name(), true

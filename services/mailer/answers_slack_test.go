@@ -113,7 +113,7 @@ func TestSlackRemindsOfABundle(t *testing.T) {
 		notices = append(notices, events.Notice{Recipient: "slack/ops", Outage: s.down(host)})
 	}
 	m := s.message(0)
-	m.Buttons = []slacktest.Button{{ID: "remind", Value: s.m.token(notices, patience)}}
+	m.Buttons = []slacktest.Button{{ID: "remind", Value: s.m.answerToken(notices...)}}
 	s.press(m, 0, "Acknowledged 2 outages. A reminder comes in 1")
 	m.Buttons[0].ID = "acknowledge"
 	s.Press(m, 0, "bob")

@@ -31,7 +31,7 @@ func quick() timing {
 	t.answers, t.lease, t.unanswered = 50*time.Millisecond, 4*time.Second, 200*time.Millisecond
 	t.bulletin, t.warning, t.mention = 50*time.Millisecond, 200*time.Millisecond, patience
 	t.diagnosis = patience
-	t.earlier = patience
+	t.bundle = patience
 	t.Storm = batch.Pauses{First: 200 * time.Millisecond, Longest: time.Second, Calm: time.Second}
 	return t
 }

@@ -156,10 +156,6 @@ func (c *channelSender) write(message *outbox.Send, r route, o letter.Options) e
 	settings := channels.Settings(r.settings)
 	if channels.AcknowledgesAtOnce(r.channel, settings) {
 		o.Earlier = o.Open
-		isEarlier := func(x letter.Open) bool { return x.Escalates && x.Host != message.Items[0].Outage.Host }
-		if len(message.Items) == 1 && slices.ContainsFunc(o.Open, isEarlier) {
-			o.Answer = c.m.answerTokenSoon
-		}
 	}
 	n := letter.Notify(message.Items, o, message.Previous)
 	if channels.IsShort(r.channel) {

@@ -39,9 +39,7 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		_ = b.ResultsOf(t.Context(), fine, time.Time{}, func(bus.Arrived) error { stored = true; return nil })
 		return stored
 	})
-	hasty := quick()
-	hasty.Courtesy = time.Nanosecond // A lone push has its own limit for its bundle.
-	m, _ := startMailer(t, hasty, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
+	m, _ := startMailer(t, quick(), b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
 		push.read(ring, &list{all: map[string]events.Problem{}}), func(o *Options) { o.Page = "https://monitor.example.com" })
 	var buttons []string
 	for i := range 2 {
@@ -82,14 +80,14 @@ func TestAPushWithoutItsBundleAcknowledgesItsOwnOutage(t *testing.T) {
 	t.Parallel()
 	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
 	m, _ := idle(t, b, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
-	m.timing.earlier = 0
+	m.timing.bundle = 0
 	now := time.Now()
 	own := outageOf(ssh, "r1", events.Opened, now, now)
 	commit(t, b, own, 0)
 	other := events.Check{Host: "a", Test: "ssh"}
 	earlier := letter.Open{Check: other, Outage: events.OutageID(other, "r1"), Escalates: true, SamePeople: true}
 	items := []letter.Item{{Notice: events.Notice{Recipient: "ntfy/oncall", Outage: own}}}
-	n := letter.Notify(items, letter.Options{Now: now, Answer: m.answerTokenSoon, Earlier: []letter.Open{earlier}}, nil)
+	n := letter.Notify(items, letter.Options{Now: now, Answer: m.answerToken, Earlier: []letter.Open{earlier}}, nil)
 	reply := answered(t, func() (string, error) {
 		return newAnswers(m).handle(t.Context(), []string{"ntfy/oncall"}, channels.Answer{Token: n.Subjects[0].Answer, Time: time.Now()})
 	})

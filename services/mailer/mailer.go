@@ -95,7 +95,7 @@ type timing struct {
 	unanswered time.Duration // how long answers can't be read before that is reported
 	verify     time.Duration // how often to check whether it is time to ask services whether they accept the recipients' settings
 	warning    time.Duration // for how long new warnings are collected, so that those with one cause are one message
-	earlier    time.Duration // how long a lone push may wait until its button is for earlier outages, too
+	bundle     time.Duration // how long a notification may wait until the list of its outages is stored; far apart, that takes 0.5 s
 	mention    time.Duration // how long the notification of an outage may wait for the last text of the warning before it
 	diagnosis  time.Duration // how long a later notification may wait for the newest diagnoses
 	bulletin   time.Duration // how soon a source of bulletins is called again after an error
@@ -108,8 +108,7 @@ var defaultTiming = timing{
 	Timing: outbox.DefaultTiming, attempt: 50 * time.Minute, call: 15 * time.Second, grace: proc.StopTimeout - time.Second,
 	configured: 5 * time.Second, due: time.Second, answers: 5 * time.Second, lease: time.Minute, unanswered: 2 * time.Minute, verify: time.Minute,
 	warning: 20 * time.Second, mention: 200 * time.Millisecond, bulletin: 15 * time.Second, secondHand: 50 * time.Millisecond, gather: 5 * time.Second,
-	earlier: 500 * time.Millisecond, chats: 3 * time.Second,
-	diagnosis: 500 * time.Millisecond, phone: phone.DefaultPatience,
+	bundle: 2 * time.Second, chats: 3 * time.Second, diagnosis: 500 * time.Millisecond, phone: phone.DefaultPatience,
 }
 
 // Mailer notifies people. Create it with New, and run it once.
