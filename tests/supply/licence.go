@@ -18,10 +18,10 @@ var allowed = []string{
 	"0BSD", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "BlueOak-1.0.0", "CC0-1.0", "ISC", "MIT", "MIT-0", "MPL-2.0", "Unlicense", "Zlib",
 }
 
-// known are texts that the recogniser does not know, by "module/file", with the reason why they are accepted. The entry has
-// the version, so a changed text must be read again.
-var known = map[string]string{
-	"github.com/eclipse/paho.mqtt.golang@v1.5.2/LICENSE": "EPL-2.0 or BSD-3-Clause, as NOTICE.md says: we take the latter, whose text is in edl-v10",
+// chosen has the licence that we take where a file offers several, by "module/file". The entry has the version, so a changed text must
+// be read again.
+var chosen = map[string]string{
+	"github.com/eclipse/paho.mqtt.golang@v1.5.2/LICENSE": "BSD-3-Clause", // or EPL-2.0, as NOTICE.md says; the text is in edl-v10
 }
 
 // enough is how much of a file's words must belong to recognised licences, in percent: the rest is names, years and a
@@ -61,6 +61,9 @@ func licences(m *Module) ([]File, error) {
 			f, err := read(m.Root, filepath.Join(dir, e.Name()), licence)
 			if err != nil {
 				return nil, err
+			}
+			if id := chosen[m.Path+"@"+m.Version+"/"+f.Name]; id != "" {
+				f.IDs = []string{id}
 			}
 			files = append(files, f)
 		}
@@ -121,9 +124,6 @@ func check(modules []*Module) error {
 				continue
 			}
 			root = root || !strings.Contains(f.Name, "/")
-			if known[m.Path+"@"+m.Version+"/"+f.Name] != "" {
-				continue
-			}
 			for _, id := range f.IDs {
 				switch {
 				case id == unknown:
