@@ -69,7 +69,7 @@ func TestReproducible(t *testing.T) {
 	if out, err := exec.Command(filepath.Join(dir, "dmonitor"), "version").Output(); err != nil || !strings.Contains(string(out), older+" ") {
 		t.Errorf("the tarball's dmonitor says %q (%v)", out, err)
 	}
-	rig.WantWholeManual(t, filepath.Join(dir, "html"))
+	rig.WantWholeManual(t, dir)
 	for _, example := range []string{"examples/subscriber.py", "examples/subscriber/main.go"} { // It gets them from the package's tree.
 		if !bytes.Equal(content(t, filepath.Join(dir, example)), content(t, "../../docs/"+example)) {
 			t.Errorf("the tarball has another %s", example)
