@@ -63,7 +63,7 @@ func (m Message) Says() map[string]State {
 	return said
 }
 
-func (m Message) isDigest() bool { return strings.HasPrefix(m.Title, "Warnings: ") }
+func (m Message) isDigest() bool { return strings.HasPrefix(m.Title, "Warning") }
 
 // putsOnCall returns who is on call because of an edit; empty if the message doesn't say that.
 func (m Message) putsOnCall() string {
