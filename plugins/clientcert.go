@@ -150,7 +150,7 @@ func (c *clientCert) lapse(now time.Time) string {
 }
 
 // nearEnd says which certificate of the file has to be renewed; empty if none. One with a short life is due in its last sixth, for the
-// reason that dayBounds.due gives.
+// reason that defaultDays gives.
 func (c *clientCert) nearEnd(now time.Time) string {
 	for i, cert := range c.chain {
 		left, life := cert.NotAfter.Sub(now), cert.NotAfter.Sub(cert.NotBefore)
