@@ -1,6 +1,10 @@
 package dashboard
 
 import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -38,11 +42,15 @@ func (d *Dashboard) manual(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer f.Close()
-	if info, err := f.Stat(); err != nil || info.IsDir() {
+	content, err := io.ReadAll(f) // fails for a folder
+	if err != nil {
 		d.noPage(w, r)
 		return
 	}
-	http.ServeContent(w, r, name, time.Time{}, f)
+	// Browsers ask whether their copy is current. The file's time can't answer that: a downgrade installs older files.
+	w.Header().Set("Cache-Control", "private, no-cache")
+	w.Header().Set("ETag", fmt.Sprintf(`"%x"`, sha256.Sum256(content)))
+	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
 }
 
 func toManual(w http.ResponseWriter, r *http.Request) { redirect(w, r, manualPath+"/index.html") }

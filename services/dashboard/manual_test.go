@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -70,5 +71,29 @@ func TestManualIsServed(t *testing.T) {
 	stranger := newReader(t, s.below(false))
 	if _, at, _ := stranger.open(stranger.first + "manual/index.html"); !strings.HasSuffix(at.Path, "/login") {
 		t.Errorf("a stranger is led to %s", at)
+	}
+}
+
+// A browser keeps a file until another release changes it, whatever the new file's time and size are.
+func TestManualIsRevalidated(t *testing.T) {
+	t.Parallel()
+	dir := smallManual(t)
+	s := newStage(t, Options{Manual: dir})
+	r := httptest.NewRequest(http.MethodGet, s.srv.URL+"/manual/index.html", nil)
+	file := filepath.Join(dir, "index.html")
+	for _, release := range []struct {
+		text  string
+		built int64
+	}{{"first", 2000}, {"newer", 3000}, {"older", 1000}, {"equal", 1000}} {
+		must(t, os.WriteFile(file, []byte(release.text), 0o600))
+		must(t, os.Chtimes(file, time.Time{}, time.Unix(release.built, 0)))
+		a := s.ask(r)
+		if a.body != release.text || a.header.Get("Cache-Control") != "private, no-cache" {
+			t.Errorf("%s: %d %q with %v", release.text, a.code, a.body, a.header)
+		}
+		r.Header.Set("If-None-Match", a.header.Get("ETag"))
+		if again := s.ask(r); again.code != http.StatusNotModified {
+			t.Errorf("%s, unchanged: %d", release.text, again.code)
+		}
 	}
 }
