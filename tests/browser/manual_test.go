@@ -3,11 +3,16 @@
 package browser
 
 import (
+	"context"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
 
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
@@ -24,6 +29,18 @@ var searches = map[string]string{
 	"upgrade":          "operations/upgrading.html",
 	"status page":      "guides/status-pages.html",
 	"replace a node":   "operations/nodes.html",
+
+	"logs":               "operations/runbook.html",
+	"firewall ports":     "operations/threat-model.html#which-ports-are-open",
+	"not getting emails": "guides/questions.html#i-got-no-mail-why",
+	"quorum":             "operations/operating.html#no-majority",
+	"escalation":         "guides/oncall.html",
+	"changelog":          "source/CHANGELOG.html",
+	"DMONITOR_AGREE":     "reference/configuration.html#environment-variables",
+	"CONCURRENCY":        "operations/runbook.html#overload",
+
+	"MAIL ams The mail server puts off all notifications": "operations/runbook.html#mail",
+	"NOT SENT to ann@example.com: 550 no such user":       "operations/runbook.html#not-sent",
 }
 
 // A node that is installed with the rendered manual serves it, under the web page's content policy.
@@ -45,6 +62,7 @@ func TestManual(t *testing.T) {
 	t.Run("search", func(t *testing.T) { findsPages(t, home+"manual/") })
 	t.Run("disk", func(t *testing.T) { findsPages(t, "file://"+dir+"/") })
 	t.Run("phone", func(t *testing.T) { manualFitsPhone(t, home+"manual/") })
+	t.Run("paper", func(t *testing.T) { manualFitsPaper(t, home+"manual/") })
 }
 
 func leadsToRemedy(t *testing.T, home string) {
@@ -106,4 +124,21 @@ func manualFitsPhone(t *testing.T, manual string) {
 	}
 	b.picture("search")
 	b.wantNoErrors()
+}
+
+// manualFitsPaper lays out long commands and wide tables for A4, in a browser that prefers dark pages.
+func manualFitsPaper(t *testing.T, manual string) {
+	b := newTab(t, 700, 1000)
+	b.do("print", chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+			Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
+		})
+		return err
+	}))
+	for _, page := range []string{"reference/configuration.html", "operations/runbook.html"} {
+		b.open(manual + page)
+		b.until("nothing is cut off", `[...document.querySelectorAll("html, pre, table")].every((e) => e.scrollWidth <= e.clientWidth)`)
+	}
+	b.until("the search is hidden", `!document.forms[0].checkVisibility()`)
+	b.until("the colours are the light ones", `getComputedStyle(document.body).backgroundColor === "rgb(255, 255, 255)"`)
 }

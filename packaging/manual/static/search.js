@@ -2,19 +2,31 @@
 "use strict";
 
 const mostResults = 20;
+const keysPage = "reference/configuration.html";
+const runbook = pages.find((page) => page.address === "operations/runbook.html");
 const fillers = new Set("a an and are can do does how i in is it my of the to what with".split(" "));
 
 // stem makes one word of "silence", "silences" and "silenced".
 const stem = (word) => word.replace(/(...)ie[sd]$/, "$1y").replace(/(..[^s])s$/, "$1").replace(/(...)(ing|ed|e)$/, "$1");
-const stems = (text) => (text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []).filter((word) => !fillers.has(word)).map(stem);
+
+// Each synonym is replaced, in the query and in the manual.
+const synonyms = {
+  "e-mail": "mail", email: "mail", cert: "certificate", ssl: "tls", expiry: "expire", expiration: "expire", quorum: "majority",
+  getting: "get", got: "get", "log in": "login", "let's encrypt": "letsencrypt",
+};
+const anySynonym = new RegExp(`\\b(${Object.keys(synonyms).join("|")})s?\\b`, "g");
+const plain = (text) => text.toLowerCase().replace(anySynonym, (_, word) => synonyms[word]);
+const stems = (text) => (plain(text).match(/[\p{L}\p{N}_]+/gu) ?? []).filter((word) => !fillers.has(word)).map(stem);
 const sum = (list, value) => list.reduce((total, item) => total + value(item), 0);
 
-// likeness is 1 for the same word, and less if one begins with the other, as "postgres" and "postgresql" do.
+// likeness is 1 for the same word, and less if one begins with the other, as "postgres" and "postgresql" do,
+// or if the term is a part of a key, as "concurrency" is of DMONITOR_CONCURRENCY.
 function likeness(word, term) {
   if (word === term) return 1;
-  const isLonger = term.length >= 3 && word.startsWith(term);
+  const isLonger = term.length >= 4 && word.startsWith(term);
   const isShorter = word.length >= 4 && term.startsWith(word) && !term.includes("_");
-  return isLonger || isShorter ? 0.4 : 0;
+  const isPart = word.includes("_") && word.includes("_" + term);
+  return isLonger || isShorter || isPart ? 0.4 : 0;
 }
 
 const count = (words, term) => sum(words, (word) => likeness(word, term));
@@ -28,13 +40,16 @@ function inText(words, term, usualLength) {
 // inName is 1 if a title or a heading is only this term, and less if it has more words.
 const inName = (words, term) => Math.min(1, count(words, term)) * (0.5 + 0.5 / Math.max(1, words.length));
 
+const wordsOf = (tasks) => tasks.flatMap((task) => stems(task.text));
+
 for (const page of pages) {
   page.name = [...new Set(stems(page.title + " " + page.address.replace(/.*\/|\.html$/g, "")))];
   for (const section of page.sections) {
     section.name = stems(section.heading);
-    section.words = [...section.name, ...stems(section.text)];
+    section.tasks = wordsOf(page.tasks.filter((task) => task.anchor === section.anchor));
+    section.words = [...section.name, ...section.tasks, ...stems(section.text)];
   }
-  page.tasks = stems(page.tasks);
+  page.tasks = wordsOf(page.tasks);
   page.words = [...page.tasks, ...page.sections.flatMap((section) => section.words)];
 }
 
@@ -42,17 +57,27 @@ function search(terms) {
   const pagesWith = (term) => pages.filter((page) => count(page.words, term) > 0).length;
   const rarity = new Map(terms.map((term) => [term, Math.log(2 + pages.length / (1 + pagesWith(term)))]));
   // The score of a page or a section. One that lacks some of the terms gets much less.
-  function score({ name, words, tasks = [] }, usualLength) {
+  function score({ name, words, tasks }, usualLength) {
     const share = terms.filter((term) => count(words, term) > 0).length / terms.length;
     const fit = (term) => inName(name, term) + inName(tasks, term) + inText(words, term, usualLength);
     return share ** 2 * sum(terms, (term) => rarity.get(term) * fit(term));
   }
+  const onlyKeys = terms.every((term) => term.includes("_"));
   const byScore = (a, b) => b.score - a.score;
   const results = pages.map((page) => {
     const [best] = page.sections.map((section) => ({ section, score: score(section, 100) })).sort(byScore);
-    return { page, section: best.section, score: best.score + score(page, 300) };
+    const weight = onlyKeys && page.address === keysPage ? 4 : 1;
+    return { page, section: best.section, score: weight * (best.score + score(page, 300)) };
   });
   return results.filter((result) => result.score > 0).sort(byScore);
+}
+
+// find returns the results for a query. A line of "dmonitor status" begins with a heading of the runbook, so that section comes first.
+function find(query) {
+  const results = search(stems(query));
+  const section = runbook.sections.find(({ heading }) => heading === heading.toUpperCase() && `${query} `.startsWith(`${heading} `));
+  if (!section) return results;
+  return [{ page: runbook, section }, ...results.filter((result) => result.section !== section)];
 }
 
 function element(tag, ...children) {
@@ -79,7 +104,7 @@ function item({ page, section }, terms) {
 
 function show(query) {
   const terms = stems(query);
-  const results = search(terms).slice(0, mostResults);
+  const results = find(query).slice(0, mostResults);
   const summary = results.length > 0 ? `The best pages for “${query}”:` : `No page was found for “${query}”. Try another word.`;
   document.getElementById("found").textContent = query ? summary : "Type a word into the field above.";
   document.getElementById("results").replaceChildren(...results.map((result) => item(result, terms)));
