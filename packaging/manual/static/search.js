@@ -12,7 +12,8 @@ const stem = (word) => word.replace(/(...)ie[sd]$/, "$1y").replace(/(..[^s])s$/,
 // Each synonym is replaced, in the query and in the manual.
 const synonyms = {
   "e-mail": "mail", email: "mail", cert: "certificate", ssl: "tls", expiry: "expire", expiration: "expire", quorum: "majority",
-  getting: "get", got: "get", "log in": "login", "let's encrypt": "letsencrypt",
+  getting: "get", got: "get", "log in": "login", "let's encrypt": "letsencrypt", vacation: "holiday", mute: "silence",
+  "go back": "downgrade", "split brain": "majority", sla: "availability",
 };
 const anySynonym = new RegExp(`\\b(${Object.keys(synonyms).join("|")})s?\\b`, "g");
 const plain = (text) => text.toLowerCase().replace(anySynonym, (_, word) => synonyms[word]);
