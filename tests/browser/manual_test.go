@@ -39,6 +39,12 @@ var searches = map[string]string{
 	"DMONITOR_AGREE":     "reference/configuration.html#environment-variables",
 	"CONCURRENCY":        "operations/runbook.html#overload",
 
+	"rotate cluster key": "operations/credentials.html#how-do-i-change-the-key",
+	"too many alerts":    "guides/quieter.html",
+	"rollback config":    "guides/versions.html",
+	"downtime":           "guides/quiet.html#maintenance",
+	"ldap":               "guides/single-sign-on.html",
+
 	"MAIL ams The mail server puts off all notifications": "operations/runbook.html#mail",
 	"NOT SENT to ann@example.com: 550 no such user":       "operations/runbook.html#not-sent",
 }

@@ -9,14 +9,13 @@ const fillers = new Set("a an and are can do does how i in is it my of the to wh
 // stem makes one word of "silence", "silences" and "silenced".
 const stem = (word) => word.replace(/(...)ie[sd]$/, "$1y").replace(/(..[^s])s$/, "$1").replace(/(...)(ing|ed|e)$/, "$1");
 
-// Each synonym is replaced, in the query and in the manual.
-const synonyms = {
-  "e-mail": "mail", email: "mail", cert: "certificate", ssl: "tls", expiry: "expire", expiration: "expire", quorum: "majority",
-  getting: "get", got: "get", "log in": "login", "let's encrypt": "letsencrypt", vacation: "holiday", mute: "silence",
-  "go back": "downgrade", "split brain": "majority", sla: "availability",
+// Other spellings of a word are replaced, in the query and in the manual. Other words for a topic belong in data/searches.yaml.
+const spellings = {
+  "e-mail": "mail", email: "mail", cert: "certificate", config: "configuration", ssl: "tls", expiry: "expire", expiration: "expire",
+  "log in": "login", "roll back": "rollback",
 };
-const anySynonym = new RegExp(`\\b(${Object.keys(synonyms).join("|")})s?\\b`, "g");
-const plain = (text) => text.toLowerCase().replace(anySynonym, (_, word) => synonyms[word]);
+const anySpelling = new RegExp(`\\b(${Object.keys(spellings).join("|")})s?\\b`, "g");
+const plain = (text) => text.toLowerCase().replace(anySpelling, (_, word) => spellings[word]);
 const stems = (text) => (plain(text).match(/[\p{L}\p{N}_]+/gu) ?? []).filter((word) => !fillers.has(word)).map(stem);
 const sum = (list, value) => list.reduce((total, item) => total + value(item), 0);
 
@@ -41,17 +40,24 @@ function inText(words, term, usualLength) {
 // inName is 1 if a title or a heading is only this term, and less if it has more words.
 const inName = (words, term) => Math.min(1, count(words, term)) * (0.5 + 0.5 / Math.max(1, words.length));
 
-const wordsOf = (tasks) => tasks.flatMap((task) => stems(task.text));
+// inTasks rates the best task that has the term: from 0.5, up to 2 if the query has all words of that task.
+function inTasks(tasks, term, terms) {
+  const share = (words) => words.filter((word) => terms.includes(word)).length / words.length;
+  const fit = (words) => Math.min(1, count(words, term)) * (0.5 + 1.5 * share(words) ** 3);
+  return Math.max(0, ...tasks.filter((words) => count(words, term) > 0).map(fit));
+}
+
+const wordsOf = (tasks) => tasks.map((task) => stems(task.text));
 
 for (const page of pages) {
   page.name = [...new Set(stems(page.title + " " + page.address.replace(/.*\/|\.html$/g, "")))];
   for (const section of page.sections) {
     section.name = stems(section.heading);
-    section.tasks = wordsOf(page.tasks.filter((task) => task.anchor === section.anchor));
-    section.words = [...section.name, ...section.tasks, ...stems(section.text)];
+    section.tasks = wordsOf(page.tasks.filter((task) => (task.anchor || page.sections[0].anchor) === section.anchor));
+    section.words = [...section.name, ...new Set(section.tasks.flat()), ...stems(section.text)];
   }
   page.tasks = wordsOf(page.tasks);
-  page.words = [...page.tasks, ...page.sections.flatMap((section) => section.words)];
+  page.words = page.sections.flatMap((section) => section.words);
 }
 
 function search(terms) {
@@ -60,7 +66,7 @@ function search(terms) {
   // The score of a page or a section. One that lacks some of the terms gets much less.
   function score({ name, words, tasks }, usualLength) {
     const share = terms.filter((term) => count(words, term) > 0).length / terms.length;
-    const fit = (term) => inName(name, term) + inName(tasks, term) + inText(words, term, usualLength);
+    const fit = (term) => inName(name, term) + inTasks(tasks, term, terms) + inText(words, term, usualLength);
     return share ** 2 * sum(terms, (term) => rarity.get(term) * fit(term));
   }
   const onlyKeys = terms.every((term) => term.includes("_"));
