@@ -19,6 +19,9 @@ const (
 
 	// Until 21 s after an outage has opened, it is chance whether a mailer takes it for covered from its beginning.
 	coverBeginsAt = 46 * time.Second
+
+	// After "Remind me", short outages add up anew. If they came to exactly five minutes, a latency would decide whether that is news.
+	remindMeAfter = 4*time.Minute + time.Millisecond
 )
 
 const (

@@ -96,7 +96,7 @@ func planAnswers(d dice, when span) []answer {
 	return oneOf(d, nil, nil,
 		[]answer{acknowledged},
 		[]answer{acknowledged, {kind: events.Unacknowledged, after: after + 3*time.Minute}},
-		[]answer{{kind: events.Acknowledged, after: after, lasts: 4 * time.Minute}},
+		[]answer{{kind: events.Acknowledged, after: after, lasts: remindMeAfter}},
 		[]answer{{kind: events.Acknowledged, at: when.from.Add(after)}},
 	)
 }
