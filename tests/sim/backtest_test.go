@@ -58,6 +58,7 @@ var pastsThatFailed = []uint64{
 	3757,                   // A parent failed again, and delays no longer counted from its first recovery.
 	3762,                   // An acknowledgement was due just as its outage ended, and decided whether the delays added up.
 	1744803347, 1744803745, // After "Remind me", the outages of a flapping check added up to exactly five minutes.
+	1744804294, // Behind a flapping parent, delays counted from whichever remark was the last.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {

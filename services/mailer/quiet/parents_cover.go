@@ -22,10 +22,7 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 	case withheld && !back.IsZero():
 		cov, covered = b.afterRecovery(c, x, parents, back)
 	}
-	if slices.ContainsFunc(parents, func(p events.Check) bool { return b.flapping(p) != nil }) {
-		// Otherwise a parent that is up only for moments might cover a dead child for ever.
-		cov.Until = moment.Sooner(cov.Until, x.opened.Add(SteadyAfter))
-	}
+	cov.Until = moment.Sooner(cov.Until, b.coverLimit(c, x))
 	isOver := !cov.Until.IsZero() && !at.Before(cov.Until)
 	if !covered || isOver {
 		return Cover{}, false
@@ -34,6 +31,15 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 		return Cover{}, false
 	}
 	return cov, true
+}
+
+// coverLimit returns until when at most a flapping parent covers an outage; zero: no parent is flapping. Without a limit, one that is up
+// only for moments might cover a dead child for ever.
+func (b *Book) coverLimit(c events.Check, x *outage) time.Time {
+	if slices.ContainsFunc(b.mayCover(c), func(p events.Check) bool { return b.flapping(p) != nil }) {
+		return x.opened.Add(SteadyAfter)
+	}
+	return time.Time{}
 }
 
 func (b *Book) whileParentsAreDown(c events.Check, x *outage, parents []events.Check, at time.Time) (Cover, bool) {

@@ -94,6 +94,30 @@ func TestStanding(t *testing.T) {
 	}
 }
 
+// Behind a flapping parent, delays count from the end of its cover, whether the parent is up or down at the moment.
+func TestDelaysBehindAFlappingParent(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, reachedBy(checks("gw/ping", "www/ssh"), "www", "gw"), 1)
+	w.down("gw/ping", "www/ssh")
+	o := w.opened[check("www/ssh")]
+	for range 14 {
+		w.wait(minute)
+		w.up("gw/ping")
+		w.wait(minute)
+		w.down("gw/ping")
+	}
+	b := w.books[0]
+	want := noon.Add(SteadyAfter)
+	w.now = want.Add(minute) // Nobody is due yet, so no reminder is stored.
+	if from := b.Standing(o.Check, o.Outage, w.now).From; !from.Equal(want) {
+		t.Errorf("while the parent is down, they count from %v", from)
+	}
+	w.up("gw/ping")
+	if from := b.Standing(o.Check, o.Outage, w.now).From; !from.Equal(want) {
+		t.Errorf("after its next recovery, they count from %v", from)
+	}
+}
+
 // TestEpisode: all outages from the notification that a check flaps until it is steady are one episode, also beyond a reminder.
 func TestEpisode(t *testing.T) {
 	t.Parallel()
