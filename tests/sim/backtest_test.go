@@ -59,6 +59,10 @@ var pastsThatFailed = []uint64{
 	3762,                   // An acknowledgement was due just as its outage ended, and decided whether the delays added up.
 	1744803347, 1744803745, // After "Remind me", the outages of a flapping check added up to exactly five minutes.
 	1744804294, // Behind a flapping parent, delays counted from whichever remark was the last.
+	1744803857, // FLAPPING was due again a minute after the one about the outage before.
+	1744804121, // Only one mailer counted a fourth host, and the backtest had the second pause of a storm.
+	1744804425, // A call that said FLAPPING met an acknowledgement, and stayed silent.
+	1744805612, // Somebody was next in the rota only until the first attempt had ended, and her message waited for its host.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {

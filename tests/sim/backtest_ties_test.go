@@ -77,7 +77,42 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
 		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n) ||
-		c.catchesUp(n)
+		c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n)
+}
+
+// flappingKnownBy returns the last line that an address got about the check before this failure, if that says FLAPPING; otherwise nil.
+func (c comparison) flappingKnownBy(address string) *line {
+	var last *line
+	for _, m := range c.world.post {
+		if m.to != address || m.arrived.After(c.failure.from) {
+			continue
+		}
+		for _, l := range linesOf(m) {
+			if slices.ContainsFunc(c.world.fate.failures, func(f failure) bool { return f.id() == l.story && f.check == c.failure.check }) {
+				last = l
+			}
+		}
+	}
+	if last == nil || last.state() != stateFlapping {
+		return nil
+	}
+	return last
+}
+
+// barelyFlapsAgain is isBarelyAReminder for a check that flaps. There, the last message may be about an earlier failure.
+func (c comparison) barelyFlapsAgain(n backtest.Notification) bool {
+	last := c.flappingKnownBy(n.To)
+	return last != nil && isNear(last.arrived.Add(time.Minute), n.Time)
+}
+
+// followsSilentCall reports whether the call that says FLAPPING has met the answer to an earlier failure, and was used up without ringing.
+// A real phone reports that, and the outbox calls again. The world's phones don't.
+func (c comparison) followsSilentCall(n backtest.Notification) bool {
+	last := c.flappingKnownBy(n.To)
+	if n.Kind != backtest.Down || last == nil || last.isNews() {
+		return false
+	}
+	return slices.ContainsFunc(c.world.given[last.story], func(a answer) bool { return isNear(a.at, last.arrived) })
 }
 
 // isCoveredLate reports whether nobody was due at once, and a mailer that looked at the outage only later took it for behind its parent.
@@ -147,7 +182,15 @@ func (c comparison) remindsOfMoved(n backtest.Notification) bool {
 // meetsFirstAttempt reports whether somebody is due only until the first attempt has ended. Till then delays count from a minute later. In a
 // series that moment is in the past, and another person may have been next in the rota.
 func (c comparison) meetsFirstAttempt(n backtest.Notification) bool {
-	if n.Kind != backtest.Down || len(c.said) == 0 || !isNear(n.Time, c.said[0].Time) {
+	if n.Kind != backtest.Down || len(c.said) == 0 {
+		return false
+	}
+	atOnce := n
+	atOnce.Time = c.said[0].Time
+	if c.isMovedByTie(atOnce, n) { // It may have waited for another check of its host.
+		n = atOnce
+	}
+	if !isNear(n.Time, atOnce.Time) {
 		return false
 	}
 	catalog := c.world.fate.catalog(c.world.files)
@@ -209,7 +252,24 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time)) {
 		return true
 	}
-	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a)
+	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a) || c.waitsForSecondPause(a, b.Time)
+}
+
+// waitsForSecondPause reports whether a message has waited until some moment in a storm that only the backtest has. While it waits for its
+// host, only its own mailer counts it towards a storm.
+func (c comparison) waitsForSecondPause(n backtest.Notification, until time.Time) bool {
+	pauses := batch.DefaultPauses
+	hosts := map[string]bool{c.failure.check.Host: true}
+	var began time.Time
+	for _, f := range c.world.fate.failures {
+		for _, o := range c.inboxes[f.name()] {
+			if o.To == n.To && o.Time.Before(n.Time) && n.Time.Sub(o.Time) <= pauses.First+pauses.Calm {
+				hosts[f.check.Host] = true
+				began = later(began, o.Time)
+			}
+		}
+	}
+	return len(hosts) > batch.Trickle && isNear(began.Add(3*pauses.First), until)
 }
 
 func isSame(a, b backtest.Notification) bool {
