@@ -69,6 +69,35 @@ func TestCorrectionsAreLimited(t *testing.T) {
 	w.want(ann, "DOWN www/ssh", "UP www/ssh", again, again, again)
 }
 
+// The DOWN of an open outage has had all its corrections. The UP of an earlier one would stay the last message, so it waits for the end.
+func TestOldEndWaitsWhenCorrectionsAreUsedUp(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.down(www)
+	earlier := w.open[check(www)]
+	w.wait(minute)
+	w.up(www)
+	w.wait(10 * minute)
+	w.down(www)
+	sentAgain := func(e events.Event) {
+		w.wait(minute)
+		d := w.delivered[events.NoticeID(earlier.Outage, e, pager)]
+		d.By = "c"
+		d.Time = w.now
+		w.tell(Delivered{Delivery: d})
+		w.wait(minute)
+	}
+	for range mostCorrections {
+		sentAgain(events.Closed)
+	}
+	sentAgain(events.Opened)
+	const again = "DOWN www/ssh (correction)"
+	whileDown := []string{"DOWN www/ssh", "UP www/ssh", "DOWN www/ssh", again, again, again}
+	w.want(pager, whileDown...)
+	w.up(www)
+	w.wait(minute)
+	w.want(pager, append(whileDown, "UP www/ssh", "UP www/ssh (correction)")...)
+}
+
 // Escalations, reminders and the end go by when the mailer heard of an outage, if its date can't be right.
 func TestOutageOfAWrongClock(t *testing.T) {
 	for name, by := range map[string]time.Duration{"hours ahead": 6 * hour, "years ahead": 1000 * day, "1970": time.Unix(60, 0).Sub(noon)} {

@@ -320,9 +320,15 @@ func uncorrected(stale *row) string {
 	}
 }
 
-// correct adds a notice of one of a story's events, to follow a stale row.
+// correct adds a notice of one of a story's events, to follow a stale row. Suppose a check is down, and that can't be repeated any more.
+// Then the end of an earlier outage has to wait: it would stay the last message.
 func (o *owing) correct(stale *row, x *story, step int) {
-	if correctionsOf(o.line(stale.to), x, step) >= mostCorrections {
+	line, last := o.line(stale.to), o.t.last()
+	corrections := correctionsOf(line, x, step)
+	if !last.over() {
+		corrections = max(corrections, correctionsOf(line, last, last.steps))
+	}
+	if corrections >= mostCorrections {
 		return
 	}
 	corrects := uncorrected(stale)
@@ -338,4 +344,18 @@ func correctionsOf(line []*row, x *story, step int) (n int) {
 		}
 	}
 	return n
+}
+
+// uncounted returns what to ask the leaders about before a correction: the notices that earlier corrections name, and the table lacks.
+// They may be corrections, too, which were sent while this mailer was away, and which its copy of the log doesn't have yet.
+func (s *State) uncounted(t *topic, wants []want) (ids []string) {
+	for _, r := range t.rows {
+		if r.corrects == "" || s.rows[r.corrects] != nil || slices.Contains(ids, r.corrects) {
+			continue
+		}
+		if slices.ContainsFunc(wants, func(w want) bool { return w.corrects != "" && fold(w.to) == r.key }) {
+			ids = append(ids, r.corrects)
+		}
+	}
+	return ids[:min(len(ids), mostAsked)]
 }

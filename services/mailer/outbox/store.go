@@ -170,7 +170,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 		}
 	}
 	s.busy++
-	s.find(t, ids, since, func(all map[string]Found) {
+	s.find(t, append(s.uncounted(t, wants), ids...), since, func(all map[string]Found) {
 		s.busy--
 		if all == nil {
 			s.tryAgain(t)
@@ -179,7 +179,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 		t.found, t.foundAt = map[string]bool{}, s.now
 		for id, f := range all {
 			t.found[id] = f.Record == nil && f.Place == 0 && f.Delivery == nil
-			if r := s.rows[id]; r == nil && !t.found[id] { // A newer version has queued it.
+			if r := s.rows[id]; r == nil && !t.found[id] && slices.Contains(ids, id) { // A newer version has queued it.
 				t.retry = s.now.Add(s.Timing.Stuck)
 			}
 		}
