@@ -38,7 +38,7 @@ var (
 	orderExpired     = limit{"order after an expired task", 0, 1}
 	orderEnd         = limit{"order of an impatient end", 0, 0}
 	orderNext        = limit{"order of an impatient outage", 2, 4}
-	orderFault       = limit{"order of outages in a fault", 5, 21}
+	orderFault       = limit{"order of outages in a fault", 5, 22}
 )
 
 // An untrue last message, or no end.

@@ -353,6 +353,8 @@ var failedOnce = []uint64{
 	80000121, 80000124,
 	// In a series that began before a hand-over, whoever had handed over was nobody's next.
 	70000294,
+	// An old UP was repeated after the last correction of the current DOWN, and a mailer that had restarted missed one of those in its count.
+	76201332,
 }
 
 // The stories that once broke a rule break none.
