@@ -66,8 +66,8 @@ func TestSoak(t *testing.T) {
 	end := time.Now().Add(*soakFor)
 	over := func() bool { return time.Now().After(end) }
 	for i := 0; !over(); i++ {
+		s.handOver() // Meanwhile the last messages of the round before arrive.
 		s.say("round %d; %v are left; findings so far: %d", i+1, time.Until(end).Round(time.Second), len(s.verdict().Findings))
-		s.handOver()
 		s.round(1+i%4, over) // In the longer rounds, an outage reaches the next person.
 	}
 	s.compare(first, s.measure())
