@@ -52,11 +52,12 @@ var pastsThatFailed = []uint64{
 	1312, 2196, // In a series, somebody was next in the rota only until the first attempt had ended.
 	1738, 2603, // The world took an acknowledgement for earlier than a notification of the second before.
 	2659, 3152, // A parent began to cover an outage before the last mailer had looked at it.
-	2823,                   // After a tie in the outage before, a reminder was somebody's first message.
-	3196,                   // A call waited for another check of its host until the outage was over.
-	3295,                   // An escalation whose delay was used up moved with the first notification.
-	3757,                   // A parent failed again, and delays no longer counted from its first recovery.
-	3762,                   // An acknowledgement was due just as its outage ended, and decided whether the delays added up.
+	2823, // After a tie in the outage before, a reminder was somebody's first message.
+	3196, // A call waited for another check of its host until the outage was over.
+	3295, // An escalation whose delay was used up moved with the first notification.
+	3757, // A parent failed again, and delays no longer counted from its first recovery.
+	3762, // An acknowledgement was due just as its outage ended, and decided whether the delays added up.
+
 	1744803347, 1744803745, // After "Remind me", the outages of a flapping check added up to exactly five minutes.
 	1744804294, // Behind a flapping parent, delays counted from whichever remark was the last.
 	1744803857, // FLAPPING was due again a minute after the one about the outage before.
