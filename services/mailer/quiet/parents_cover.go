@@ -22,7 +22,10 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 	case withheld && !back.IsZero():
 		cov, covered = b.afterRecovery(c, x, parents, back)
 	}
-	cov.Until = moment.Sooner(cov.Until, b.coverLimit(c, x))
+	if slices.ContainsFunc(parents, func(p events.Check) bool { return b.flapping(p) != nil }) {
+		// Otherwise a parent that is up only for moments might cover a dead child for ever.
+		cov.Until = moment.Sooner(cov.Until, x.opened.Add(SteadyAfter))
+	}
 	isOver := !cov.Until.IsZero() && !at.Before(cov.Until)
 	if !covered || isOver {
 		return Cover{}, false
@@ -31,15 +34,6 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 		return Cover{}, false
 	}
 	return cov, true
-}
-
-// coverLimit returns until when at most a flapping parent covers an outage; zero: no parent is flapping. Without a limit, one that is up
-// only for moments might cover a dead child for ever.
-func (b *Book) coverLimit(c events.Check, x *outage) time.Time {
-	if slices.ContainsFunc(b.mayCover(c), func(p events.Check) bool { return b.flapping(p) != nil }) {
-		return x.opened.Add(SteadyAfter)
-	}
-	return time.Time{}
 }
 
 func (b *Book) whileParentsAreDown(c events.Check, x *outage, parents []events.Check, at time.Time) (Cover, bool) {
@@ -119,4 +113,22 @@ func (b *Book) freedByParents(c events.Check, x *outage, at time.Time) time.Time
 		return time.Time{}
 	}
 	return moment.Earlier(from.Add(b.waitAfterRecovery(c, x, back)), at)
+}
+
+// freedByFlappingParents returns when a parent's cover of an outage ends because the parent is flapping; zero: none does. If a router is down
+// for three hours and only then begins to flap, it has covered those hours.
+func (b *Book) freedByFlappingParents(c events.Check, x *outage) (freed time.Time) {
+	limit := x.opened.Add(SteadyAfter)
+	for _, p := range b.mayCover(c) {
+		for _, e := range b.episodes(p) {
+			stayedDown := e.Last != ""
+			steadyBefore := e.Steady != nil && e.Steady.Time.Before(limit)
+			if stayedDown || steadyBefore {
+				continue
+			}
+			began := b.checks[p][e.Flapped[0]].flapped
+			freed = moment.Sooner(freed, moment.Later(limit, began))
+		}
+	}
+	return freed
 }

@@ -118,6 +118,31 @@ func TestDelaysBehindAFlappingParent(t *testing.T) {
 	}
 }
 
+// A parent that begins to flap after a long outage doesn't bring the escalations behind it forward.
+func TestDelaysIfAParentFlapsLater(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, reachedBy(checks("gw/ping", "www/ssh"), "www", "gw"), 1)
+	w.down("gw/ping", "www/ssh")
+	o := w.opened[check("www/ssh")]
+	w.wait(180 * minute)
+	w.up("gw/ping")
+	back := w.now
+	w.wait(5 * minute)
+	b := w.books[0]
+	for range 7 {
+		w.down("gw/ping")
+		w.wait(minute)
+		w.up("gw/ping")
+		w.wait(minute)
+	}
+	if !b.HasFlapped(check("gw/ping")) {
+		t.Fatal("the parent isn't flapping")
+	}
+	if from := b.Standing(o.Check, o.Outage, w.now).From; from.Before(back) {
+		t.Errorf("they count from %v, but the parent was down until %v", from, back)
+	}
+}
+
 // TestEpisode: all outages from the notification that a check flaps until it is steady are one episode, also beyond a reminder.
 func TestEpisode(t *testing.T) {
 	t.Parallel()
