@@ -42,7 +42,8 @@
 //  9. Merging loses nothing.
 //  10. Nothing is lost. A message is doubled only if its sender died, froze or was cut off between its last check and the record, the
 //     server's reply was lost, or the mailers can't hear each other or the logs.
-//  11. Nothing repeats without end, whatever any clock says. One event is corrected three times at most.
+//  11. Nothing repeats without end, whatever any clock says. One event is corrected three times at most. After the third correction of a DOWN,
+//     that of an earlier outage's end waits for the recovery, and is given up after a day.
 //  12. A storm is a few messages. The first is sent at once, and then the pauses grow to a minute. A check never waits for a storm of alerts.
 //     Turns, retries and corrections have no pauses.
 //

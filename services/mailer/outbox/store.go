@@ -170,7 +170,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 		}
 	}
 	s.busy++
-	s.find(t, append(s.uncounted(t, wants), ids...), since, func(all map[string]Found) {
+	s.find(t, slices.Concat(ids, s.uncounted(t, wants)), since, func(all map[string]Found) {
 		s.busy--
 		if all == nil {
 			s.tryAgain(t)
