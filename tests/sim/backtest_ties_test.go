@@ -109,7 +109,7 @@ func (c comparison) barelyFlapsAgain(n backtest.Notification) bool {
 // A real phone reports that, and the outbox calls again. The world's phones don't.
 func (c comparison) followsSilentCall(n backtest.Notification) bool {
 	last := c.flappingKnownBy(n.To)
-	if n.Kind != backtest.Down || last == nil || last.isNews() {
+	if n.Kind != backtest.Down || last == nil || last.isNews() || c.failure.from.Sub(last.arrived) >= quiet.SteadyAfter {
 		return false
 	}
 	return slices.ContainsFunc(c.world.given[last.story], func(a answer) bool { return isNear(a.at, last.arrived) })
@@ -252,7 +252,7 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time)) {
 		return true
 	}
-	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a) || c.waitsForSecondPause(a, b.Time)
+	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a) || slices.Contains(c.said, b) && c.waitsForSecondPause(a, b.Time)
 }
 
 // waitsForSecondPause reports whether a message has waited until some moment in a storm that only the backtest has. While it waits for its
