@@ -115,17 +115,18 @@ func (b *Book) freedByParents(c events.Check, x *outage, at time.Time) time.Time
 	return moment.Earlier(from.Add(b.waitAfterRecovery(c, x, back)), at)
 }
 
-// freedByFlappingParents returns when a parent's cover of an outage ends because the parent is flapping; zero: none does. If a router is down
-// for three hours and only then begins to flap, it has covered those hours.
-func (b *Book) freedByFlappingParents(c events.Check, x *outage) (freed time.Time) {
+// freedByFlappingParents returns when a parent's cover of an outage ends because the parent is flapping, by what was known at a given time;
+// zero: none does. If a router is down for three hours and only then begins to flap, it has covered those hours.
+func (b *Book) freedByFlappingParents(c events.Check, x *outage, at time.Time) (freed time.Time) {
 	limit := x.opened.Add(SteadyAfter)
 	for _, p := range b.mayCover(c) {
-		for _, e := range b.episodes(p) {
-			stayedDown := e.Last != ""
-			steadyBefore := e.Steady != nil && e.Steady.Time.Before(limit)
-			if stayedDown || steadyBefore {
-				continue
-			}
+		last := b.lastAsOf(p, at)
+		if last == nil {
+			continue
+		}
+		e, flapped := b.Episode(p, last.id)
+		stayedDown := e.Last == last.id && !last.reminded.After(at)
+		if flapped && !stayedDown {
 			began := b.checks[p][e.Flapped[0]].flapped
 			freed = moment.Sooner(freed, moment.Later(limit, began))
 		}

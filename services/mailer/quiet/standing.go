@@ -96,7 +96,7 @@ func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 		}
 	}
 	if x.withheld.Cause == events.ByParent {
-		consider(moment.Sooner(b.freedByParents(c, x, now), b.freedByFlappingParents(c, x)))
+		consider(moment.Sooner(b.freedByParents(c, x, now), b.freedByFlappingParents(c, x, now)))
 	}
 	return from
 }

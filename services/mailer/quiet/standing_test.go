@@ -116,6 +116,11 @@ func TestDelaysBehindAFlappingParent(t *testing.T) {
 	if from := b.Standing(o.Check, o.Outage, w.now).From; !from.Equal(want) {
 		t.Errorf("after its next recovery, they count from %v", from)
 	}
+	w.down("gw/ping")
+	w.wait(10 * minute)
+	if from := b.Standing(o.Check, o.Outage, w.now).From; !from.Equal(want) {
+		t.Errorf("after it has stayed down, they count from %v", from)
+	}
 }
 
 // A parent that begins to flap after a long outage doesn't bring the escalations behind it forward.
