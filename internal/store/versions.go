@@ -121,9 +121,7 @@ func (s Versions) Add(ctx context.Context, h History, d Draft, ring *key.Ring) (
 	if next, err = s.Put(ctx, next); err != nil {
 		return h, err
 	}
-	had, _ := piecesOf(h)
-	maps.DeleteFunc(had, func(id string, _ bool) bool { return own[id] || needed[id] })
-	s.removePieces(ctx, slices.Collect(maps.Keys(had)))
+	s.removePieces(ctx, h, func(id string) bool { return own[id] || needed[id] })
 	return next, nil
 }
 

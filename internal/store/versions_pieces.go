@@ -123,37 +123,49 @@ func (s Versions) load(ctx context.Context, one slot, ring *key.Ring) ([]files.F
 	return all, nil
 }
 
-// bytesUnderWay limits the pieces that are written at the same time, because they share the line with the votes. A usual folder has a
+// bytesUnderWay limits the pieces that travel at the same time, because they share the line with the votes. A usual folder has a
 // hundred small ones, which all fit. A larger piece goes alone.
 const bytesUnderWay = 64 << 10
 
-func (s Versions) putPieces(ctx context.Context, pieces map[string][]byte) error {
+// sideBySide calls transfer for pieces with these sizes, for as many at once as fit on the line. It stops at the first error.
+func sideBySide(ctx context.Context, sizes map[string]int, transfer func(ctx context.Context, id string) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	room := semaphore.NewWeighted(bytesUnderWay)
-	for id, data := range pieces {
+	for id, size := range sizes {
 		group.Go(func() error {
-			size := int64(min(len(data), bytesUnderWay))
-			if err := room.Acquire(ctx, size); err != nil {
+			share := int64(min(size, bytesUnderWay))
+			if err := room.Acquire(ctx, share); err != nil {
 				return err
 			}
-			defer room.Release(size)
-			return s.piece(id).overwrite(ctx, data)
+			defer room.Release(share)
+			return transfer(ctx, id)
 		})
 	}
 	return group.Wait()
 }
 
-// removedAtOnce is how many pieces are removed at the same time. Each is fetched from the leader first.
-const removedAtOnce = 16
-
-// removePieces removes pieces that no version needs any more. Tidy removes what is left after an error.
-func (s Versions) removePieces(ctx context.Context, ids []string) {
-	var removing errgroup.Group
-	removing.SetLimit(removedAtOnce)
-	for _, id := range ids {
-		removing.Go(func() error { return s.removePiece(ctx, id) })
+func (s Versions) putPieces(ctx context.Context, pieces map[string][]byte) error {
+	sizes := map[string]int{}
+	for id, data := range pieces {
+		sizes[id] = len(data)
 	}
-	_ = removing.Wait()
+	return sideBySide(ctx, sizes, func(ctx context.Context, id string) error { return s.piece(id).overwrite(ctx, pieces[id]) })
+}
+
+// removePieces removes the pieces of a history that aren't needed any more. Each is fetched from the leader first. Tidy removes what is
+// left after an error.
+func (s Versions) removePieces(ctx context.Context, h History, isNeeded func(id string) bool) {
+	sizes := map[string]int{}
+	for _, v := range h.Versions {
+		for _, one := range v.Slots {
+			for _, id := range one.Pieces {
+				if !isNeeded(id) {
+					sizes[id] = one.Bytes / len(one.Pieces)
+				}
+			}
+		}
+	}
+	_ = sideBySide(ctx, sizes, s.removePiece)
 }
 
 func (s Versions) removePiece(ctx context.Context, id string) error {
