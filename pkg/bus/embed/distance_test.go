@@ -3,7 +3,10 @@ package embed
 import (
 	"context"
 	"net"
+	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // A host that refuses shows how far away it is. One that is off doesn't.
@@ -27,4 +30,26 @@ func TestDistanceCountsOnlyAnswers(t *testing.T) {
 	if d.farthest() == 0 {
 		t.Error("a refusal was not measured")
 	}
+}
+
+// A neighbour whose first answer was slow is measured again, and its quicker answer counts.
+func TestOneSlowAnswerIsNoDistance(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var d distance
+		d.measure(t.Context())
+		answer := func(addr string, trip time.Duration) {
+			d.begin("tcp", addr)
+			time.Sleep(trip)
+			d.end("tcp", addr, nil)
+		}
+		answer("near", 20*time.Millisecond)
+		answer("busy", time.Second)
+		if again := d.seemFar(); !slices.Equal(again, []string{"busy"}) {
+			t.Errorf("it would measure %q again", again)
+		}
+		answer("busy", time.Millisecond)
+		if got := d.farthest(); got != 20*time.Millisecond {
+			t.Errorf("the farthest node is %v away", got)
+		}
+	})
 }

@@ -123,9 +123,11 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 			return err
 		}
 		var others distance
-		if err := s.nameIsFree(others.measure(ctx)); err != nil {
+		measured := others.measure(ctx)
+		if err := s.nameIsFree(measured); err != nil {
 			return err
 		}
+		s.probe(measured, others.seemFar())
 		if trip := others.farthest(); trip >= replica.LongLine {
 			s.log.Info().Msgf("another node is %v away, so this node's connections to other nodes are compressed", trip.Round(time.Millisecond))
 			conf.Cluster.Compression.Mode = server.CompressionS2Fast
