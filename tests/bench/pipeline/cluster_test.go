@@ -21,12 +21,13 @@ const nodes = 3
 // cluster is dmonitor with three nodes. What they check, and with which plugins, changes while they run.
 type cluster struct{ nodes []*rig.Node }
 
-func startCluster(b *testing.B) cluster {
+func startCluster(b *testing.B, binary string) cluster {
 	b.Helper()
 	// One check always stays: a configuration without any might be a mistake.
 	files := map[string]string{"hosts.d/always.example.com/program": "interval: 1h\n"}
 	c := cluster{rig.NewNodes(b, nodes, files, "DMONITOR_PLUGINS="+trivial(b))}
 	for _, n := range c.nodes {
+		n.Use(binary)
 		n.Start()
 	}
 	rig.WaitClients(b, c.nodes)

@@ -6,7 +6,9 @@
 package pipeline
 
 import (
+	"flag"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,6 +18,11 @@ import (
 
 // rate is the checks per second of every contender: what the slowest can do on two cores.
 var rate = 240.0
+
+var (
+	kindNames = flag.String("kinds", "http,https,tcp,ping,dns,"+program, "the kinds of checks to measure; http must be the first")
+	other     = flag.String("other", "", "path of another dmonitor, to measure beside this one")
+)
 
 const interval = 4 * time.Second
 
@@ -32,15 +39,20 @@ func TestMain(m *testing.M) { rig.Main(m) }
 // BenchmarkPipeline measures everything. With -short it only shows that all of it works: with fewer kinds and checks, for a shorter
 // time.
 func BenchmarkPipeline(b *testing.B) {
-	names, window, steps := []string{"http", "https", "tcp", "ping", "dns", program}, 5*time.Second, 6
+	names, window, steps := strings.Split(*kindNames, ","), 5*time.Second, 6
 	if testing.Short() {
 		names, window, steps, rate, checks = []string{"http", program}, 2*time.Second, 1, 24, 400
 	}
 	all := kinds(startTargets(b), names...)
 	loop := floor.Build(b, "../floor/plain")
 	f := figures{costs: costs{}}
-	nodes := startCluster(b)
+	nodes := startCluster(b, rig.Binary(b))
 	contenders := f.contenders(b, nodes, all, loop)
+	var others cluster
+	if *other != "" {
+		others = startCluster(b, *other)
+		contenders = append(contenders, others.contender("the other dmonitor", isAny, asIncluded))
+	}
 	rounds := 0
 	for b.Loop() {
 		rounds++
@@ -53,6 +65,7 @@ func BenchmarkPipeline(b *testing.B) {
 		}
 	}
 	nodes.stop()
+	others.stop()
 	f.capacity = measureCapacity(b, all[0], loop, window, steps)
 	f.print(rounds, all, contenders)
 }
@@ -73,7 +86,7 @@ func (f *figures) contenders(b *testing.B, nodes cluster, all []kind, loop strin
 	b.Helper()
 	own := floor.Build(b, "github.com/dmonitor/dmonitor/plugins/cmd/dmonitor-plugins")
 	contenders := []contender{
-		nodes.contender(ours, isAny, func(k kind) ([]string, string) { return k.ours, "" }),
+		nodes.contender(ours, isAny, asIncluded),
 		nodes.contender("dmonitor, plugins as executables", isRequest, func(k kind) ([]string, string) { return k.ours, own }),
 		plain(b, loop), loopInC(b),
 	}
@@ -103,6 +116,8 @@ func loopInC(b *testing.B) contender {
 		return cost{cpu, 1 / wall.Seconds()}
 	}}
 }
+
+func asIncluded(k kind) (plugin []string, own string) { return k.ours, "" }
 
 func isProgram(k kind) bool { return k.name == program }
 func isRequest(k kind) bool { return k.name != program }

@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 const health = `{"status":"UP","queue":12,"checks":[{"name":"db","status":"UP"},{"name":"mq","status":"UP"},{"name":"disk","status":"UP"}]}`
@@ -26,7 +28,7 @@ func BenchmarkWeb(b *testing.B) {
 		"http": fmt.Sprintf("args: [%q]\n", server.Listener.Addr()),
 		"web":  "url: " + server.URL + "\nassert:\n- $.checks[*].status == \"UP\"\n- $.queue < 100\n- header Content-Type contains \"json\"\n",
 	}
-	nodes := startCluster(b)
+	nodes := startCluster(b, rig.Binary(b))
 	c := nodes.contender(ours, isAny, nil)
 	c.start = func(b *testing.B, k kind) func() { return nodes.checkFile(b, k.name, files[k.name]) }
 	all := costs{}
