@@ -165,7 +165,10 @@ func (s Versions) removePieces(ctx context.Context, h History, isNeeded func(id 
 			}
 		}
 	}
-	_ = sideBySide(ctx, sizes, s.removePiece)
+	_ = sideBySide(ctx, sizes, func(ctx context.Context, id string) error {
+		_ = s.removePiece(ctx, id) // The others are removed all the same.
+		return nil
+	})
 }
 
 func (s Versions) removePiece(ctx context.Context, id string) error {
