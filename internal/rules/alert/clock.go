@@ -65,11 +65,13 @@ func (e *entry) placeFor(r *Report, now time.Time) time.Time {
 	return e.newest()
 }
 
-// notePlace keeps a report that is being taken, if Behind couldn't judge it.
+// notePlace keeps a report that is being taken, if Behind couldn't judge it. A report from the future needs no later time: its copy could
+// overtake the next report.
 func (b *Book) notePlace(r Report, now time.Time) {
 	e := b.entry(r.ID())
 	e.heard.unplaced = nil
-	if e.seq == 0 && len(e.slots) == 0 {
+	isUnknown := e.seq == 0 && len(e.slots) == 0
+	if isUnknown && !moment.Ahead(r.Received, now) {
 		e.heard.unplaced, e.heard.last = &r, now
 	}
 }
