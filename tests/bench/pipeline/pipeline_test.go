@@ -8,6 +8,7 @@ package pipeline
 import (
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,10 +20,9 @@ import (
 // rate is the checks per second of every contender: what the slowest can do on two cores.
 var rate = 240.0
 
-var (
-	kindNames = flag.String("kinds", "http,https,tcp,ping,dns,"+program, "the kinds of checks to measure; http must be the first")
-	other     = flag.String("other", "", "path of another dmonitor, to measure beside this one")
-)
+const allKinds = "http,https,tcp,ping,dns," + program
+
+var kindNames = flag.String("kinds", allKinds, "the kinds of checks to measure; http must be the first")
 
 const interval = 4 * time.Second
 
@@ -43,16 +43,15 @@ func BenchmarkPipeline(b *testing.B) {
 	if testing.Short() {
 		names, window, steps, rate, checks = []string{"http", program}, 2*time.Second, 1, 24, 400
 	}
+	isUnknown := func(name string) bool { return !slices.Contains(strings.Split(allKinds, ","), name) }
+	if names[0] != "http" || slices.ContainsFunc(names, isUnknown) {
+		b.Fatalf("-kinds %s: want some of %s, with http first", *kindNames, allKinds)
+	}
 	all := kinds(startTargets(b), names...)
 	loop := floor.Build(b, "../floor/plain")
 	f := figures{costs: costs{}}
 	nodes := startCluster(b, rig.Binary(b))
 	contenders := f.contenders(b, nodes, all, loop)
-	var others cluster
-	if *other != "" {
-		others = startCluster(b, *other)
-		contenders = append(contenders, others.contender("the other dmonitor", isAny, asIncluded))
-	}
 	rounds := 0
 	for b.Loop() {
 		rounds++
@@ -65,7 +64,6 @@ func BenchmarkPipeline(b *testing.B) {
 		}
 	}
 	nodes.stop()
-	others.stop()
 	f.capacity = measureCapacity(b, all[0], loop, window, steps)
 	f.print(rounds, all, contenders)
 }
