@@ -28,7 +28,7 @@ func (p *post) step() {
 	}
 }
 
-// ask goes on after two receipts, as an intake does. It returns the time that the report is behind, if any.
+// ask goes on as an intake does: after two receipts, or after one that says behind which time the report is.
 func (p *post) ask(from int, r alert.Report, again bool) (behind time.Time) {
 	r.Node = p.nodes[from].name
 	reports := []alert.Report{r.Tidied()}
@@ -43,7 +43,7 @@ func (p *post) ask(from int, r alert.Report, again bool) (behind time.Time) {
 			n.book.Take(reports, false, p.clock(n))
 		})
 	}
-	for receipts < 2 {
+	for receipts < 2 && behind.IsZero() {
 		p.step()
 	}
 	return behind

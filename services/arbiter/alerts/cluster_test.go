@@ -22,7 +22,10 @@ import (
 
 func count(t *testing.T, b *bus.Bus) map[events.Event]int {
 	n := map[events.Event]int{}
-	_ = b.Outages(t.Context(), time.Time{}, func(c bus.Committed) error { n[c.Event]++; return nil })
+	testkit.Eventually(t, "the log is read", func() bool {
+		clear(n)
+		return b.Outages(t.Context(), time.Time{}, func(c bus.Committed) error { n[c.Event]++; return nil }) == nil
+	})
 	return n
 }
 
@@ -55,8 +58,9 @@ func TestThreeNodes(t *testing.T) {
 		t.Errorf("a burst at all nodes: %v", n)
 	}
 
-	ahead := store.NewIntake(c.Bus(1), "b", func() time.Time { return time.Now().Add(time.Minute) })
+	future := time.Now().Add(time.Minute) // An attempt that has timed out may count. With one time, all attempts are one report.
 	testkit.Eventually(t, "the node whose clock is ahead accepts", func() bool {
+		ahead := store.NewIntake(c.Bus(1), "b", func() time.Time { return future })
 		return ahead.Accept(t.Context(), []alert.Report{fire("skew")}) == nil
 	})
 	awaitHistory(t, c.Bus(0), fire("skew"), events.Opened)
@@ -159,5 +163,19 @@ func TestPruningLeavesChecksAndOpenAlerts(t *testing.T) {
 	n.awaitIdle()
 	if got := count(t, b); got[events.Opened] != 3 || got[events.Closed] != 1 || len(history(t, b, fire("old"))) > 0 {
 		t.Errorf("events: %v", got)
+	}
+}
+
+// An arbiter of format 6 copies a fast clock's firing to the next Tick. A resolve must come after that copy, too.
+func TestAResolveLeavesRoomAfterAFastClocksFiring(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	n := start(t, Options{Bus: b, Node: "a"})
+	ahead := store.NewIntake(b, "b", func() time.Time { return time.Now().Add(time.Hour) })
+	testkit.Eventually(t, "the firing is accepted", func() bool { return ahead.Accept(t.Context(), []alert.Report{fire("a")}) == nil })
+	n.accept(resolve("a"))
+	all := awaitHistory(t, b, fire("a"), events.Opened, events.Closed)
+	if gap := all[1].Time.Sub(all[0].Time); gap <= alert.Tick {
+		t.Errorf("the resolve is dated %v after the firing", gap)
 	}
 }

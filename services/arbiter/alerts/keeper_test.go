@@ -96,8 +96,12 @@ func history(t *testing.T, b *bus.Bus, r alert.Report) (all []events.Outage) {
 func awaitHistory(t *testing.T, b *bus.Bus, r alert.Report, want ...events.Event) (all []events.Outage) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("%s has the events %v", r.Key, want), func() bool { all = history(t, b, r); return len(all) >= len(want) })
-	if !slices.EqualFunc(all, want, func(o events.Outage, e events.Event) bool { return o.Event == e }) {
-		t.Fatalf("events of %s: got %+v, want %v", r.Key, all, want)
+	var got []events.Event
+	for _, o := range all {
+		got = append(got, o.Event)
+	}
+	if !slices.Equal(got, want) {
+		t.Fatalf("events of %s: got %v, want %v", r.Key, got, want)
 	}
 	return all
 }
