@@ -143,6 +143,7 @@ func TestAcknowledgeAllOnAnotherNode(t *testing.T) {
 	line := desktest.NewLine(t, s.bus)
 	other := newStage(t, Options{Bus: line.Client(t), Key: func() *key.Ring { return ring }})
 	other.until("/api/overview", "30 DOWN")
+	other.awaitBoard()
 	ann := other.logIn(token(t, ring, "ann", time.Now()))
 	if got := other.post("/do/acknowledge", url.Values{"shown": {"forgotten"}}, ann); got.code != http.StatusConflict {
 		t.Errorf("an unknown digest gets the status %d", got.code)

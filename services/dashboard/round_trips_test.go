@@ -8,10 +8,18 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/desktest"
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
+
+// awaitBoard waits until all logs are read. Over a slow line, the page shows the outages before it accepts orders about them.
+func (s *stage) awaitBoard() {
+	s.t.Helper()
+	testkit.Eventually(s.t, "the board is ready", func() bool { return s.d.watch.withBoard(s.t.Context(), func(*board.Board) {}) })
+}
 
 func TestAcknowledgementsShareTheirRoundTrips(t *testing.T) {
 	t.Parallel()
@@ -30,6 +38,7 @@ func TestAcknowledgementsShareTheirRoundTrips(t *testing.T) {
 		s.open(c, "refused")
 	}
 	s.until("/", "30 DOWN")
+	s.awaitBoard()
 	ann := s.logIn(token(t, ring, "ann", time.Now()))
 	for _, path := range []string{"/do/acknowledge", "/do/unacknowledge"} {
 		line.Within(t, 2*outages, path, func() { s.post(path, url.Values{"host": {"storm"}}, ann) })
