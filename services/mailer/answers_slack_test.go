@@ -25,7 +25,11 @@ type slackTeam struct {
 }
 
 func newSlackTeam(t *testing.T, settings ...string) *slackTeam {
-	s := &slackTeam{t: t, b: bustest.New(t, 1).Bus(0), found: &list{all: map[string]events.Problem{}}}
+	return newSlackTeamOn(t, bustest.New(t, 1).Bus(0), settings...)
+}
+
+func newSlackTeamOn(t *testing.T, b *bus.Bus, settings ...string) *slackTeam {
+	s := &slackTeam{t: t, b: b, found: &list{all: map[string]events.Problem{}}}
 	s.Server = slacktest.New(t, map[string]string{"ann@example.com": "UANN", "bob@example.com": "UBOB"})
 	ring := bustest.NewRing(t)
 	s.m, _ = startMailer(t, quick(), s.b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
@@ -82,13 +86,14 @@ func TestSlackButtons(t *testing.T) {
 // The newest message's button is for the earlier outage, too. It still is after a colleague has taken that message's own outage.
 func TestSlackButtonIncludesEarlierOutages(t *testing.T) {
 	t.Parallel()
-	s := newSlackTeam(t)
-	addRecipients(t, s.b, "slack/ops")
+	b := bustest.New(t, 1).Bus(0)
+	addRecipients(t, b, "slack/ops")
 	www := checkNotifying("www", "slack/ops")
 	db := checkNotifying("db", "slack/ops")
-	if err := s.b.PutContribution(t.Context(), events.Contribution{Node: "fra", Time: time.Now(), Checks: []events.Definition{www, db}}); err != nil {
+	if err := b.PutContribution(t.Context(), events.Contribution{Node: "fra", Time: time.Now(), Checks: []events.Definition{www, db}}); err != nil {
 		t.Fatal(err)
 	}
+	s := newSlackTeamOn(t, b) // If it learned of a check during its outage, that outage wouldn't escalate yet.
 	testkit.Eventually(t, "the checks are known", func() bool { return s.m.running.Load() && len(s.m.drills.catalog().Checks) == 2 })
 	s.down(www.Host)
 	s.message(0)
