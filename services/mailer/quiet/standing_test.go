@@ -123,6 +123,26 @@ func TestDelaysBehindAFlappingParent(t *testing.T) {
 	}
 }
 
+// A host behind a flapping parent gets a second one, which has never been down. Delays count from the end of the cover.
+func TestDelaysIfAParentIsAdded(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, reachedBy(checks("gw/ping", "www/ssh"), "www", "gw"), 1)
+	w.down("gw/ping", "www/ssh")
+	o := w.opened[check("www/ssh")]
+	for range 16 {
+		w.wait(minute)
+		w.up("gw/ping")
+		w.wait(minute)
+		w.down("gw/ping")
+	}
+	w.conf = reachedBy(checks("gw/ping", "lte/ping", "www/ssh"), "www", "gw", "lte")
+	w.configure(all)
+	want := noon.Add(SteadyAfter)
+	if from := w.books[0].Standing(o.Check, o.Outage, w.now).From; !from.Equal(want) {
+		t.Errorf("they count from %v, want %v", from, want)
+	}
+}
+
 // A parent that begins to flap after a long outage doesn't bring the escalations behind it forward.
 func TestDelaysIfAParentFlapsLater(t *testing.T) {
 	t.Parallel()
