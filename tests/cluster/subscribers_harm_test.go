@@ -18,8 +18,8 @@ import (
 )
 
 // A failing account is one problem that can wait. A flood at the form keeps out no beat, no alert, and nobody who wants to leave.
+// The test isn't parallel: beside five other clusters, the flood leaves its own node too little processor time to answer within 8 s.
 func TestSubscribersCostOperatorsNothing(t *testing.T) {
-	t.Parallel()
 	const ann, alertKey = "ann" + rig.Customers, "script-0123456789"
 	s := rig.SetShop(t, "../..", 3, map[string]string{rig.KeyFile: key.New(), "hosts.d/job.example.com/backup": "expect: every 1h\n"})
 	n := s.Nodes[0]
