@@ -101,7 +101,12 @@ func (s *soak) start() {
 		n.Use(program(t))
 		n.KeepLog(filepath.Join(s.logs, n.Name+".log"))
 	}
-	s.lines = rig.Far(t, s.nodes)
+	// NATS reads a log's last file into buffers of 4 MiB, and into its largest, of 8 MiB, once the file is larger. With only a month of
+	// history, the outage log would take that step between the two measurements.
+	const days = 50
+	rig.GiveHistory(t, s.nodes, rig.FarChecks, days)
+	s.lines = rig.NewLines(t, s.nodes)
+	s.lines.Apart(rig.FarLoss)
 	for _, n := range s.nodes {
 		n.Start()
 	}
