@@ -11,7 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // The mail about an outage waits while the client secret has expired. It is sent, from the mailbox, as soon as a source has a new secret.
@@ -52,12 +51,7 @@ func TestNewClientSecretDuringAnOutage(t *testing.T) {
 	})
 	opened := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
-	testkit.Eventually(t, "the mail waits", func() bool {
-		waiting, _ := b.CountWaiting(t.Context())
-		idle := make(chan bool, 1) // The bus has the record a moment before the mailer knows that.
-		m.post(func(s *outbox.State, _ time.Time) { idle <- s.Idle() })
-		return waiting == 1 && <-idle
-	})
+	awaitPostponed(t, m)
 	put(smtptest.ClientSecret + " ") // As it may be copied from a web page.
 	if got := in.Wait(t, 1)[0]; got.From != "monitor@example.com" {
 		t.Errorf("from %s", got.From)

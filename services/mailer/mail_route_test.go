@@ -18,6 +18,16 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
+// awaitPostponed waits until one mail waits for its next attempt. The bus has its record a moment before the mailer knows that.
+func awaitPostponed(t *testing.T, m *Mailer) {
+	t.Helper()
+	testkit.Eventually(t, "the mail waits", func() bool { return waitingRecords(t, m.bus) == 1 })
+	testkit.Eventually(t, "the mailer knows that", func() (idle bool) {
+		m.ask(func(s *outbox.State, _ time.Time) { idle = s.Idle() })
+		return idle
+	})
+}
+
 // The mail about an outage waits while the password is missing, and is sent when another source brings it. After the file is removed, the
 // end of the outage goes through the default server.
 func TestServerChangesDuringAnOutage(t *testing.T) {
@@ -41,11 +51,11 @@ func TestServerChangesDuringAnOutage(t *testing.T) {
 	})
 	opened := time.Now()
 	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
-	testkit.Eventually(t, "the missing password is urgent, and the mail waits", func() bool {
+	testkit.Eventually(t, "the missing password is urgent", func() bool {
 		p, _ := problems.get(routeProblem)
-		waiting, _ := b.CountWaiting(t.Context())
-		return p.Urgent && strings.Contains(p.Remedy, "secrets.d/smtp") && waiting == 1
+		return p.Urgent && strings.Contains(p.Remedy, "secrets.d/smtp")
 	})
+	awaitPostponed(t, m)
 	sealed, err := ring.Seal([]byte("hunter2"), events.SecretContext("smtp"))
 	if err != nil {
 		t.Fatal(err)
