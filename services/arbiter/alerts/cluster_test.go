@@ -29,6 +29,16 @@ func count(t *testing.T, b *bus.Bus) map[events.Event]int {
 	return n
 }
 
+// acceptAhead sends a report through node b, whose clock is fast. An attempt that has timed out may count, so all have the same time.
+func acceptAhead(t *testing.T, b *bus.Bus, by time.Duration, r alert.Report) {
+	t.Helper()
+	future := time.Now().Add(by)
+	testkit.Eventually(t, "the node whose clock is ahead accepts", func() bool {
+		intake := store.NewIntake(b, "b", func() time.Time { return future })
+		return intake.Accept(t.Context(), []alert.Report{r}) == nil
+	})
+}
+
 func TestThreeNodes(t *testing.T) {
 	t.Parallel()
 	c, names := bustest.New(t, 3), []string{"a", "b", "c"}
@@ -58,11 +68,7 @@ func TestThreeNodes(t *testing.T) {
 		t.Errorf("a burst at all nodes: %v", n)
 	}
 
-	future := time.Now().Add(time.Minute) // An attempt that has timed out may count. With one time, all attempts are one report.
-	testkit.Eventually(t, "the node whose clock is ahead accepts", func() bool {
-		ahead := store.NewIntake(c.Bus(1), "b", func() time.Time { return future })
-		return ahead.Accept(t.Context(), []alert.Report{fire("skew")}) == nil
-	})
+	acceptAhead(t, c.Bus(1), time.Minute, fire("skew"))
 	awaitHistory(t, c.Bus(0), fire("skew"), events.Opened)
 	nodes[0].accept(resolve("skew"))
 	awaitHistory(t, c.Bus(0), fire("skew"), events.Opened, events.Closed)
@@ -171,8 +177,7 @@ func TestAResolveLeavesRoomAfterAFastClocksFiring(t *testing.T) {
 	t.Parallel()
 	b := bustest.New(t, 1).Bus(0)
 	n := start(t, Options{Bus: b, Node: "a"})
-	ahead := store.NewIntake(b, "b", func() time.Time { return time.Now().Add(time.Hour) })
-	testkit.Eventually(t, "the firing is accepted", func() bool { return ahead.Accept(t.Context(), []alert.Report{fire("a")}) == nil })
+	acceptAhead(t, b, time.Hour, fire("a"))
 	n.accept(resolve("a"))
 	all := awaitHistory(t, b, fire("a"), events.Opened, events.Closed)
 	if gap := all[1].Time.Sub(all[0].Time); gap <= alert.Tick {
