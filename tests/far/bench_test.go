@@ -57,10 +57,13 @@ func BenchmarkFar(b *testing.B) {
 
 // measureMails takes the mails of the hosts' own recipients. Those of the others wait to be combined, because they have just had one.
 func (c *cluster) measureMails(b *testing.B, f *figures) {
+	began := time.Now()
 	for _, host := range quick {
 		at := c.awaitMails(b, c.fail(host), ownerOf(host), "DOWN", host)
 		f.add("first FAIL to mail", at.Sub(c.failedAt(host)))
 	}
+	// A DOWN that still waits would take the recoveries into its mail.
+	c.awaitMails(b, began, onCall, "DOWN", quick...)
 	c.awaitMails(b, c.mend(), onCall, "UP", quick...)
 }
 
