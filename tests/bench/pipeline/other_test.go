@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -13,12 +12,12 @@ import (
 
 var other = flag.String("other", "", "path of another dmonitor, built in the same way; default: this one again, which shows the noise")
 
-// BenchmarkOther compares an http check to that of another dmonitor. What a node has done before changes its costs, so both clusters do
-// nothing else, and they take turns in going first. Use an even number of rounds.
+// BenchmarkOther compares an http check to that of another dmonitor. Both clusters run at the same time, and without a pause. If they
+// took turns, the one that had waited longer would cost up to a third more, which hides the difference between two programs.
 func BenchmarkOther(b *testing.B) {
-	window := 5 * time.Second
+	window := 30 * time.Second
 	if testing.Short() {
-		window = 2 * time.Second
+		window = interval
 		rate = 24
 	}
 	const theirs = "the other dmonitor"
@@ -27,17 +26,38 @@ func BenchmarkOther(b *testing.B) {
 		startCluster(b, rig.Binary(b)).contender(ours, isAny, asIncluded),
 		startCluster(b, cmp.Or(*other, rig.Binary(b))).contender(theirs, isAny, asIncluded),
 	}
-	f := figures{costs: costs{}}
+	for _, c := range both {
+		c.start(b, k)
+	}
+	rig.Until(b, "both clusters run the checks", func() bool {
+		return min(both[0].count(b, k), both[1].count(b, k)) >= int64(rate*window.Seconds())
+	})
+	all := costs{}
 	for b.Loop() {
-		for _, c := range both {
-			f.add(b, c, k, window)
+		before := []usage{both[0].usage(b, k), both[1].usage(b, k)}
+		time.Sleep(window)
+		for i, c := range both {
+			now := c.usage(b, k)
+			ran := now.checks - before[i].checks
+			if ran == 0 {
+				b.Fatalf("%s ran no check in %v", c.name, window)
+			}
+			key := [2]string{c.name, k.name}
+			all[key] = append(all[key], cost{cpu: (now.cpu - before[i].cpu) / time.Duration(ran)})
 		}
-		slices.Reverse(both)
 	}
-	if len(f.missing) > 0 {
-		b.Fatal(f.missing)
-	}
-	ratio, _ := f.costs.ratio(ours, theirs, k.name)
+	ratio, _ := all.ratio(ours, theirs, k.name)
 	fmt.Printf("\n| CPU of an http check, relative to %s | %.2f × (%v and %v) |\n\n",
-		theirs, ratio, f.costs.median(ours, k.name), f.costs.median(theirs, k.name))
+		theirs, ratio, all.median(ours, k.name), all.median(theirs, k.name))
+}
+
+// usage is what a cluster has done and used since its start.
+type usage struct {
+	checks int64
+	cpu    time.Duration
+}
+
+func (c contender) usage(b *testing.B, k kind) usage {
+	b.Helper()
+	return usage{checks: c.count(b, k), cpu: rig.CPU(b, c.pid()...)}
 }
