@@ -13,6 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/plugins/frames"
@@ -70,11 +71,15 @@ func TestScripts(t *testing.T) { play(t, "testdata") }
 // nets counts the networks in use, because all sessions of a process share the loopback interface.
 var nets atomic.Int32
 
-// play runs the sessions in a folder.
+// play runs the sessions in a folder. Their command inbox starts a mail server, and puts its address into $INBOX.
 func play(t *testing.T, dir string) {
 	t.Helper()
 	testrun.Long(t, "needs more loopback addresses than 127.0.0.1")
-	testscript.Run(t, sessions(dir))
+	params := sessions(dir)
+	params.Cmds["inbox"] = func(ts *testscript.TestScript, _ bool, _ []string) {
+		ts.Setenv("INBOX", new(smtptest.Inbox).Serve(t).Addr)
+	}
+	testscript.Run(t, params)
 }
 
 // sessions returns the settings for the sessions in a folder.
