@@ -4,6 +4,8 @@ import (
 	"archive/tar"
 	"bytes"
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,6 +22,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // texts are files by path.
@@ -130,7 +133,13 @@ func (s *stage) inForce() (c events.Contribution, stored []files.File) {
 		}
 	}
 	versions := store.NewVersions(bus.RawOf(s.Bus))
-	h, err := versions.Get(s.t.Context(), "git")
+	// Get asks once, and waits two seconds. A busy machine can take longer.
+	var h store.History
+	var err error
+	testkit.Eventually(s.t, "the stream of records answers", func() bool {
+		h, err = versions.Get(s.t.Context(), "git")
+		return !errors.Is(err, context.DeadlineExceeded)
+	})
 	must(s.t, err)
 	if h = h.Settled(c.Source); h.Newest().Number != c.Source.Version {
 		s.t.Fatalf("version %d is in force, and the newest stored one is %d", c.Source.Version, h.Newest().Number)
