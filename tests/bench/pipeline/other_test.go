@@ -14,6 +14,7 @@ var other = flag.String("other", "", "path of another dmonitor, built in the sam
 
 // BenchmarkOther compares an http check to that of another dmonitor. Both clusters run at the same time, and without a pause. If they
 // took turns, the one that had waited longer would cost up to a third more, which hides the difference between two programs.
+// Use an odd number of rounds.
 func BenchmarkOther(b *testing.B) {
 	window := 30 * time.Second
 	if testing.Short() {
@@ -27,7 +28,7 @@ func BenchmarkOther(b *testing.B) {
 		startCluster(b, cmp.Or(*other, rig.Binary(b))).contender(theirs, isAny, asIncluded),
 	}
 	for _, c := range both {
-		c.start(b, k)
+		c.start(b, k) // The checks end with the cluster.
 	}
 	rig.Until(b, "both clusters run the checks", func() bool {
 		return min(both[0].count(b, k), both[1].count(b, k)) >= int64(rate*window.Seconds())
