@@ -150,6 +150,7 @@ func (a *app) main(args []string) int {
 		return proc.ExitUsage
 	}
 	if run := c.lasting(k.Command()); run != nil {
+		limitMemory()
 		return a.exitCode(run(a))
 	}
 	return a.exitCode(k.Run(a))

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/machine"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -153,7 +154,7 @@ func New(o Options) (*Prober, error) {
 		conflict: nameConflict{instance: first.Instance}, retestAfter: retestInterval, retest: make(chan struct{}, 1),
 		recent: newRecentIDs(), stops: map[*admit.Request]context.CancelFunc{},
 	}
-	cores, memory := machine(os.DirFS("/"), float64(runtime.NumCPU()), child.MachineMemory())
+	cores, memory := machine.Share(os.DirFS("/"), float64(runtime.NumCPU()), child.MachineMemory())
 	p.queue = admit.New(admit.Limits{Slots: o.Concurrency, Reserve: reserve(o.Concurrency), Cores: cores, Memory: memory / 2, Room: maxWaiting << 10})
 	p.outbox.send = p.send
 	p.metrics = p.newMetrics(o.Metrics)

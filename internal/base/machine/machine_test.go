@@ -1,4 +1,4 @@
-package prober
+package machine
 
 import (
 	"testing"
@@ -30,7 +30,7 @@ func TestMachine(t *testing.T) {
 			top + "cpu,cpuacct/cpu.cfs_quota_us", "50000\n", top + "cpu,cpuacct/cpu.cfs_period_us", "100000\n",
 		}, 0.5, 700},
 	} {
-		if cores, memory := machine(rootWith(c.files...), 4, 8000); cores != c.cores || memory != c.memory {
+		if cores, memory := Share(rootWith(c.files...), 4, 8000); cores != c.cores || memory != c.memory {
 			t.Errorf("%s: %v cores and %d bytes, want %v and %d", name, cores, memory, c.cores, c.memory)
 		}
 	}
@@ -40,7 +40,7 @@ func FuzzMachine(f *testing.F) {
 	f.Add("0::/../a\n", "0 0")
 	f.Fuzz(func(t *testing.T, groups, limit string) {
 		root := rootWith("proc/self/cgroup", groups, "sys/fs/cgroup/cpu.max", limit, "sys/fs/cgroup/memory.max", limit)
-		if cores, memory := machine(root, 4, 8000); !(cores > 0 && cores <= 4) || memory == 0 || memory > 8000 {
+		if cores, memory := Share(root, 4, 8000); !(cores > 0 && cores <= 4) || memory == 0 || memory > 8000 {
 			t.Errorf("%v cores and %d bytes", cores, memory)
 		}
 	})

@@ -1,4 +1,5 @@
-package prober
+// Package machine finds out how much of its machine a process may use.
+package machine
 
 import (
 	"io/fs"
@@ -9,9 +10,9 @@ import (
 	"strings"
 )
 
-// machine returns the cores and the bytes of memory that this process may use, given those of the machine and the root folder. A control
+// Share returns the cores and the bytes of memory that this process may use, given those of the machine and the root folder. A control
 // group may allow less, and so may each one above it.
-func machine(root fs.FS, cores float64, memory uint64) (float64, uint64) {
+func Share(root fs.FS, cores float64, memory uint64) (float64, uint64) {
 	numbers := func(name string) (all []float64) {
 		text, _ := fs.ReadFile(root, name) // Without the file, there is no limit.
 		for word := range strings.FieldsSeq(string(text)) {
