@@ -17,7 +17,7 @@ import (
 const root = "../.."
 
 // lastRelease is the commit of the older package.
-const lastRelease = "13e2ff08"
+const lastRelease = "8dd1abea"
 
 // The versions that the two packages and their programs have. For Debian, today's is an upgrade.
 const releasedVersion, todaysVersion = "0.9.0", "0.10.0"

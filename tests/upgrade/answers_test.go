@@ -35,6 +35,8 @@ var (
 	// Format 3 answers these, too.
 	commandLines3 = []string{"audit --json", "incident list --json", "checks taken.example/tcp --json", "replay --json"}
 	paths3        = []string{"/outages", "/silences", "/oncall", "/reports", "/audit", "/incidents", "/api/incidents", "/api/v1/status", "/ping/nonsense"}
+	// Format 7 answers these, too.
+	commandLines7 = []string{"comment taken.example/tcp unplugged", "comment nowhere.example/tcp unplugged", "outages --json --after 1"}
 )
 
 // Nodes of a released format and nodes of today live through the same story, each in their own cluster. Then they get the same questions, on
@@ -58,6 +60,9 @@ func TestInterfacesOfRunningNodes(t *testing.T) {
 		}
 		if hasAllOf(commit, format3) {
 			lines, addresses = slices.Concat(lines, commandLines3), slices.Concat(addresses, paths3)
+		}
+		if hasAllOf(commit, format7) {
+			lines = slices.Concat(lines, commandLines7)
 		}
 		for _, line := range lines {
 			answersAlike(t, line, old, today, func(n *rig.Node) (string, int) {

@@ -98,8 +98,8 @@ func storedNotifications(t *testing.T, commit string) {
 	s.wantMails("late.example", map[events.Event]int{events.Opened: 1})
 }
 
-// storedHistory: outages, the reasons why people were notified or not, silences and remarks. The first node to start has no majority, and
-// knows from its data folder what to check.
+// storedHistory: outages, the reasons why people were notified or not, silences, remarks and comments. The first node to start has no
+// majority, and knows from its data folder what to check.
 func storedHistory(t *testing.T, commit string) {
 	s := quick(t, commit).start(t, "past.example", "taken.example", "quiet.example")
 	s.down("past.example", 1)
@@ -109,6 +109,10 @@ func storedHistory(t *testing.T, commit string) {
 		_, code := s.nodes[0].Run("ack", "taken.example/tcp", "--because", "on my way")
 		return code == 0
 	})
+	if hasAllOf(commit, format7) {
+		prints(t, s.nodes[0], "comment taken.example/tcp unplugged")
+		prints(t, s.nodes[0], "why taken.example/tcp --json", "unplugged")
+	}
 	s.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
 	s.downUnnoticed("quiet.example")
 	s.finished(0)

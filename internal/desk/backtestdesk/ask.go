@@ -80,7 +80,7 @@ func (a asker) try(ctx context.Context, p Proposal) (*backtest.Report, error) {
 	var data []byte
 	isStarting := func(err error) bool { return errors.Is(err, errNoMailer) }
 	err = retry(ctx, a.timing.starting, isStarting, func() (err error) {
-		data, err = a.converse(ctx, request{Format: events.Format, By: p.By, Since: p.Since}, source)
+		data, err = a.converse(ctx, request{Format: settingsFormat(), By: p.By, Since: p.Since}, source)
 		return err
 	})
 	if errors.Is(err, errNoMailer) {
@@ -183,6 +183,16 @@ func decodeAnswer(data []byte) (*backtest.Report, error) {
 
 // firstFormat is the first format whose mailers run backtests.
 const firstFormat = 6
+
+// settingsFormat returns the oldest format that gets none of today's settings wrong. So --since goes on working during an upgrade to a
+// release that adds no such setting.
+func settingsFormat() int {
+	format := firstFormat
+	for _, f := range feature.All {
+		format = max(format, f.Format)
+	}
+	return format
+}
 
 // whyNoMailer returns the remedy if no mailer takes requests.
 func (a asker) whyNoMailer(ctx context.Context) string {
