@@ -75,6 +75,16 @@ func (p *Publisher) Checks() *store.Checks { return p.checks }
 
 // Run keeps what is published equal to what is stored. It returns nil when ctx ends.
 func (p *Publisher) Run(ctx context.Context) error {
+	// Suppose we publish a check, and another node undoes that at once. FollowCatalog may read only afterwards, and then finds no change.
+	writes, err := bus.RawOf(p.o.Bus).Handle(events.SubjectConfig+events.StoreName, func([]byte, func([]byte) error) error {
+		p.Again()
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	defer writes.Stop()
+
 	group, run := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		return p.o.Bus.FollowCatalog(run, func(c events.Catalog) { p.paused.Store(new(c.Paused)); p.Again() })
@@ -97,7 +107,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 			stop()
 		}
 	})
-	err := group.Wait()
+	err = group.Wait()
 	if ctx.Err() == nil {
 		return err
 	}
@@ -136,8 +146,8 @@ func (p *Publisher) Publish(ctx context.Context) error {
 	return err
 }
 
-// publish makes what is published equal to what is stored, and completes the audit. If another node publishes an older state meanwhile, the
-// configuration changes, and all nodes compare again.
+// publish makes what is published equal to what is stored, and completes the audit. If another node publishes an older state meanwhile, all
+// nodes hear of that write, and compare again.
 func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
 	p.publishing.Lock()
 	defer p.publishing.Unlock()
