@@ -238,8 +238,6 @@ func fromDirect(msg *nats.Msg) (stored, error) {
 // lastFromLeader reads the last message of a pattern from the stream's leader, which knows all that was acknowledged.
 // It returns ErrNotFound if there is none.
 func (b *Bus) lastFromLeader(ctx context.Context, stream, pattern string) (stored, error) {
-	ctx, stop := context.WithTimeout(ctx, askWait)
-	defer stop()
 	var answer struct {
 		Message struct {
 			Subject string    `json:"subject"`
@@ -249,7 +247,7 @@ func (b *Bus) lastFromLeader(ctx context.Context, stream, pattern string) (store
 			Time    time.Time `json:"time"`
 		} `json:"message"`
 	}
-	err := callAPI(ctx, b.stores, b.api()+"STREAM.MSG.GET."+stream, map[string]string{"last_by_subj": pattern}, &answer)
+	err := b.callInLine(ctx, b.lines.of(stream, reads), askWait, b.api()+"STREAM.MSG.GET."+stream, map[string]string{"last_by_subj": pattern}, &answer)
 	if code, _ := refusal(err); code == jetstream.JSErrCodeMessageNotFound {
 		return stored{}, ErrNotFound
 	}

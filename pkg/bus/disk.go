@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
@@ -41,6 +42,7 @@ type diskWatch struct {
 	suspect chan struct{} // a write got no reply: check now
 	probing atomic.Int64  // when the current check of the disk began, in Unix nanoseconds; 0 if none is running
 	probe   diskProbe     // only the current check uses it
+	asking  atomic.Bool   // the server is being asked about its stores
 	handing atomic.Bool   // leadership is being handed over
 	handed  time.Time     // when that last began; only watchDisk uses it
 
@@ -75,19 +77,21 @@ type answers struct {
 	mu    sync.Mutex
 	since time.Time // when the first unanswered write since the last reply began; zero if the last write got a reply
 	until time.Time // when the last unanswered write was given up
+
+	replied time.Time // when a write last got a reply
 }
 
 // note records how a write ended, and reports whether it got no reply. A refusal is a reply.
 func (a *answers) note(err error, began, now time.Time) (silent bool) {
-	silent = errors.Is(err, nats.ErrTimeout) || errors.Is(err, context.DeadlineExceeded)
+	silent = isTimeout(err)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch {
 	case errors.Is(err, context.Canceled): // Nobody waited for it.
 	case !silent:
-		a.since = time.Time{}
+		a.since, a.replied = time.Time{}, now
 	case a.since.IsZero() || began.Sub(a.until) > writeAgain:
-		a.since, a.until = began, now
+		a.since, a.until = moment.Later(began, a.replied), now
 	default:
 		a.until = now
 	}
@@ -210,23 +214,11 @@ func (m *member) watchDisk() {
 // seeDisk asks the server and the file system. Now and then, and if something is suspect, it also writes a small file. A disk
 // that hangs may not answer. Then seeDisk returns the latest result, and for how long this check has been running.
 func (m *member) seeDisk(now time.Time, suspect bool) diskSeen {
+	if m.disk.asking.CompareAndSwap(false, true) {
+		awaitBriefly(m.askStores)
+	}
 	if m.disk.probing.CompareAndSwap(0, now.UnixNano()) {
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			seen := diskSeen{clustered: !m.alone(), store: m.srv.WriteError()}
-			seen.space, seen.counted = folder.SpaceOf(m.o.Data)
-			seen.probe = m.disk.probe.run(m.o.Data, suspect || seen.store != nil || seen.lacksRoom(), now)
-			behind := m.srv.Behind()
-			m.disk.mu.Lock()
-			m.disk.seen, m.disk.behind = seen, behind
-			m.disk.mu.Unlock()
-			m.disk.probing.Store(0)
-		}()
-		select {
-		case <-done:
-		case <-time.After(diskFaultEvery):
-		}
+		awaitBriefly(func() { m.probeDisk(now, suspect) })
 	}
 	m.disk.mu.Lock()
 	seen := m.disk.seen
@@ -242,6 +234,48 @@ func (m *member) seeDisk(now time.Time, suspect bool) diskSeen {
 		seen.silent = silent
 	}
 	return seen
+}
+
+// askStores asks the server about its stores. That waits for their locks, so in a backlog it takes long although the disk works.
+func (m *member) askStores() {
+	defer m.disk.asking.Store(false)
+	failure := m.srv.WriteError()
+	m.disk.mu.Lock()
+	m.disk.seen.store = failure
+	m.disk.mu.Unlock()
+
+	behind := m.srv.Behind()
+	m.disk.mu.Lock()
+	m.disk.behind = behind
+	m.disk.mu.Unlock()
+}
+
+// probeDisk asks the file system, and writes the small file if that is due.
+func (m *member) probeDisk(now time.Time, suspect bool) {
+	defer m.disk.probing.Store(0)
+	m.disk.mu.Lock()
+	seen := diskSeen{clustered: !m.alone(), store: m.disk.seen.store}
+	m.disk.mu.Unlock()
+	seen.space, seen.counted = folder.SpaceOf(m.o.Data)
+	seen.probe = m.disk.probe.run(m.o.Data, suspect || seen.store != nil || seen.lacksRoom(), now)
+
+	m.disk.mu.Lock()
+	defer m.disk.mu.Unlock()
+	seen.store = m.disk.seen.store
+	m.disk.seen = seen
+}
+
+// awaitBriefly runs something that may hang with the disk, and stops waiting for it after a moment.
+func awaitBriefly(do func()) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		do()
+	}()
+	select {
+	case <-done:
+	case <-time.After(diskFaultEvery):
+	}
 }
 
 func (m *member) report(problems map[string]*events.Problem) {

@@ -15,8 +15,8 @@ import (
 const (
 	// diskHangs is how long writing one small file may take.
 	diskHangs = 10 * time.Second
-	// unanswered is for how long writes to the logs may get no reply. It is longer than an election.
-	unanswered = 20 * time.Second
+	// unanswered is for how long writes to the logs may get no reply. Until then they count as slow.
+	unanswered = events.UncommittedAfter
 	// reopenFirst and reopenMost are the pauses between two attempts to open the stores again.
 	reopenFirst, reopenMost = 2 * time.Second, time.Minute
 	// reopenBytes must be free for such an attempt, or it would fail at once.

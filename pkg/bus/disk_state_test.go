@@ -171,6 +171,7 @@ func TestAnswers(t *testing.T) {
 		{"one in each of two elections", []write{{0, 5, late}, {3600, 3605, late}}, 3606, 5},
 		{"all for half a minute", []write{{0, 5, late}, {7, 12, nats.ErrTimeout}, {25, 30, late}}, 31, 30},
 		{"they were answered then", []write{{0, 5, late}, {25, 30, late}, {31, 31, nil}}, 32, 0},
+		{"one has waited behind others that were answered", []write{{0, 40, nil}, {0, 45, late}}, 46, 5},
 		{"a refusal is an answer", []write{{0, 5, late}, {25, 30, late}, {31, 31, ErrConflict}}, 32, 0},
 		{"nobody waited for the answer", []write{{0, 5, late}, {25, 30, late}, {31, 40, context.Canceled}}, 41, 30},
 	} {

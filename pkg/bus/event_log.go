@@ -147,13 +147,13 @@ func (l *eventLog[K, C]) consume(ctx context.Context, b *Bus, consumer string, s
 			_ = b.passOver(m, err)
 			_ = msg.Term() // if this is lost it comes again, and is passed over again
 		default:
-			b.finish(ctx, msg, meta, handle(ctx, c))
+			b.finish(ctx, l.stream, msg, meta, handle(ctx, c))
 		}
 	})
 }
 
 // finish acknowledges an event that was handled without an error, and gives back any other.
-func (b *Bus) finish(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, err error) {
+func (b *Bus) finish(ctx context.Context, stream string, msg jetstream.Msg, meta *jetstream.MsgMetadata, err error) {
 	if err != nil {
 		if ctx.Err() == nil {
 			b.log.Warn().Err(err).Str("event", msg.Headers().Get(events.HeaderID)).Msg("event not handled; it comes again")
@@ -161,7 +161,7 @@ func (b *Bus) finish(ctx context.Context, msg jetstream.Msg, meta *jetstream.Msg
 		_ = msg.NakWithDelay(laterBy(ctx, meta.NumDelivered)) // if this is lost it comes again after ackWait
 		return
 	}
-	if err := acknowledge(ctx, msg); err != nil {
+	if err := acknowledge(ctx, b.lines.of(stream, acks), msg); err != nil {
 		b.log.Debug().Err(err).Msg("event handled, but not acknowledged; it may come again")
 	}
 }

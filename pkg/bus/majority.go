@@ -23,7 +23,21 @@ const heardWithin = 4 * time.Second
 //
 // It may be wrong for a few seconds after a member went down or came back. So don't conclude anything from it about a decision:
 // only Propose knows.
-func (b *Bus) Majority(ctx context.Context) error { return b.membership.majority(ctx, b.logLeads(ctx)) }
+func (b *Bus) Majority(ctx context.Context) error {
+	err := b.logLeads(ctx)
+	if _, late := errors.AsType[lateError](err); late && b.lines.anyStores() && b.membership.diskFault() == nil {
+		err = b.membership.excuse(err)
+	}
+	if errors.Is(err, problem.ErrSlow) {
+		return err
+	}
+	return b.membership.majority(ctx, err)
+}
+
+// lateError says that the leader of the log, or most of its copies, haven't answered in time.
+type lateError struct{ error }
+
+func (e lateError) Unwrap() error { return e.error }
 
 // logLeads returns nil if the leader of the log of outages has a majority.
 func (b *Bus) logLeads(ctx context.Context) error {
@@ -33,7 +47,7 @@ func (b *Bus) logLeads(ctx context.Context) error {
 	s, err := b.findStream(ctx, events.StreamOutages)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%w that answers", problem.ErrNoLeader)
+		return lateError{fmt.Errorf("%w that answers", problem.ErrNoLeader)}
 	case err != nil:
 		return fmt.Errorf("the log of outages: %w", err)
 	}
@@ -55,7 +69,7 @@ func leads(c *jetstream.ClusterInfo) error {
 		}
 	}
 	if all := len(c.Replicas) + 1; here <= all/2 {
-		return fmt.Errorf("%d of %d copies of the log of outages are there", here, all)
+		return lateError{fmt.Errorf("%d of %d copies of the log of outages are there", here, all)}
 	}
 	return nil
 }

@@ -42,6 +42,8 @@ type membership interface {
 	waitsFor(ctx context.Context) string
 	// majority adds what this process knows about the reason to the answer of the log's leader.
 	majority(ctx context.Context, answer error) error
+	// excuse marks an error as problem.ErrSlow, unless this process knows that most members are away.
+	excuse(err error) error
 	consumer(ctx context.Context, want durable) (jetstream.Consumer, error)
 	// write makes one attempt to store a message.
 	write(ctx context.Context, msg *nats.Msg, opts ...jetstream.PublishOpt) (*jetstream.PubAck, error)

@@ -82,6 +82,9 @@ func (b *Bus) NoticesSince(ctx context.Context) (waiting uint64, oldest time.Tim
 // count.
 func (b *Bus) UntakenNotices(ctx context.Context) (uint64, error) {
 	c, err := b.findConsumer(ctx, events.StreamNotices, events.ConsumerSend)
+	if isTimeout(err) && b.lines.answers(events.StreamNotices, acks) {
+		err = b.membership.excuse(err)
+	}
 	if err != nil {
 		return 0, fmt.Errorf("count the notices that nobody has taken: %w", err)
 	}

@@ -110,6 +110,7 @@ type Bus struct {
 	shares   sync.Map // *shares by stream
 	reported sync.Map // the latest heardReports by question
 	inboxes  inboxes
+	lines    callLines
 	farHours chan struct{} // one for each answer that is on its way from a far arbiter
 	silences mirror[events.Silence]
 	troubles mirror[stored] // the last of each subject

@@ -97,7 +97,7 @@ func (b *Bus) DeleteRecord(ctx context.Context, seq uint64) error {
 // Delete deletes the message with this sequence from a stream, if it still exists.
 func (r Raw) Delete(ctx context.Context, stream string, seq uint64) error {
 	message := map[string]any{"seq": seq, "no_erase": true}
-	if err := callAPI(ctx, r.b.stores, r.b.api()+"STREAM.MSG.DELETE."+stream, message, nil); !isGone(err) {
+	if err := r.b.callInLine(ctx, r.b.lines.of(stream, deletes), callWait, r.b.api()+"STREAM.MSG.DELETE."+stream, message, nil); !isGone(err) {
 		return err
 	}
 	return nil

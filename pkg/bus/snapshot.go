@@ -153,12 +153,17 @@ func apiError(data []byte) error {
 // callAPI sends a request to the server's API, and decodes the reply into answer unless that is nil. If the server refuses, it
 // returns an APIError.
 func callAPI(ctx context.Context, nc *nats.Conn, subject string, request, answer any) error {
+	ctx, stop := context.WithTimeout(ctx, callWait)
+	defer stop()
+	return awaitAPI(ctx, nc, subject, request, answer)
+}
+
+// awaitAPI is callAPI without a time limit of its own.
+func awaitAPI(ctx context.Context, nc *nats.Conn, subject string, request, answer any) error {
 	body, err := json.Marshal(request)
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithTimeout(ctx, callWait)
-	defer stop()
 	msg, err := nc.RequestWithContext(ctx, subject, body)
 	if err == nil {
 		err = apiError(msg.Data)

@@ -33,9 +33,14 @@ const tryWait = 1500 * time.Millisecond
 
 // store stores a message and returns its sequence when it is durable.
 func (b *Bus) store(ctx context.Context, msg *nats.Msg, opts ...jetstream.PublishOpt) (uint64, error) {
-	ctx, stop := context.WithTimeout(ctx, callWait)
-	defer stop()
-	for {
+	return b.storeWithin(ctx, callWait, msg, opts...)
+}
+
+// storeWithin is store, and gives up when the stream has stored none of the earlier writes for patience.
+func (b *Bus) storeWithin(ctx context.Context, patience time.Duration, msg *nats.Msg, opts ...jetstream.PublishOpt) (_ uint64, err error) {
+	ctx, end := b.lines.of(streamOf(msg.Subject), writes).Begin(ctx, patience)
+	defer func() { end(err == nil) }()
+	for pause := catchUpTry; ; pause = min(2*pause, readyTry) {
 		ack, err := b.membership.write(ctx, msg, opts...)
 		if err == nil {
 			b.announceWrite(ack)
@@ -45,9 +50,10 @@ func (b *Bus) store(ctx context.Context, msg *nats.Msg, opts ...jetstream.Publis
 		case codeWrongLast, codeWrongLastConstant:
 			return 0, fmt.Errorf("%w (%s)", ErrConflict, why)
 		case codeIDInProcess: // The outcome is known in a moment.
-			if sleep(ctx, catchUpTry) == nil {
+			if sleep(ctx, pause) == nil {
 				continue
 			}
+			return 0, ctx.Err()
 		}
 		if errors.Is(err, errReopened) && ctx.Err() == nil {
 			continue
@@ -59,14 +65,12 @@ func (b *Bus) store(ctx context.Context, msg *nats.Msg, opts ...jetstream.Publis
 // storeOnce stores a message that has an id, trying until ctx ends (callWait if it has no deadline).
 func (b *Bus) storeOnce(ctx context.Context, msg *nats.Msg, id string) error {
 	if _, ok := ctx.Deadline(); !ok {
-		var stop context.CancelFunc
-		ctx, stop = context.WithTimeout(ctx, callWait)
-		defer stop()
+		var end func(bool)
+		ctx, end = b.lines.of(streamOf(msg.Subject), writes).Begin(ctx, callWait)
+		defer end(false)
 	}
 	for {
-		try, stop := context.WithTimeout(ctx, tryWait)
-		_, err := b.store(try, msg, jetstream.WithMsgID(id))
-		stop()
+		_, err := b.storeWithin(ctx, tryWait, msg, jetstream.WithMsgID(id))
 		if code, _ := refusal(err); err == nil || code != 0 {
 			return err // If the log refuses a message, because it is full for example, another attempt now wouldn't help.
 		}

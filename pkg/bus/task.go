@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/progress"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -68,7 +69,7 @@ const stepBack = time.Second
 func (t *Task) Done(ctx context.Context) error {
 	t.settled.Store(true)
 	t.turn.putBack.Store(nil)
-	if err := acknowledge(ctx, t.msg); err != nil {
+	if err := acknowledge(ctx, t.bus.lines.of(events.StreamNotices, acks), t.msg); err != nil {
 		return fmt.Errorf("take notice %s out of the queue: %w", t.ID, err)
 	}
 	return nil
@@ -85,7 +86,7 @@ func (t *Task) Postpone(ctx context.Context, w events.Waiting) error {
 	if w.For != events.ForTime {
 		t.turn.goLast()
 	}
-	if err := acknowledge(ctx, t.msg); err != nil {
+	if err := acknowledge(ctx, t.bus.lines.of(events.StreamNotices, acks), t.msg); err != nil {
 		t.bus.log.Warn().Err(err).Msgf("notice %s waits, but is still in the queue", t.ID)
 	}
 	return nil
@@ -243,16 +244,14 @@ func laterBy(ctx context.Context, delivered uint64) time.Duration {
 
 // acknowledge tries until the server has confirmed it, or ctx ends. It makes one attempt even if ctx has ended: what was done
 // must not be done again because this process stops.
-func acknowledge(ctx context.Context, msg jetstream.Msg) error {
-	try := context.WithoutCancel(ctx)
-	ctx, stop := context.WithTimeout(ctx, doneWait)
-	defer stop()
+func acknowledge(ctx context.Context, line *progress.Line, msg jetstream.Msg) error {
+	uncancelled := context.WithoutCancel(ctx)
+	ctx, end := line.Begin(ctx, doneWait)
+	defer end(false)
 	for {
-		err := func() error {
-			try, stop := context.WithTimeout(try, askWait)
-			defer stop()
-			return msg.DoubleAck(try)
-		}()
+		try, endTry := line.Begin(uncancelled, askWait)
+		err := msg.DoubleAck(try)
+		endTry(err == nil)
 		if err == nil || errors.Is(err, jetstream.ErrMsgAlreadyAckd) {
 			return nil
 		}

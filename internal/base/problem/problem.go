@@ -63,6 +63,9 @@ func GroupOf(p events.Problem) Group {
 // ErrNoLeader is how the bus itself finds that it has lost its majority.
 var ErrNoLeader = errors.New("the log of outages has no leader")
 
+// ErrSlow marks the error of a question that the bus hasn't answered in time, although it stores this process's writes. That is no lost majority.
+var ErrSlow = errors.New("the history is stored slowly, because a disk or a node is busy")
+
 // NoLeader is the first fact in the cause of a problem that comes from ErrNoLeader.
 const NoLeader = "no-leader"
 
