@@ -17,9 +17,9 @@ import (
 
 // Each operator and each reader has an account of its own. It imports from the global account what events.Rights allows, and no more.
 //
-// The reason is that the server checks the subject of a request, but not the subject on which the reply is requested. In the global
-// account, Ann could request a message with "$JS.API.STREAM.DELETE.OUTAGES" as the reply subject, and a reply without a body would delete
-// the log. In an account that she shares with Bob, she could send him an old event as a new one. In her own, nobody else listens.
+// The reason is that the server checks the subject of a request, but not the subject on which the reply is requested. It refuses only
+// JetStream's own subjects there. In the global account, Ann could request an old event with a log's subject as the reply subject, and the
+// log would store it. In an account that she shares with Bob, she could send him that event as a new one. In her own, nobody else listens.
 
 // globalAccount is that account's name in the configuration language, which doesn't allow the real one.
 const globalAccount = "global"

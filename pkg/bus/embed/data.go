@@ -3,6 +3,7 @@ package embed
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -31,6 +32,9 @@ func lockData(dir string) (*flock.Flock, error) {
 	}
 	lock := flock.New(filepath.Join(dir, lockFile), flock.SetPermissions(0o600))
 	got, err := lock.TryLock()
+	if errors.Is(err, fs.ErrPermission) {
+		err = Options{Data: dir}.denied(err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("lock data folder %s: %w", dir, err)
 	}

@@ -10,6 +10,8 @@
 //   - A change of the mode loses nothing. A node that is alone takes over what it stored in a cluster. For a member of a
 //     cluster, Server.Old opens what it stored while it was alone, and package bus carries that over. Folders are copied or
 //     read, and then set aside, never deleted.
+//   - A file that can't be opened stays as it is. Start fails and names it, unless the disk is at fault, or only a consumer's position is
+//     damaged: then the member runs, and WriteError says why it doesn't store. Of a file of messages, only the beginning is examined.
 //   - Only this process may use the system account, which may remove members.
 //   - Without a cluster key, the server listens only on loopback addresses, unless Options.Insecure allows others.
 //   - A member doesn't start if another one has its name. If both start at the same moment, both stop (Failed). A cluster in
@@ -26,7 +28,7 @@
 //   - It treats an empty list of allowed subscriptions as all, and allows a.> if a.* is allowed. So the gate also denies explicitly.
 //   - It can't close a route that this member dialled. Setting a list of pinned certificates does, and the list is removed at once.
 //     keyed.go remembers each connection's certificate, to find those of a key that was removed.
-//   - It sends a reply to whatever subject a request names, and no rules apply to that. So probers and readers may send no request that is
+//   - It sends a reply to whatever subject a request names, except JetStream's own. So probers and readers may send no request that is
 //     answered. Operators have an account of their own, which forwards exactly the requests that the commands need, with the prefix
 //     _dmonitor.api. for JetStream. They can't create consumers, because whoever creates one chooses where it delivers.
 //   - It closes both connections if two members call each other at the same moment, on a long line for minutes. So one of them answers late

@@ -107,7 +107,7 @@ func TestServerLog(t *testing.T) {
 }
 
 // Lines that the server logs as warnings in the ordinary life of a cluster are none for us. Lines that only look like them stay
-// warnings. These are the lines of version 2.15.2.
+// warnings. These are the lines of version 2.15.3.
 func TestExpectedLines(t *testing.T) {
 	for line, quiet := range map[string]bool{
 		"Waiting for routing to be established...":                                                                true,

@@ -1,6 +1,7 @@
 package embed
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -134,6 +136,13 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 		}
 		s.o.warnStranger(ctx, cluster)
 	}
+	if err := s.o.ownFilesReadable(); err != nil {
+		return err
+	}
+	unopened := s.o.openable(filepath.Join(s.o.Data, singleDir), filepath.Join(s.o.Data, clusterDir))
+	if unopened != nil && !isDiskFault(unopened) {
+		return unopened
+	}
 	dir, history, err := s.o.store()
 	if err != nil {
 		return err
@@ -151,7 +160,7 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 	}
 	conf.CustomRouterAuthentication = s.crossing
 	s.conf = conf.Clone() // the server changes what it is given
-	if err := s.writable(dir); err != nil {
+	if err := cmp.Or(s.writable(dir), unopened); err != nil {
 		conf.JetStream = false // Reopen adds it.
 		s.noteWriteError(err.Error())
 	}
@@ -160,13 +169,17 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 		return fmt.Errorf("set up the embedded bus: %w", err)
 	}
 	s.ns, s.serverLog = ns, newServerLog(s.log, s.fail, s.nameTaken)
-	s.serverLog.removed, s.serverLog.writeError = func() { s.removed.Store(true) }, s.noteWriteError
+	s.serverLog.removed = func() { s.removed.Store(true) }
+	s.serverLog.writeError = func(line string) { s.noteWriteError(s.o.nameDamage(dir, line)) }
 	s.gate.ns, s.crossing.id = ns, ns.ID()
 	ns.SetLoggerV2(s.serverLog, false, false, false)
 	withAllProcessors(ns.Start)
 	if err := s.listening(ctx); err != nil {
 		ns.Shutdown()
 		ns.WaitForShutdown()
+		if strings.Contains(err.Error(), "corrupt") {
+			err = fmt.Errorf("%w; %w", err, s.o.damaged(dir))
+		}
 		return fmt.Errorf("start the embedded bus: %w", err)
 	}
 	return nil

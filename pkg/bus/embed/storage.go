@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -20,9 +21,11 @@ import (
 // The server logs each such error before it remembers it, so its log is enough. Its health check names the same errors, but has a
 // data race with the restore of a stream.
 
-// writeError matches what the server logs when a store has failed for good.
+// writeError matches what the server logs when a store has failed for good, or couldn't be opened.
 var writeError = regexp.MustCompile(`[Cc]ritical write error: |out of .*resources, will be DISABLED|` +
-	`permission denied while writing|failed to store a msg on stream`)
+	`permission denied while writing|failed to store a msg on stream|` +
+	`Error recreating stream .*\(10077\)$|Stream create failed .*snapshot corrupt|` +
+	`error creating store for consumer: (open|read|could not|corrupt|unsupported)`)
 
 // noteWriteError records the first write error since the stores were opened.
 func (s *Server) noteWriteError(line string) {
@@ -48,8 +51,8 @@ func (s *Server) WriteError() error {
 }
 
 // writable returns why the server can't open its stores now, if that is the disk's fault. Then the server starts without them,
-// because checks and notifications need no disk. Anything else, such as a wrong owner, is a mistake in the settings, and the
-// server reports it.
+// because checks and notifications need no disk. Anything else, such as a wrong owner, is a mistake in the settings, and ends
+// the start.
 func (s *Server) writable(dir string) error {
 	if _, err := os.Stat(dir); err != nil {
 		dir = s.o.Data // It is created there.
@@ -59,12 +62,15 @@ func (s *Server) writable(dir string) error {
 		_, err = f.Write(make([]byte, 4096))
 		err = errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
-	for _, fault := range []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EIO} {
-		if errors.Is(err, fault) {
-			return err
-		}
+	if isDiskFault(err) {
+		return err
 	}
 	return nil
+}
+
+func isDiskFault(err error) bool {
+	faults := []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EIO}
+	return slices.ContainsFunc(faults, func(fault error) bool { return errors.Is(err, fault) })
 }
 
 // closeWait limits how long closing the stores may take. The server itself waits up to 10 s for its part of the cluster.
@@ -81,6 +87,10 @@ func (s *Server) Reopen(ctx context.Context) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.o.openable(s.conf.StoreDir); err != nil {
+		s.writeError.Store(new(err.Error()))
+		return fmt.Errorf("open the stores again: %w", err)
+	}
 	s.writeError.Store(nil)
 	var err error
 	withAllProcessors(func() { err = s.reload(s.conf.Clone()) }) // A reload starts again what should run and doesn't.
