@@ -109,18 +109,3 @@ func (o Options) damaged(path string) error {
 	}
 	return fmt.Errorf("%s is damaged. Stop dmonitor, and restore a backup, or move that file away to go on without its content", path)
 }
-
-// damagedPosition matches the server's line about a consumer whose position it can't parse. It leaves that file as it is.
-var damagedPosition = regexp.MustCompile(`'\$G > (\S+) > (\S+)': error creating store for consumer: (corrupt state file|unsupported version)`)
-
-// nameDamage returns a line of the server. If the line is about damage, it returns the file or folder and the remedy instead.
-func (o Options) nameDamage(store, line string) string {
-	if strings.Contains(line, "snapshot corrupt") { // The server doesn't say which file of its Raft logs.
-		return o.damaged(store).Error()
-	}
-	m := damagedPosition.FindStringSubmatch(line)
-	if m == nil {
-		return line
-	}
-	return o.damaged(filepath.Join(streamsIn(store), m[1], "obs", m[2], "o.dat")).Error()
-}

@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -168,7 +167,8 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 	if err != nil {
 		return fmt.Errorf("set up the embedded bus: %w", err)
 	}
-	s.ns, s.serverLog = ns, newServerLog(s.log, s.fail, s.nameTaken)
+	fatal := func(line error) { s.fail(errors.New(s.o.nameDamage(dir, line.Error()))) }
+	s.ns, s.serverLog = ns, newServerLog(s.log, fatal, s.nameTaken)
 	s.serverLog.removed = func() { s.removed.Store(true) }
 	s.serverLog.writeError = func(line string) { s.noteWriteError(s.o.nameDamage(dir, line)) }
 	s.gate.ns, s.crossing.id = ns, ns.ID()
@@ -177,9 +177,6 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 	if err := s.listening(ctx); err != nil {
 		ns.Shutdown()
 		ns.WaitForShutdown()
-		if strings.Contains(err.Error(), "corrupt") {
-			err = fmt.Errorf("%w; %w", err, s.o.damaged(dir))
-		}
 		return fmt.Errorf("start the embedded bus: %w", err)
 	}
 	return nil

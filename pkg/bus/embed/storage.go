@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,6 +27,21 @@ var writeError = regexp.MustCompile(`[Cc]ritical write error: |out of .*resource
 	`permission denied while writing|failed to store a msg on stream|` +
 	`Error recreating stream .*\(10077\)$|Stream create failed .*snapshot corrupt|` +
 	`error creating store for consumer: (open|read|could not|corrupt|unsupported)`)
+
+// damagedPosition matches the server's line about a consumer whose position it can't parse. It leaves that file as it is.
+var damagedPosition = regexp.MustCompile(`'\$G > (\S+) > (\S+)': error creating store for consumer: (corrupt state file|unsupported version)`)
+
+// nameDamage returns a line of the server. If the line is about damage, it returns the file or folder and the remedy instead.
+func (o Options) nameDamage(store, line string) string {
+	if strings.Contains(line, "snapshot corrupt") { // The server doesn't say which file of its Raft logs.
+		return o.damaged(store).Error()
+	}
+	m := damagedPosition.FindStringSubmatch(line)
+	if m == nil {
+		return line
+	}
+	return o.damaged(filepath.Join(streamsIn(store), m[1], "obs", m[2], "o.dat")).Error()
+}
 
 // noteWriteError records the first write error since the stores were opened.
 func (s *Server) noteWriteError(line string) {
