@@ -30,7 +30,7 @@ import (
 const (
 	// DefaultConcurrency is how many plugins run at once if Options doesn't set it. Timeouts fill the slots: with the default
 	// timeout of 10 s, 64 slots carry 6.4 timeouts a second, which is 384 checks of the default interval that all hang at the
-	// same time. A plugin takes 2 to 15 MB (C to Python), so 64 of them stay below 1 GB.
+	// same time. A plugin takes 2 to 15 MB (C to Python), so 64 of them stay below 1 GB. A smaller machine runs fewer programs.
 	DefaultConcurrency = 64
 	// maxConcurrency bounds the setting: each run needs a thread, and Go gives up at 10,000 of them.
 	maxConcurrency = 4096
@@ -155,7 +155,7 @@ func New(o Options) (*Prober, error) {
 		recent: newRecentIDs(), stops: map[*admit.Request]context.CancelFunc{},
 	}
 	cores, memory := machine.Share(os.DirFS("/"), float64(runtime.NumCPU()), child.MachineMemory())
-	p.queue = admit.New(admit.Limits{Slots: o.Concurrency, Reserve: reserve(o.Concurrency), Cores: cores, Memory: memory / 2, Room: maxWaiting << 10})
+	p.queue = admit.New(limitsOfQueue(o.Concurrency, cores, memory))
 	p.outbox.send = p.send
 	p.metrics = p.newMetrics(o.Metrics)
 	if o.Traces {

@@ -8,6 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/services/prober/admit"
 )
 
 // Part returns the prober as a part of a process, set up by its environment.
@@ -62,6 +63,14 @@ func defaultLimits(concurrency int, memory uint64) child.Limits {
 		concurrency = DefaultConcurrency
 	}
 	return child.DefaultLimits(memory, concurrency+reserve(concurrency))
+}
+
+// limitsOfQueue returns the limits of a prober that may use so many cores and bytes. Plugins get half of the memory.
+func limitsOfQueue(concurrency int, cores float64, memory uint64) admit.Limits {
+	return admit.Limits{
+		Slots: concurrency, Reserve: reserve(concurrency), Cores: cores,
+		Memory: memory / 2, Programs: admit.ProgramsFor(memory / 2), Room: maxWaiting << 10,
+	}
 }
 
 // reserve returns how many plugins may run in addition, to confirm suspicions.

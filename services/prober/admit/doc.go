@@ -9,7 +9,8 @@
 //     one. Nothing estimates the machine's speed: if a quota or other processes slow the plugins, they compute for longer, and fewer start.
 //   - The worker's core (worker.go). While the process that runs the included plugins is short of processor time, fewer of them may begin
 //     at once, and the owner that has had the fewest runs goes first.
-//   - Memory. Plugins that are known to need much get half of the machine's.
+//   - Memory. Plugins that are known to need much get half of the machine's. Most can't be measured, so that half also caps the slots of
+//     plugins that run as programs, at 16 MB each. These slots have their own reserve, and are shared and taken away like the others.
 //
 // # Decisions
 //

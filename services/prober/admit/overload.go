@@ -18,7 +18,7 @@ const (
 
 // overload is the state behind Queue.Overload.
 type overload struct {
-	lost  [Worker + 1]float64 // runs, by what they lacked; the latest count most
+	lost  [Programs + 1]float64 // runs, by what they lacked; the latest count most
 	last  time.Time
 	found Overload
 	at    time.Time // when found was computed
@@ -76,7 +76,7 @@ func (q *Queue) greediest(short Short, now time.Time) Overload {
 		perRun := d.perRunSum / float64(max(d.known, 1))
 		// Checks that haven't ended a run count like the others of their group. If none has, the group needs at least what it holds.
 		need := d.knownNeed + d.unknownRate*perRun
-		holdingCounts := d.known == 0 || short == Slots
+		holdingCounts := d.known == 0 || short == Slots || short == Programs
 		if group := q.groups[key]; group != nil && holdingCounts {
 			need = max(need, group.holds(short))
 		}
@@ -137,6 +137,10 @@ func (q *Queue) takenByRun(h *history, short Short) (amount, overTime float64) {
 		return float64(h.memory), float64(h.memory) * h.elapsed.Seconds()
 	case Slots:
 		held = h.elapsed
+	case Programs:
+		if h.cpu > 0 {
+			held = h.elapsed
+		}
 	case Processor:
 		held = h.cpu
 	case Worker:
@@ -153,6 +157,8 @@ func (l Limits) of(short Short) float64 {
 	switch short {
 	case Slots:
 		return float64(l.Slots)
+	case Programs:
+		return float64(l.programs().slots)
 	case Processor:
 		return l.Cores
 	case Memory:
@@ -167,6 +173,8 @@ func (s *share) holds(short Short) float64 {
 	switch short {
 	case Slots:
 		return float64(s.slots)
+	case Programs:
+		return float64(s.programs)
 	case Processor:
 		return float64(s.tickets) / ticketsPerCore
 	case Memory:
@@ -225,6 +233,8 @@ func (o Overload) Text() string {
 	switch o.Short {
 	case Slots:
 		figures = fmt.Sprintf("%.0f slots, and the node has %.0f", o.Need, o.Has)
+	case Programs:
+		figures = fmt.Sprintf("%.0f slots for programs, and the node's memory allows %.0f", o.Need, o.Has)
 	case Processor:
 		figures = fmt.Sprintf("%.2f cores, and the node shares %.3g with all other processes", o.Need, o.Has)
 	case Worker:
@@ -256,6 +266,7 @@ func (o Overload) Remedy() string {
 	}
 	return "give " + checks + " longer intervals, or " + [...]string{
 		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
+		Programs:  "shorter timeouts; repair or remove those that hang; or give the node more memory; a higher DMONITOR_CONCURRENCY doesn't help",
 		Processor: "a cheaper plugin; repair a plugin that never ends; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",
 		Worker:    "fewer nodes (sites: 3); or give the node a faster or less busy core; a higher DMONITOR_CONCURRENCY doesn't help",

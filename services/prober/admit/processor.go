@@ -27,6 +27,9 @@ type need struct {
 	tickets  int
 }
 
+// isProgram reports whether the run starts a process. A plugin that has never ended a run on this node is assumed to.
+func (n need) isProgram() bool { return n.light || n.tickets > 0 }
+
 func (q *Queue) needOf(r *Request) need {
 	n := need{cost: r.history.cost}
 	if !n.known {
@@ -100,7 +103,7 @@ func (q *Queue) Computes(r *Request, awake bool, now time.Time) {
 }
 
 // Watched reports whether Computes has any effect on a run.
-func (r *Request) Watched() bool { return r.need.light || r.need.tickets > 0 }
+func (r *Request) Watched() bool { return r.need.isProgram() }
 
 // computes reports whether a run counts as computing. One that sleeps still counts for as long as its work usually takes: it may
 // sleep first and compute later, and many of those would wake together.

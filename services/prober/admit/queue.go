@@ -12,11 +12,12 @@ import (
 
 // Limits are what a node has.
 type Limits struct {
-	Slots   int     // plugins that may run at once
-	Reserve int     // additional ones, for confirmations, quick checks, and whoever has less than a fair share
-	Cores   float64 // that the node may use; a quota may allow a part of one
-	Memory  uint64  // bytes for all plugins; 0: unknown
-	Room    int     // bytes of requests that may wait; each counts for 1 KiB at least
+	Slots    int     // plugins that may run at once
+	Reserve  int     // additional ones, for confirmations, quick checks, and whoever has less than a fair share
+	Cores    float64 // that the node may use; a quota may allow a part of one
+	Memory   uint64  // bytes for all plugins; 0: unknown
+	Programs int     // plugins that may run as programs at once, including their reserve; 0: as many as there are slots
+	Room     int     // bytes of requests that may wait; each counts for 1 KiB at least
 }
 
 // Queue has the requests that wait or run, and what the node has learned about their checks.
@@ -48,6 +49,7 @@ type Queue struct {
 // share is what an owner, a group, a line or the whole node holds.
 type share struct {
 	slots    int
+	programs int // the slots of plugins that run as programs
 	tickets  int // for the processor
 	light    int // light runs that compute
 	included int // runs in the window
@@ -56,6 +58,24 @@ type share struct {
 	bytes    int           // of the requests that wait
 	cpu      time.Duration // used lately
 	turn     uint64        // the number of its latest start
+}
+
+// take counts a run that begins to hold a slot.
+func (s *share) take(n need) {
+	s.slots++
+	s.memory += n.memory
+	if n.isProgram() {
+		s.programs++
+	}
+}
+
+// release undoes take.
+func (s *share) release(n need) {
+	s.slots--
+	s.memory -= n.memory
+	if n.isProgram() {
+		s.programs--
+	}
 }
 
 // fade halves what a share has used lately, and reports whether nothing is left of it.
@@ -80,6 +100,7 @@ type line struct {
 	ofOwner, ofGroup *share
 	requests         []*Request
 	short            Short // what is blamed if a request is dropped: what the line last lacked, or had to compete for
+	capped           bool  // its first request needs a slot in the pool of programs
 }
 
 // New returns an empty Queue.
@@ -249,8 +270,11 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	var nextForTickets, nextForWindow *line
 	for _, l := range q.active {
 		n := q.needOf(l.requests[0])
+		l.capped = q.limits.caps(n)
 		switch {
-		case !q.hasSlot(l, now):
+		case l.capped && !q.hasSlot(q.limits.programs(), l, now):
+			l.short = Programs
+		case !q.hasSlot(q.limits.everyRun(), l, now):
 			l.short = q.whySlotsAreTaken(n)
 		case q.lacksMemory(l, n):
 			l.short = Memory
@@ -278,9 +302,12 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	if nextForWindow != nil && windowHasRoom {
 		best = winner(bySlots, best, nextForWindow)
 	}
-	allSlotsTaken := len(q.running) >= q.limits.Slots+q.limits.Reserve
-	if best != nil && allSlotsTaken {
-		victim = q.victimOf(best)
+	switch {
+	case best == nil:
+	case best.capped && q.isFull(q.limits.programs()):
+		victim = q.victimOf(q.limits.programs(), best)
+	case q.isFull(q.limits.everyRun()):
+		victim = q.victimOf(q.limits.everyRun(), best)
 	}
 	return best, victim
 }
@@ -314,7 +341,8 @@ func (q *Queue) start(r *Request, now time.Time) *Request {
 	q.running = append(q.running, r)
 	q.starts++
 	for _, s := range q.shares(r.line) {
-		s.slots, s.memory, s.turn = s.slots+1, s.memory+r.need.memory, q.starts
+		s.take(r.need)
+		s.turn = q.starts
 		if r.need.included {
 			s.served++
 		}
@@ -329,7 +357,8 @@ func (q *Queue) end(r *Request, cpu time.Duration) {
 	i := slices.Index(q.running, r)
 	q.running = slices.Delete(q.running, i, i+1)
 	for _, s := range q.shares(r.line) {
-		s.slots, s.memory, s.cpu = s.slots-1, s.memory-r.need.memory, s.cpu+cpu
+		s.release(r.need)
+		s.cpu += cpu
 	}
 	if r.stopped {
 		q.stopping = time.Time{}
@@ -360,8 +389,8 @@ func (q *Queue) age(now time.Time) {
 			counted := r.counted
 			q.countComputing(r, false)
 			r.line = q.lineOf(lineKey{old.groupKey, overdue, old.heavy})
-			old.slots, old.memory = old.slots-1, old.memory-r.need.memory
-			r.line.slots, r.line.memory = r.line.slots+1, r.line.memory+r.need.memory
+			old.release(r.need)
+			r.line.take(r.need)
 			q.countComputing(r, counted)
 		}
 	}

@@ -80,11 +80,12 @@ const (
 	Slots Short = iota
 	Processor
 	Memory
-	Worker // processor time for the included plugins
+	Worker   // processor time for the included plugins
+	Programs // slots for programs, because of the memory that they might take
 )
 
 func (s Short) String() string {
-	return [...]string{"slots", "processor time", "memory", "processor time"}[s]
+	return [...]string{"slots", "processor time", "memory", "processor time", "memory"}[s]
 }
 
 // Drop is a request that is not run.

@@ -29,12 +29,56 @@ func (p pace) weight() int {
 // expectsEnd reports whether such a run becomes overdue.
 func (p pace) expectsEnd() bool { return p <= slow }
 
-// bySlots orders lines: the first gets the next slot.
-func bySlots(a, b *line) int {
-	if a.ofOwner != b.ofOwner {
-		return cmp.Or(cmp.Compare(a.ofOwner.slots, b.ofOwner.slots), cmp.Compare(a.ofOwner.turn, b.ofOwner.turn))
+// A pool is a number of slots. Each run takes one of the node's. Where memory is short, a program also takes one of a smaller pool.
+type pool struct {
+	slots, reserve int
+	ofPrograms     bool
+}
+
+// programMemory is what a plugin that runs as a program is assumed to take. A node can measure only those that are larger than itself.
+const programMemory = 16 << 20
+
+// ProgramsFor returns Limits.Programs for so many bytes. With fewer than two, there would be no reserve.
+func ProgramsFor(memory uint64) int {
+	if memory == 0 {
+		return 0
 	}
-	return cmp.Or(cmp.Compare(a.slots*b.pace.weight(), b.slots*a.pace.weight()), confirmationsFirst(a, b), cmp.Compare(a.turn, b.turn))
+	return int(max(memory/programMemory, 2)) //nolint:gosec // no machine has 2^55 bytes
+}
+
+// everyRun returns the pool of all runs.
+func (l Limits) everyRun() pool { return pool{slots: l.Slots, reserve: l.Reserve} }
+
+// programs returns the pool of programs. As in the other pool, a fifth of it is the reserve.
+func (l Limits) programs() pool {
+	reserve := max(1, l.Programs/5)
+	return pool{slots: l.Programs - reserve, reserve: reserve, ofPrograms: true}
+}
+
+// caps reports whether a run needs a slot in the pool of programs.
+func (l Limits) caps(n need) bool {
+	return n.isProgram() && l.Programs > 0 && l.Programs < l.Slots+l.Reserve
+}
+
+// held returns how many of the pool's slots a share holds.
+func (p pool) held(s *share) int {
+	if p.ofPrograms {
+		return s.programs
+	}
+	return s.slots
+}
+
+func (q *Queue) isFull(p pool) bool { return p.held(&q.all) >= p.slots+p.reserve }
+
+// bySlots orders lines: the first gets the next slot. Between two programs, the slots of included plugins don't count.
+func bySlots(a, b *line) int { return pool{ofPrograms: a.capped && b.capped}.order(a, b) }
+
+func (p pool) order(a, b *line) int {
+	if a.ofOwner != b.ofOwner {
+		return cmp.Or(cmp.Compare(p.held(a.ofOwner), p.held(b.ofOwner)), cmp.Compare(a.ofOwner.turn, b.ofOwner.turn))
+	}
+	weighted := cmp.Compare(p.held(&a.share)*b.pace.weight(), p.held(&b.share)*a.pace.weight())
+	return cmp.Or(weighted, confirmationsFirst(a, b), cmp.Compare(a.turn, b.turn))
 }
 
 func confirmationsFirst(a, b *line) int { return cmp.Compare(b.pace/confirming, a.pace/confirming) }
@@ -42,13 +86,13 @@ func confirmationsFirst(a, b *line) int { return cmp.Compare(b.pace/confirming, 
 // stopPatience is how long one stopped run may take to end before another one is stopped.
 const stopPatience = 100 * time.Millisecond
 
-// hasSlot reports whether a line may take a slot now, if need be from another one. Confirmations leave half of the reserve, so that a quick
-// check rarely has to stop a run.
-func (q *Queue) hasSlot(l *line, now time.Time) bool {
-	running, all, room := len(q.running), q.limits.Slots+q.limits.Reserve, q.limits.Slots
+// hasSlot reports whether a line may take a slot of a pool now, if need be from another one. Confirmations leave half of the reserve, so
+// that a quick check rarely has to stop a run.
+func (q *Queue) hasSlot(p pool, l *line, now time.Time) bool {
+	running, all, room := p.held(&q.all), p.slots+p.reserve, p.slots
 	switch {
 	case l.pace == confirming:
-		room = all - q.limits.Reserve/2
+		room = all - p.reserve/2
 	case l.pace == quick && all >= 4:
 		room = all
 	}
@@ -56,24 +100,29 @@ func (q *Queue) hasSlot(l *line, now time.Time) bool {
 		return true
 	}
 	if running < all {
-		return slices.ContainsFunc(q.running, func(r *Request) bool { return l.mayClaim(r.line) })
+		return slices.ContainsFunc(q.running, func(r *Request) bool { return p.mayClaim(l, r) })
 	}
-	return now.Sub(q.stopping) >= stopPatience && q.victimOf(l) != nil
+	return now.Sub(q.stopping) >= stopPatience && q.victimOf(p, l) != nil
 }
 
-// mayClaim reports whether another line would still hold no less than this one if it lost a slot to it. So two lines never take a slot
-// back and forth.
-func (l *line) mayClaim(other *line) bool {
-	if other.ofOwner != l.ofOwner {
-		return other.ofOwner.slots >= l.ofOwner.slots+2
+// mayClaim reports whether the line of a run would still hold no less than another line if it lost a slot to it. So two lines never take
+// a slot back and forth.
+func (p pool) mayClaim(l *line, r *Request) bool {
+	other := r.line
+	switch {
+	case p.ofPrograms && !r.need.isProgram():
+		return false
+	case other.ofOwner != l.ofOwner:
+		return p.held(other.ofOwner) >= p.held(l.ofOwner)+2
+	default:
+		return (p.held(&other.share)-1)*l.pace.weight() >= (p.held(&l.share)+1)*other.pace.weight()
 	}
-	return (other.slots-1)*l.pace.weight() >= (l.slots+1)*other.pace.weight()
 }
 
 // victimOf returns the run to stop for a line: the youngest one of whoever holds the most. Runs that will end within a second are left alone.
-func (q *Queue) victimOf(l *line) (victim *Request) {
+func (q *Queue) victimOf(p pool, l *line) (victim *Request) {
 	for _, r := range q.running { // the oldest first
-		if of := r.line; !r.stopped && of.pace > quick && l.mayClaim(of) && (victim == nil || bySlots(of, victim.line) >= 0) {
+		if of := r.line; !r.stopped && of.pace > quick && p.mayClaim(l, r) && (victim == nil || p.order(of, victim.line) >= 0) {
 			victim = r
 		}
 	}

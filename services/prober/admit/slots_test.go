@@ -116,7 +116,7 @@ func TestARunIsOverdueAfterTwiceItsUsualTime(t *testing.T) {
 			for key, l := range q.lines {
 				want := share{turn: l.turn}
 				if key.pace == c.want {
-					want.slots, want.tickets, want.memory = 1, 1, 300
+					want.slots, want.programs, want.tickets, want.memory = 1, 1, 1, 300
 				}
 				if l.share != want {
 					t.Errorf("the line with pace %d holds %+v, want %+v", key.pace, l.share, want)
