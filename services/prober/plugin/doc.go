@@ -13,6 +13,7 @@
 //     of the prober's environment. Only dmonitor's own programs get frames.EvidenceVariable, and only their evidence is read.
 //   - Judge is a pure function: the same end and the same output always give the same status. A plugin that is missing, has
 //     crashed or writes nonsense is unknown, never fail.
+//   - If memory runs out, Linux kills the plugins that have run for firstLook, then the worker, and only then this process.
 //
 // What the caller must accept: the process becomes a subreaper (prctl(2)) and must start no other processes than plugins. A
 // plugin that is stuck in the kernel (because of a dead network file system) survives. It is counted, and with more than

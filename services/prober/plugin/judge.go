@@ -32,6 +32,9 @@ type Seen struct {
 	Limits   child.Limits   // in force during the run
 	Resident uint64         // the maximum memory in bytes of the plugin, or of a child that it has waited for; 0 if unknown
 	Crowded  bool           // when it ended, there were about as many processes as the limit allows
+
+	// ChildKilled is set if a shell has reported a killed child, and the kernel has lately killed a process for lack of memory.
+	ChildKilled bool
 }
 
 // Verdict is the result of a run.
@@ -51,6 +54,7 @@ type Verdict struct {
 //
 //	it has reached a limit of this node, and there is evidence          unknown
 //	past the timeout                                                    timeout
+//	the kernel has killed it, or one of its children                    unknown
 //	first line is exactly "OK"                                          ok, whatever the exit code
 //	first word is "FAIL"                                                fail, whatever the exit code
 //	not started; exit code 126 or 127; ended by a signal                unknown
@@ -90,6 +94,10 @@ func status(s Seen, text, visible string) (st events.Status, why string) {
 		return events.Unknown, limit
 	case s.TimedOut > 0:
 		return events.Timeout, fmt.Sprintf("no answer within %v", s.TimedOut)
+	case s.Signal == syscall.SIGKILL:
+		return events.Unknown, "killed by " + signalName(s.Signal) + ", perhaps because this node is short of memory"
+	case s.ChildKilled:
+		return events.Unknown, "one of its processes was killed, and this node is short of memory"
 	case withoutInvisible(line) == "OK":
 		return events.OK, ""
 	case beginsWithFail(visible):

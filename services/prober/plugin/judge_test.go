@@ -78,6 +78,8 @@ var judgeCases = []struct {
 	{"not found is unknown", Seen{NotRun: errors.New("check_x not found in /a, /b")}, events.Unknown, "check_x not found in /a, /b"},
 	{"exit code 126 is unknown", Seen{Stdout: []byte("hm\n"), Exit: 126}, events.Unknown, "exit code 126: something in it could not be executed; it said: hm"},
 	{"exit code 127 is unknown", Seen{Exit: 127, Stderr: []byte("sh: foo: not found\n")}, events.Unknown, "exit code 127: something it needs was not found"},
+	{"a plugin that the kernel has killed is unknown, whatever it said", Seen{Stdout: []byte("FAIL x\n"), Signal: syscall.SIGKILL}, events.Unknown, "killed by signal 9 (SIGKILL), perhaps because this node is short of memory; it said: FAIL x"},
+	{"a timeout stays down though the kernel has killed a child", Seen{TimedOut: time.Second, ChildKilled: true}, events.Timeout, "no answer within 1s"},
 	{"killed by a signal that isn't ours is unknown", Seen{Stdout: []byte("going\n"), Signal: syscall.SIGSEGV}, events.Unknown, "killed by signal 11 (SIGSEGV); it said: going"},
 	{"no output is unknown with exit code 0", Seen{}, events.Unknown, "no output, exit code 0"},
 	{"no output is unknown with exit code 2", Seen{Exit: 2, Stderr: []byte("oops")}, events.Unknown, "no output, exit code 2"},
@@ -179,6 +181,10 @@ func FuzzJudge(f *testing.F) {
 		switch line, _, _ := strings.Cut(strings.ReplaceAll(string(s.Stdout), "\r\n", "\n"), "\n"); {
 		case s.TimedOut > 0 && v.Status != events.Timeout:
 			t.Errorf("past the timeout, and %s", v.Status)
+		case s.TimedOut <= 0 && s.Signal == syscall.SIGKILL:
+			if v.Status != events.Unknown {
+				t.Errorf("killed, and %s", v.Status)
+			}
 		case s.TimedOut <= 0 && line == "OK" && v.Status != events.OK && !cut:
 			t.Errorf("first line OK, and %s", v.Status)
 		case s.TimedOut <= 0 && firstWordOfOldRelease(line) == "FAIL" && v.Status != events.Fail:

@@ -17,6 +17,7 @@ var (
 	// A Java runtime that can't start ends with 1, which would mean a warning.
 	signsOfJavaFailure = signs("There is insufficient memory for the Java Runtime Environment", "Error occurred during initialization of VM",
 		"Could not create the Java Virtual Machine")
+	signsOfKill     = signs("Killed") // A shell reports a child that SIGKILL has ended, and goes on.
 	signsOfFiles    = signs("oo many open files")
 	signsOfFileSize = signs("ile too large", "ile size limit exceeded")
 )

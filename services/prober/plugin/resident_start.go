@@ -53,6 +53,7 @@ func (r *Runner) startWorker(program string, requests, replies *os.File) (worker
 			return p.cmd.Start()
 		})
 		if err == nil {
+			setOOMScore(strconv.Itoa(p.cmd.Process.Pid), scoreOfWorker)
 			child.NewLimiter(limits).Apply(p.cmd.Process.Pid)
 			r.resident.meter.follow(os.DirFS("/proc/"+strconv.Itoa(p.cmd.Process.Pid)+"/task"), time.Now())
 		}

@@ -51,6 +51,7 @@ type Runner struct {
 	// portable makes Run use os/exec. It is set if the kernel has no process descriptors.
 	portable atomic.Bool
 	programs programs
+	kills    oomKills
 	resident *resident // nil without Options.Resident
 	buffers  sync.Pool
 }
@@ -90,6 +91,7 @@ func NewRunner(o Options) (*Runner, error) {
 		r.Dirs = append(r.Dirs, abs)
 	}
 	r.buffers.New = func() any { return new(buffers) }
+	r.kills.count = countOOMKills()
 	r.portable.Store(!fastPath())
 	if o.Resident {
 		r.resident = &resident{workers: worker.New(r.startWorker)}
@@ -148,6 +150,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 			}
 		}
 	}
+	o.ChildKilled = shows(o.Stderr, signsOfKill) && r.kills.lately(countOOMKills(), o.ended)
 	a.Elapsed, a.Stopped, a.Usage = o.ended.Sub(started), o.stopped, o.usage
 	var evidence []byte
 	if file.program != "" {

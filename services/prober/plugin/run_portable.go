@@ -3,6 +3,7 @@ package plugin
 import (
 	"context"
 	"os/exec"
+	"strconv"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -39,6 +40,7 @@ func (r *Runner) runPortable(ctx context.Context, c command, buf *buffers) outco
 		outputs.Finish(0)
 		return notRun(child.StartError(c.path, err))
 	}
+	setOOMScore(strconv.Itoa(cmd.Process.Pid), scoreOfPlugins)
 	r.limiter.Apply(cmd.Process.Pid)
 	defer unobserved(ctx)()
 	_ = cmd.Wait() // ProcessState has the result; a broken pipe or a late grandchild doesn't matter

@@ -38,13 +38,17 @@ func (o *observer) look(pid int, now time.Time) {
 	o.next = now.Add(max(pause, firstLook))
 }
 
-// read records the times of all threads, and reports whether one of them runs or waits for a processor.
+// read records the times of all threads, and reports whether one of them runs or waits for a processor. It also tells the kernel to
+// kill these processes first. Most plugins end before the first look, so they don't pay for that.
 func (o *observer) read(pid int) (computes bool) {
 	if o.threads == nil {
 		o.threads = map[string]Usage{}
 	}
 	seen := 0
 	for todo := []string{strconv.Itoa(pid)}; len(todo) > 0 && seen < maxThreads; todo = todo[1:] {
+		if _, known := o.threads[todo[0]]; !known {
+			setOOMScore(todo[0], scoreOfPlugins)
+		}
 		dir := "/proc/" + todo[0] + "/task/"
 		threads, _ := os.ReadDir(dir) // It may have ended, or be hidden.
 		for _, t := range threads[:min(len(threads), maxThreads-seen)] {
