@@ -184,7 +184,7 @@ channels:
         enum: [began, grew, ended]
         description: What happened. New values may be added; ignore those that you don't know.
       kind:
-        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender]
+        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes]
         description: The kind of problem.
       about:
         description: The node that has the problem; "all" if it isn't about one node.
@@ -531,8 +531,8 @@ components:
       description: >-
         A problem of dmonitor itself. blind: too few nodes can run some checks. node: a node is gone. majority: there is
         none, so nothing can be committed. disk: a node's disk is almost full, or can't be written.
-        reach: some recipients can't be notified.
-      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender]
+        reach: some recipients can't be notified. crashes: a node keeps dying.
+      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes]
     TroubleEvent:
       type: string
       description: What happened to a trouble.
@@ -703,7 +703,7 @@ components:
         trouble: {$ref: '#/components/schemas/Id', description: 'Of the trouble: the same in all its events.'}
         step: {type: integer, minimum: 1, description: '1 when the trouble began, one more with each event.'}
         kind: {$ref: '#/components/schemas/TroubleKind'}
-        node: {$ref: '#/components/schemas/Node', description: 'For the kinds node and disk: the node that has the problem.'}
+        node: {$ref: '#/components/schemas/Node', description: 'For the kinds node, disk and crashes: the node that has the problem.'}
         event: {$ref: '#/components/schemas/TroubleEvent'}
         time: {type: string, format: date-time, description: 'When the arbiter decided it, by its clock.'}
         began: {type: string, format: date-time, description: 'When the problem began, as far as is known.'}

@@ -397,7 +397,7 @@ func (g gen) rota() events.Rota {
 
 func (g gen) trouble() *events.Trouble {
 	k := events.TroubleKey{Kind: pick(g, events.TroubleKinds)}
-	if k.Kind == events.TroubleNode || k.Kind == events.TroubleDisk {
+	if k.Kind == events.TroubleNode || k.Kind == events.TroubleDisk || k.Kind == events.TroubleCrashes {
 		k.Node = g.node()
 	}
 	id, event, step := events.TroubleID(k, g.time()), pick(g, []events.TroubleEvent{events.Began, events.Ended}), 1

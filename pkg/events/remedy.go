@@ -35,6 +35,8 @@ func (k TroubleKey) Remedy(role Role) string {
 		return "start or add a node that can run these checks, or set DMONITOR_AGREE=1 to trust a single node"
 	case k.Kind == TroubleDisk:
 		return "free space under the data folder (DMONITOR_DATA) on " + k.Node + ", or repair its disk; dmonitor then continues without a restart"
+	case k.Kind == TroubleCrashes:
+		return "on " + k.Node + ", look for the reason in the log (journalctl -u dmonitor), and for a lack of memory (dmesg)"
 	case k.Kind == TroubleReach:
 		return "check what the reason names: the mail server, the channel's service, or the file in alert.d; then try: dmonitor notify --test"
 	case k.Kind == TroubleCertificate:

@@ -28,18 +28,22 @@ const (
 	TroubleReach    TroubleKind = "reach"    // some recipients can't be notified
 	// TroubleCertificate: a certificate of https: auto can't be ordered or renewed. It is also the kind of the nodes' problems about that.
 	TroubleCertificate TroubleKind = "certificate"
-	TroubleLink        TroubleKind = "link"   // some nodes run, but can't reach each other
-	TroubleCopy        TroubleKind = "copy"   // a node's copy of a log stays behind, although the node reports no fault of its disk
-	TroubleSender      TroubleKind = "sender" // a sender of alerts keeps using its former key
+	TroubleLink        TroubleKind = "link"    // some nodes run, but can't reach each other
+	TroubleCopy        TroubleKind = "copy"    // a node's copy of a log stays behind, although the node reports no fault of its disk
+	TroubleSender      TroubleKind = "sender"  // a sender of alerts keeps using its former key
+	TroubleCrashes     TroubleKind = "crashes" // a node keeps dying; it is also the kind of that node's problem
 )
 
 // TroubleKinds lists every kind.
 var TroubleKinds = []TroubleKind{
 	TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate, TroubleLink, TroubleCopy, TroubleSender,
+	TroubleCrashes,
 }
 
 // hasNode reports whether a trouble of this kind is about one node.
-func (k TroubleKind) hasNode() bool { return k == TroubleNode || k == TroubleDisk }
+func (k TroubleKind) hasNode() bool {
+	return k == TroubleNode || k == TroubleDisk || k == TroubleCrashes
+}
 
 func (k TroubleKind) validate() error {
 	if err := oneOf("kind", k, TroubleKinds); err != nil {
@@ -77,7 +81,7 @@ const aboutAll = "all"
 // TroubleKey is the subject matter of a trouble. There is at most one open trouble per key.
 type TroubleKey struct {
 	Kind TroubleKind `json:"kind"`
-	Node string      `json:"node,omitempty"` // only for TroubleNode and TroubleDisk
+	Node string      `json:"node,omitempty"` // only for TroubleNode, TroubleDisk and TroubleCrashes
 }
 
 // String returns a key for people: "node fra", "blind".

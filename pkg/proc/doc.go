@@ -18,5 +18,7 @@
 //     logs it and works without: monitoring must go on.
 //   - With DMONITOR_HEARTBEAT_URL or Process.ClusterHeartbeat the process requests that address each minute while it is ready, and not otherwise. The
 //     secret part of the address is never logged. While any process knows of an outage that has reached nobody, the requests stop, too.
+//   - Serve counts the improper ends of a member. After three within ten minutes it has an urgent problem, and sends no heartbeat, until it
+//     has run for five minutes. It stays ready. An end after SIGINT or SIGTERM, or with ErrUsage, is proper.
 //   - Exit codes: 0 OK, 1 failed, 2 wrong usage or settings, 3 can't reach the bus.
 package proc

@@ -109,14 +109,21 @@ func (h *health) answer(w http.ResponseWriter, r *http.Request, reasons bool) {
 
 // failsReady reports whether a problem makes the process unready. An outage that nobody has heard of doesn't: it is no fault of one node,
 // and new nodes have to start during it.
-func failsReady(p events.Problem) bool { return p.Urgent && p.Kind != events.ProblemUnheard }
+func failsReady(p events.Problem) bool {
+	return p.Urgent && p.Kind != events.ProblemUnheard && !stopsOnlyHeartbeat(p)
+}
+
+// stopsOnlyHeartbeat reports whether a problem stops the outgoing heartbeat of this process, which stays ready.
+func stopsOnlyHeartbeat(p events.Problem) bool {
+	return p.Urgent && problem.Code(p.Code).Row().SparesReady
+}
 
 // isListed reports whether /readyz names a problem that doesn't make it fail. These concern whoever opens this address or stops the next
 // node, or they leave checks unwatched, outages unheard, their times in doubt, or subscribers without mail.
 func isListed(p events.Problem) bool {
 	listed := []string{
 		problem.KindPage, problem.KindCertificate, problem.KindCopies, problem.KindClock, problem.KindKey, problem.KindJoin,
-		problem.KindOverload, problem.KindUnheard, problem.KindSubscribers,
+		problem.KindOverload, problem.KindUnheard, problem.KindSubscribers, problem.KindCrashes,
 	}
 	return slices.Contains(listed, p.Kind) && !failsReady(p)
 }
@@ -128,7 +135,11 @@ func (p *Process) trustworthy(ctx context.Context) error {
 	if _, spared := errors.AsType[sparingError](unready); unready != nil && !spared {
 		return unready
 	}
-	if err := unheardAmong(p.Problems.List()); err != nil {
+	own := p.Problems.List()
+	if i := slices.IndexFunc(own, stopsOnlyHeartbeat); i >= 0 {
+		return stoppingError(own[i].Text)
+	}
+	if err := unheardAmong(own); err != nil {
 		return err
 	}
 	if p.plain && p.Env.BusURL != "" {
@@ -145,6 +156,11 @@ func (p *Process) trustworthy(ctx context.Context) error {
 	}
 	return nil
 }
+
+// stoppingError is the text of a problem that stops only the heartbeat.
+type stoppingError string
+
+func (e stoppingError) Error() string { return string(e) }
 
 // unheardError is the text of a problem of the kind events.ProblemUnheard.
 type unheardError string

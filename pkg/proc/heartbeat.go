@@ -139,6 +139,9 @@ func (h *heartbeat) once(ctx context.Context) time.Duration {
 		if _, ok := errors.AsType[unheardError](err); ok {
 			why = "an outage has reached nobody"
 		}
+		if _, ok := errors.AsType[stoppingError](err); ok {
+			why = "this node has an urgent problem"
+		}
 		h.logChange(zerolog.InfoLevel, "not sending heartbeats to "+h.to+": "+why, err)
 		return beatRetry
 	}

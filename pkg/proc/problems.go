@@ -12,8 +12,9 @@ import (
 )
 
 // Problems is the list of this process's current problems. Every part reports to it, and every view reads the same list: an
-// urgent problem stops the heartbeat unless only a chat fails, and fails /readyz unless it is events.ProblemUnheard; all of them appear in
-// `dmonitor status`, on the page and in the metric dmonitor_problems. It is safe for concurrent use.
+// urgent problem stops the heartbeat unless only a chat fails, and fails /readyz unless it is events.ProblemUnheard or its row in the
+// table of problems says otherwise; all of them appear in `dmonitor status`, on the page and in the metric dmonitor_problems. It is
+// safe for concurrent use.
 type Problems struct {
 	mu  sync.Mutex
 	all map[string]events.Problem // by the key of the part that reported it

@@ -67,6 +67,7 @@ type Process struct {
 	shared   []sharedPart
 	key      *keyring
 	health   *health
+	crashes  crashes
 	entrance entrance
 	patience time.Duration // LogPatience
 	plain    bool          // see Plain
@@ -118,7 +119,17 @@ func Serve(ctx context.Context, e Env, log zerolog.Logger, builders []Builder, o
 	if err != nil {
 		return stopped(ctx, err)
 	}
-	return p.Run(ctx, builders...)
+	if e.BusURL != "" { // Only a member has a data folder of its own, which the bus has locked by now.
+		return p.Run(ctx, builders...)
+	}
+	p.crashes = noteStart(e.Data, time.Now(), log)
+	endsProperly := sync.OnceFunc(func() { noteProperEnd(e.Data, log) })
+	defer context.AfterFunc(ctx, endsProperly)() // At once, because whoever has sent the signal may lose patience.
+	err = p.Run(ctx, builders...)
+	if ctx.Err() != nil || errors.Is(err, ErrUsage) {
+		endsProperly()
+	}
+	return err
 }
 
 // Start opens the bus with the settings of the environment. The caller closes it with Close, or with Run.
@@ -159,6 +170,7 @@ func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 	next := &Process{
 		Env: e, Log: log, Bus: b, nodes: nodes, Metrics: metrics, HTTP: newPages(metrics, h), patience: LogPatience, plain: p.plain,
 		key: p.key, health: h, Problems: problems, Clock: clock, Public: http.NewServeMux(), RanBefore: p.RanBefore,
+		crashes: p.crashes,
 	}
 	next.rememberNodes()
 	return next, nil
@@ -216,6 +228,10 @@ func (p *Process) runOnce(ctx context.Context, builders []Builder, super *superv
 func (p *Process) runAll(ctx context.Context, parts []Part, super *supervisor) error {
 	group, ctx := errgroup.WithContext(ctx)
 	ready, started := make(chan struct{}), time.Now()
+	if p.crashes.keepsDying() { // before the first heartbeat
+		p.Problems.Report(crashesKey, p.crashes.problem())
+		group.Go(func() error { p.awaitSteady(ctx); return nil })
+	}
 	group.Go(func() error {
 		if err := p.Bus.Ready(ctx); err != nil {
 			return stopped(ctx, fmt.Errorf("wait for the bus: %w", err))

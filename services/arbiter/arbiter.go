@@ -82,6 +82,7 @@ type Arbiter struct {
 	tasks   sync.WaitGroup
 	stored  storedConfig
 	formats *feature.Watch
+	starts  starts
 	hearing *hearing
 	alerts  *alerts.Keeper                 // has all that is about alerts; the state machines never hear of them
 	catalog atomic.Pointer[events.Catalog] // the merged configuration, for commands
@@ -144,6 +145,7 @@ func New(o Options) (*Arbiter, error) {
 	a.dismissals = rate.NewLimiter(rate.Every(dismissedEvery), dismissedAtOnce)
 	a.metrics = newMetrics(o.Metrics)
 	a.formats = feature.NewWatch(o.Bus, nil) // The scheduler reports the nodes that lack a feature.
+	a.starts = newStarts()
 	a.hearing = newHearing(o)
 	a.alerts = alerts.New(alerts.Options{
 		Bus: o.Bus, Node: o.Node, Data: o.Data, Clock: o.Clock, Problems: o.Problems, Log: o.Log, Metrics: o.Metrics, Formats: a.formats,
@@ -188,6 +190,7 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	}
 	a.tasks.Go(func() { a.watchMembers(ctx) })
 	a.tasks.Go(func() { a.watchRecipients(ctx) })
+	a.tasks.Go(func() { a.watchStarts(ctx) })
 	a.tasks.Go(func() { a.statistics.run(ctx) })
 	a.tasks.Go(func() { a.statistics.adoptRestored(ctx, a.do) })
 	a.tasks.Go(func() { a.causes.Run(ctx, store.NewDiagnoses(a.bus), a.do, a.log) })

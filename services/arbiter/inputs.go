@@ -45,6 +45,7 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 	}
 	if err := keep(bus.Subscribe(a.bus, events.AllPresence, func(p events.Presence) {
 		a.formats.HandlePresence(p)
+		a.starts.hear(&p)
 		a.put(ctx, round.NodePresent{Presence: &p})
 	})); err != nil {
 		return stop, err

@@ -21,7 +21,8 @@ const (
 	shownReason = 600
 )
 
-// watchRecipients reports to the state machine who can't be notified, which certificates fail, and which senders are refused.
+// watchRecipients reports to the state machine who can't be notified, which certificates fail, which senders are refused, and which
+// nodes keep dying.
 func (a *Arbiter) watchRecipients(ctx context.Context) {
 	for pause(ctx, unreachedEvery) {
 		all, err := a.bus.AskHealth(ctx)
@@ -29,6 +30,7 @@ func (a *Arbiter) watchRecipients(ctx context.Context) {
 			a.putTrouble(ctx, trouble.Unreached{Recipients: unreached(all, time.Now())})
 			a.putTrouble(ctx, trouble.Uncertified{Problems: uncertified(all)})
 			a.putTrouble(ctx, trouble.RefusedSenders{Problems: refusedSenders(all, time.Now())})
+			a.putTrouble(ctx, trouble.Answered{All: all})
 		}
 	}
 }

@@ -50,12 +50,13 @@ func newServices(t *testing.T) *services {
 	return v
 }
 
-// files returns the recipients' files.
+// files returns the recipients' files. They are no operators, who would also hear that a node keeps dying.
 func (v *services) files() map[string]string {
+	const start = "operator: false\nurl: "
 	return map[string]string{
-		"webhook/tickets": "url: " + v.URL + "/hook\nsettings:\n  token: s3cret\n",
-		"ntfy/oncall":     "url: " + v.URL + "/topic\nsettings:\n  token: tk_s3cret\n",
-		"slack/ops":       "url: " + v.URL + "/services/T0/B0/s3cret\n",
+		"webhook/tickets": start + v.URL + "/hook\nsettings:\n  token: s3cret\n",
+		"ntfy/oncall":     start + v.URL + "/topic\nsettings:\n  token: tk_s3cret\n",
+		"slack/ops":       start + v.URL + "/services/T0/B0/s3cret\n",
 	}
 }
 

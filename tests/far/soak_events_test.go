@@ -113,6 +113,10 @@ func (s *soak) nodeRestarts() {
 
 // nodeCrashes kills a node while a host fails, and starts it when the person on call has heard of both.
 func (s *soak) nodeCrashes() {
+	if n := len(s.crashed); n >= 2 && time.Since(s.crashed[n-2]) < 10*time.Minute {
+		s.nodeRestarts() // A third crash might be one of a node that keeps dying, which rightly stops its heartbeat.
+		return
+	}
 	n := s.otherNode()
 	faults := s.failHosts(s.pick(1)...)
 	gone := s.open(n.Name)
@@ -126,6 +130,7 @@ func (s *soak) nodeCrashes() {
 	})
 	s.awaitNews(gone)
 	s.awaitNode(n)
+	s.crashed = append(s.crashed, time.Now())
 }
 
 // handOver puts the next person on call. Her week began yesterday, so the calendar never ends it.

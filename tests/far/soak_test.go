@@ -49,6 +49,7 @@ type soak struct {
 	findings []verdict.Finding
 	took     []time.Duration // from a host's first failed request to the push
 	edits    int
+	crashed  []time.Time // when killed nodes were started again
 	stalls   atomic.Int64
 }
 

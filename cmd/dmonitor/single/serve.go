@@ -17,8 +17,9 @@ import (
 // lookEvery is how often a node that waits for others looks whether nodes.txt still names them.
 const lookEvery = 10 * time.Second
 
-// errOtherAgree ends the process's parts, which read the default for agree only when they are built.
-var errOtherAgree = errors.New("the default for agree has changed")
+// errOtherAgree ends the process's parts, which read the default for agree only when they are built. As an end
+// because of settings, it counts as no crash.
+var errOtherAgree = fmt.Errorf("%w: the default for agree has changed", proc.ErrUsage)
 
 // Serve is proc.Serve. A node that has run with --init also notes its first other site, and starts again with the usual agree.
 func Serve(ctx context.Context, e proc.Env, environ []string, log zerolog.Logger, parts []proc.Builder) error {

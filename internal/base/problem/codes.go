@@ -7,6 +7,7 @@ const (
 	KindJoin        = "join"
 	KindCopies      = "copies"
 	KindDisk        = "disk"
+	KindCrashes     = string(events.TroubleCrashes)
 	KindHistory     = "history"
 	KindClock       = "clock"
 	KindAgree       = "agree"
@@ -53,6 +54,8 @@ const (
 	DiskUnwritable   Code = "disk-unwritable"
 	DiskLow          Code = "disk-low"
 	WritesUnanswered Code = "writes-unanswered"
+
+	NodeKeepsDying Code = "node-keeps-dying"
 
 	HistoryDiverged  Code = "history-diverged"
 	HistoryShortened Code = "history-shortened"

@@ -13,6 +13,8 @@ type Row struct {
 	GroupedWith Code
 	// SparesHeartbeat is set if the outgoing heartbeat goes on although the problem is urgent.
 	SparesHeartbeat bool
+	// SparesReady is set if /readyz stays OK although the problem is urgent. The node's outgoing heartbeat stops all the same.
+	SparesReady bool
 }
 
 var table = map[Code]Row{
@@ -32,6 +34,8 @@ var table = map[Code]Row{
 	DiskUnwritable:   {Kind: KindDisk, Grouped: true},
 	DiskLow:          {Kind: KindDisk, Grouped: true},
 	WritesUnanswered: {Kind: KindDisk},
+
+	NodeKeepsDying: {Kind: KindCrashes, SparesReady: true},
 
 	HistoryDiverged:  {Kind: KindHistory},
 	HistoryShortened: {Kind: KindHistory},

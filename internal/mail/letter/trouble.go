@@ -48,6 +48,8 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeMajority(t, over)
 	case events.TroubleDisk:
 		s = describeDisk(t, over)
+	case events.TroubleCrashes:
+		s = describeCrashes(t, over)
 	case events.TroubleReach:
 		s = describeReach(t, over)
 	case events.TroubleCertificate:

@@ -74,6 +74,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	noMail.Recipients = []string{"mail", "slack/ops"}
 	certificate := events.TroubleKey{Kind: events.TroubleCertificate}
 	sender := events.TroubleKey{Kind: events.TroubleSender}
+	crashes := events.TroubleKey{Kind: events.TroubleCrashes, Node: "fra"}
 	link := events.TroubleKey{Kind: events.TroubleLink}
 	behind := events.TroubleKey{Kind: events.TroubleCopy}
 	removedProber := removed
@@ -91,6 +92,8 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-copy-ended":      plain(troubleOf(behind, events.Ended, 2, "no copy is behind"), nil),
 		"trouble-sender":          plain(troubleOf(sender, events.Began, 1, "inbound.d/prometheus used a former key, so alerts were refused"), nil),
 		"trouble-sender-ended":    plain(troubleOf(sender, events.Ended, 2, "no node reports a former key any more, after 2 h"), nil),
+		"trouble-crashes":         plain(troubleOf(crashes, events.Began, 1, "node fra: dmonitor keeps dying"), nil),
+		"trouble-crashes-ended":   plain(troubleOf(crashes, events.Ended, 2, "node fra is stable again, after 10 min"), nil),
 		"trouble-prober":          plain(prober, nil),
 		"trouble-node-removed":    plain(removed, nil),
 		"trouble-prober-removed":  plain(removedProber, nil),

@@ -13,7 +13,7 @@ func (c Cause) Repeats(t events.Trouble) bool {
 		switch t.Kind {
 		case events.TroubleReach:
 			return slices.Contains(t.Recipients, r.Problem.Recipient) && troublecode.Quotes(t, r.Problem)
-		case events.TroubleDisk:
+		case events.TroubleDisk, events.TroubleCrashes:
 			return r.Node == t.Node && troublecode.Quotes(t, r.Problem)
 		case events.TroubleCertificate:
 			return troublecode.Quotes(t, r.Problem)

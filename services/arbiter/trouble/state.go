@@ -43,7 +43,8 @@ type State struct {
 	clock     moment.Correction // see Correct
 
 	nodes    map[string]*node
-	disks    map[string]*disk // of members that have had a problem
+	disks    map[string]*disk    // of members that have had a problem
+	crashes  map[string]*crashes // of nodes that have kept dying
 	checks   blindChecks
 	majority majority
 	reach    reach
@@ -70,6 +71,7 @@ type keyState struct {
 // New returns the state of an arbiter that has just started. Its proposals are signed with the name by.
 func New(by string, r Rules) *State {
 	s := &State{by: by, rules: r, keys: map[events.TroubleKey]*keyState{}, nodes: map[string]*node{}, disks: map[string]*disk{}}
+	s.crashes = map[string]*crashes{}
 	s.checks.blind, s.checks.presumed = map[events.Check]*blindCheck{}, map[events.Check]bool{}
 	for _, kind := range []events.TroubleKind{
 		events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate, events.TroubleLink, events.TroubleCopy,
@@ -130,6 +132,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.certificates.set(in.Problems, now)
 	case RefusedSenders:
 		s.senders.set(in.Problems, now)
+	case Answered:
+		s.setCrashes(in, now)
 	case Remembered:
 		s.remember(in.Trouble, now)
 	case Committed:
@@ -197,6 +201,8 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 		at, event, ok = s.dueMajority(m)
 	case events.TroubleDisk:
 		at, event, ok = s.dueDisk(m)
+	case events.TroubleCrashes:
+		at, event, ok = s.dueCrashes(m)
 	case events.TroubleReach:
 		at, event, ok = s.dueReach(m)
 	case events.TroubleCertificate:
@@ -240,6 +246,8 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 		s.describeNode(t)
 	case events.TroubleDisk:
 		s.describeDisk(t)
+	case events.TroubleCrashes:
+		s.describeCrashes(t)
 	case events.TroubleReach:
 		s.describeReach(t, m.open())
 	case events.TroubleCertificate:
