@@ -84,6 +84,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	var surveyed *events.Probe // the run's probe, with what is known of the other addresses
 	p.dispatch(ctx, func(now time.Time) {
 		delete(p.stops, o)
+		p.queue.Measured(o, a.Usage.Memory, a.Elapsed)
 		if a.Stopped {
 			p.queue.Stopped(o, a.Usage.CPU)
 		} else {

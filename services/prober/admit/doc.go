@@ -10,7 +10,8 @@
 //   - The worker's core (worker.go). While the process that runs the included plugins is short of processor time, fewer of them may begin
 //     at once, and the owner that has had the fewest runs goes first.
 //   - Memory. Plugins that are known to need much get half of the machine's. Most can't be measured, so that half also caps the slots of
-//     plugins that run as programs, at 16 MB each. These slots have their own reserve, and are shared and taken away like the others.
+//     plugins that run as programs, at 16 MB each, or more if they were seen to take more.
+//     These slots have their own reserve, and are shared and taken away like the others.
 //
 // # Decisions
 //

@@ -158,7 +158,7 @@ func (l Limits) of(short Short) float64 {
 	case Slots:
 		return float64(l.Slots)
 	case Programs:
-		return float64(l.programs().slots)
+		return float64(poolOfPrograms(l.Programs).slots)
 	case Processor:
 		return l.Cores
 	case Memory:
@@ -234,7 +234,7 @@ func (o Overload) Text() string {
 	case Slots:
 		figures = fmt.Sprintf("%.0f slots, and the node has %.0f", o.Need, o.Has)
 	case Programs:
-		figures = fmt.Sprintf("%.0f slots for programs, and the node's memory allows %.0f", o.Need, o.Has)
+		figures = fmt.Sprintf("%.0f slots for programs, and the node's memory allows at most %.0f", o.Need, o.Has)
 	case Processor:
 		figures = fmt.Sprintf("%.2f cores, and the node shares %.3g with all other processes", o.Need, o.Has)
 	case Worker:

@@ -52,6 +52,40 @@ func TestMemoryCapsTheSlotsOfPrograms(t *testing.T) {
 	})
 }
 
+func TestLargeProgramsTakeSeveralSlots(t *testing.T) {
+	of := func(plugin string, n int, p pace) batch {
+		return batch{name: plugin, plugin: plugin, n: n, pace: p, cost: cost{cpu: time.Millisecond, known: true}}
+	}
+	// measured lets runs of the plugin "large" end, each with that memory, after this time.
+	measured := func(elapsed time.Duration, memory ...uint64) func(*Queue) {
+		return func(q *Queue) {
+			for _, m := range memory {
+				r := of("large", 1, hanging).run(q)[0]
+				q.Measured(r, m, elapsed)
+				q.end(r, 0)
+			}
+		}
+	}
+	limits, hangs := Limits{Reserve: 16, Programs: 20, Cores: 8}, []batch{of("large", 30, hanging)}
+	wantTurns(t, []turn{
+		{rule: "64 MB count four times", limits: limits, prepare: measured(quickRun, 64<<20), waiting: hangs, want: "4*large"},
+		{rule: "a short run can't be measured", limits: limits, prepare: measured(quickRun-1, 64<<20, 0, 0, 0), waiting: hangs, want: "4*large"},
+		{rule: "long ones show that it has shrunk", limits: limits, prepare: measured(quickRun, 64<<20, 0, 0, 0), waiting: hangs, want: "6*large"},
+		{
+			rule: "small plugins get what is left", limits: limits, prepare: measured(quickRun, 64<<20),
+			running: []batch{of("large", 4, quick)}, waiting: []batch{of("small", 9, quick)}, want: "4*small",
+		},
+		{
+			rule: "a huge plugin runs once", limits: limits, prepare: measured(quickRun, 1<<30),
+			running: []batch{of("small", 5, quick)}, waiting: hangs, want: "large",
+		},
+		{
+			rule: "a quick check still stops a run", limits: limits, prepare: measured(quickRun, 64<<20),
+			running: []batch{of("large", 5, hanging)}, waiting: []batch{of("large", 1, quick)}, want: "stop:large",
+		},
+	})
+}
+
 // A switch fails, and 200 hosts hang whose checks are scripts.
 func TestHangingProgramsOnASmallMachine(t *testing.T) {
 	hangs := &kind{plugin: "queue", checks: 200, cpu: 2 * ms, hangsFrom: 40 * time.Second, memory: 1, confirmed: true}
@@ -67,7 +101,7 @@ func TestHangingProgramsOnASmallMachine(t *testing.T) {
 		t.Errorf("%v\n%v", quickOnes, hangs)
 	}
 	o, _ := n.Overload(n.now)
-	if !strings.HasPrefix(o.Text(), "short of memory because of check_queue") || !strings.Contains(o.Text(), "memory allows 13") || !strings.Contains(o.Remedy(), "more memory") {
+	if !strings.HasPrefix(o.Text(), "short of memory because of check_queue") || !strings.Contains(o.Text(), "memory allows at most 13") || !strings.Contains(o.Remedy(), "more memory") {
 		t.Errorf("%s; %s", o.Text(), o.Remedy())
 	}
 }

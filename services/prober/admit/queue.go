@@ -55,27 +55,10 @@ type share struct {
 	included int // runs in the window
 	served   int // included plugins that were started lately
 	memory   uint64
+	size     uint64        // of a group: the memory that one of its runs may take; see Measured
 	bytes    int           // of the requests that wait
 	cpu      time.Duration // used lately
 	turn     uint64        // the number of its latest start
-}
-
-// take counts a run that begins to hold a slot.
-func (s *share) take(n need) {
-	s.slots++
-	s.memory += n.memory
-	if n.isProgram() {
-		s.programs++
-	}
-}
-
-// release undoes take.
-func (s *share) release(n need) {
-	s.slots--
-	s.memory -= n.memory
-	if n.isProgram() {
-		s.programs--
-	}
 }
 
 // fade halves what a share has used lately, and reports whether nothing is left of it.
@@ -100,7 +83,7 @@ type line struct {
 	ofOwner, ofGroup *share
 	requests         []*Request
 	short            Short // what is blamed if a request is dropped: what the line last lacked, or had to compete for
-	capped           bool  // its first request needs a slot in the pool of programs
+	pool             pool  // of programs, if its first request needs a slot in that
 }
 
 // New returns an empty Queue.
@@ -270,9 +253,9 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	var nextForTickets, nextForWindow *line
 	for _, l := range q.active {
 		n := q.needOf(l.requests[0])
-		l.capped = q.limits.caps(n)
+		l.pool = q.programsFor(l, n)
 		switch {
-		case l.capped && !q.hasSlot(q.limits.programs(), l, now):
+		case l.isCapped() && !q.hasSlot(l.pool, l, now):
 			l.short = Programs
 		case !q.hasSlot(q.limits.everyRun(), l, now):
 			l.short = q.whySlotsAreTaken(n)
@@ -304,8 +287,8 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	}
 	switch {
 	case best == nil:
-	case best.capped && q.isFull(q.limits.programs()):
-		victim = q.victimOf(q.limits.programs(), best)
+	case best.isCapped() && q.isFull(best.pool):
+		victim = q.victimOf(best.pool, best)
 	case q.isFull(q.limits.everyRun()):
 		victim = q.victimOf(q.limits.everyRun(), best)
 	}

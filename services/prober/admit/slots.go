@@ -29,49 +29,8 @@ func (p pace) weight() int {
 // expectsEnd reports whether such a run becomes overdue.
 func (p pace) expectsEnd() bool { return p <= slow }
 
-// A pool is a number of slots. Each run takes one of the node's. Where memory is short, a program also takes one of a smaller pool.
-type pool struct {
-	slots, reserve int
-	ofPrograms     bool
-}
-
-// programMemory is what a plugin that runs as a program is assumed to take. A node can measure only those that are larger than itself.
-const programMemory = 16 << 20
-
-// ProgramsFor returns Limits.Programs for so many bytes. With fewer than two, there would be no reserve.
-func ProgramsFor(memory uint64) int {
-	if memory == 0 {
-		return 0
-	}
-	return int(max(memory/programMemory, 2)) //nolint:gosec // no machine has 2^55 bytes
-}
-
-// everyRun returns the pool of all runs.
-func (l Limits) everyRun() pool { return pool{slots: l.Slots, reserve: l.Reserve} }
-
-// programs returns the pool of programs. As in the other pool, a fifth of it is the reserve.
-func (l Limits) programs() pool {
-	reserve := max(1, l.Programs/5)
-	return pool{slots: l.Programs - reserve, reserve: reserve, ofPrograms: true}
-}
-
-// caps reports whether a run needs a slot in the pool of programs.
-func (l Limits) caps(n need) bool {
-	return n.isProgram() && l.Programs > 0 && l.Programs < l.Slots+l.Reserve
-}
-
-// held returns how many of the pool's slots a share holds.
-func (p pool) held(s *share) int {
-	if p.ofPrograms {
-		return s.programs
-	}
-	return s.slots
-}
-
-func (q *Queue) isFull(p pool) bool { return p.held(&q.all) >= p.slots+p.reserve }
-
 // bySlots orders lines: the first gets the next slot. Between two programs, the slots of included plugins don't count.
-func bySlots(a, b *line) int { return pool{ofPrograms: a.capped && b.capped}.order(a, b) }
+func bySlots(a, b *line) int { return pool{ofPrograms: a.isCapped() && b.isCapped()}.order(a, b) }
 
 func (p pool) order(a, b *line) int {
 	if a.ofOwner != b.ofOwner {

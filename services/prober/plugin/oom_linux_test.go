@@ -30,6 +30,17 @@ func TestTheKernelKillsTheWorkerNext(t *testing.T) {
 	}
 }
 
+func TestMemoryOfAPluginThatHangs(t *testing.T) {
+	r, dir := newRunner(t, false)
+	put(t, dir, "large", "#!/bin/sh\ndd if=/dev/zero bs=20M count=1 | { head -c 1 >/dev/null; sleep 2; }\n", 0o755)
+	put(t, dir, "small", "#!/bin/sh\nsleep 1\n", 0o755)
+	for name, want := range map[string]uint64{"large": 20, "small": 0} {
+		if got := r.Run(t.Context(), order(name, patient)).Usage.Memory >> 20; got < want || got > 2*want {
+			t.Errorf("%s: %d MB, want about %d", name, got, want)
+		}
+	}
+}
+
 func TestFailOfAShellWhoseChildWasKilled(t *testing.T) {
 	r, dir := newRunner(t, false)
 	put(t, dir, "shell", "#!/bin/sh\nsh -c 'kill -9 $$' || echo FAIL no answer\n", 0o755)

@@ -94,8 +94,11 @@ func (p *workerProcess) Wait() (how string, killed bool) {
 }
 
 // Memory implements worker.Process.
-func (p *workerProcess) Memory() uint64 {
-	text, err := os.ReadFile("/proc/" + strconv.Itoa(p.cmd.Process.Pid) + "/statm")
+func (p *workerProcess) Memory() uint64 { return privateMemory(strconv.Itoa(p.cmd.Process.Pid)) }
+
+// privateMemory returns the bytes that a process has for itself; 0 if that is unknown.
+func privateMemory(pid string) uint64 {
+	text, err := os.ReadFile("/proc/" + pid + "/statm")
 	words := bytes.Fields(text)
 	if err != nil || len(words) < 3 {
 		return 0

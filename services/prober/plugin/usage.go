@@ -9,7 +9,7 @@ import (
 type Usage struct {
 	CPU    time.Duration
 	Waited time.Duration // for a processor; 0 if the system doesn't say
-	Memory uint64        // see Seen.Resident
+	Memory uint64        // Seen.Resident, or what a long run was seen to have; 0 unless it was much
 	Worker Load          // zero after most runs
 }
 

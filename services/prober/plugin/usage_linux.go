@@ -12,6 +12,10 @@ const (
 	lookAwake, lookAsleep = 100 * time.Millisecond, 500 * time.Millisecond
 	// maxThreads bounds the threads of a plugin and its children that one look reads.
 	maxThreads = 64
+	// measureAfter is how long a plugin runs before a look also reads its memory. Those that hang matter, and quick ones don't pay for it.
+	measureAfter = 250 * time.Millisecond
+	// littleMemory is not reported: every plugin is assumed to take that much.
+	littleMemory = 16 << 20
 )
 
 // observer follows how a plugin and its children use the processor, in /proc. It has to look while they run, because the kernel doesn't
@@ -22,6 +26,7 @@ type observer struct {
 	began   time.Time
 	next    time.Time        // when to look again
 	threads map[string]Usage // as last seen, by id
+	memory  uint64           // the most that its processes were seen to have together
 }
 
 // look reads the threads of a process and of its children, and tells the watcher if they have begun to sleep or to compute.
@@ -45,9 +50,14 @@ func (o *observer) read(pid int) (computes bool) {
 		o.threads = map[string]Usage{}
 	}
 	seen := 0
+	var memory uint64
+	measures := time.Since(o.began) >= measureAfter
 	for todo := []string{strconv.Itoa(pid)}; len(todo) > 0 && seen < maxThreads; todo = todo[1:] {
 		if _, known := o.threads[todo[0]]; !known {
 			setOOMScore(todo[0], scoreOfPlugins)
+		}
+		if measures {
+			memory += privateMemory(todo[0])
 		}
 		dir := "/proc/" + todo[0] + "/task/"
 		threads, _ := os.ReadDir(dir) // It may have ended, or be hidden.
@@ -66,6 +76,7 @@ func (o *observer) read(pid int) (computes bool) {
 			}
 		}
 	}
+	o.memory = max(o.memory, memory)
 	return computes
 }
 
@@ -80,6 +91,9 @@ func (o *observer) complete(u Usage, elapsed time.Duration) Usage {
 	var seen Usage
 	for _, t := range o.threads {
 		seen.CPU, seen.Waited = seen.CPU+t.CPU, seen.Waited+t.Waited
+	}
+	if o.memory > littleMemory {
+		u.Memory = max(u.Memory, o.memory)
 	}
 	if seen.CPU > 0 {
 		u.CPU = max(u.CPU, seen.CPU) // The kernel leaves out children that were killed.
