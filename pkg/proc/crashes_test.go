@@ -70,7 +70,7 @@ func TestTheProblemLastsUntilTheNodeHasRunForFiveMinutes(t *testing.T) {
 			return len(p.Problems.List()) > 0
 		}
 		dieOften(data)
-		if !run(5*time.Minute-time.Second) || !run(5*time.Minute-time.Second) {
+		if !run(5*time.Minute-time.Second) || !run(4*time.Minute) {
 			t.Error("short runs have ended the problem")
 		}
 		if run(5*time.Minute+time.Second) || run(time.Second) {
