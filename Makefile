@@ -32,7 +32,7 @@ AT_ONCE := $(shell cores=$$(getconf _NPROCESSORS_ONLN); echo $$((cores < 4 ? 4 :
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -p $(AT_ONCE) -parallel 16)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,alertmanager,bench,browser,cluster,compose,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,system,upgrade,years
+TAGS := acme,alertmanager,bench,browser,cluster,compose,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,storm,system,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -187,6 +187,14 @@ test-far: ## three nodes on three continents, with loss and a month of history; 
 	@.ci/need ip=iproute2 nsenter=util-linux git=git
 	@rm -rf .cache/far
 	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 29m -skip '^TestSoak$$' $(TESTFLAGS) $(FAR)
+
+SIZES ?= 2000,20000
+
+.PHONY: test-storm
+test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZES=2000,20000; needs an idle machine (30 minutes)
+	@.ci/need git=git
+	@rm -rf .cache/storm
+	$(GO) test -tags storm -count=1 -v -timeout 0 $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" -sizes "$(SIZES)"
 
 DURATION ?= 90m
 

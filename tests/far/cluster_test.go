@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -25,18 +23,7 @@ func TestMain(m *testing.M) { rig.Main(m) }
 // program returns the dmonitor that is tested or measured.
 func program(t testing.TB) string {
 	t.Helper()
-	if *givenProgram != "" {
-		return *givenProgram
-	}
-	if *givenCommit == "" {
-		return rig.Binary(t)
-	}
-	// Programs are kept under the name of their commit, and a branch moves on.
-	id, err := exec.Command("git", "rev-parse", "--verify", "--short=8", *givenCommit).Output()
-	if err != nil {
-		t.Fatalf("find the commit %s: %v", *givenCommit, err)
-	}
-	return rig.ReleasedBinary(t, strings.TrimSpace(string(id)))
+	return rig.Program(t, *givenProgram, *givenCommit)
 }
 
 const (

@@ -51,6 +51,23 @@ func Binary(t testing.TB) string {
 	return binary
 }
 
+// Program returns the path of the dmonitor that a test's flags choose: the given path, or else the program of a commit, or else Binary.
+func Program(t testing.TB, path, commit string) string {
+	t.Helper()
+	if path != "" {
+		return path
+	}
+	if commit == "" {
+		return Binary(t)
+	}
+	// Programs are kept under the name of their commit, and a branch moves on.
+	id, err := exec.Command("git", "rev-parse", "--verify", "--short=8", commit).Output()
+	if err != nil {
+		t.Fatalf("find the commit %s: %v", commit, err)
+	}
+	return ReleasedBinary(t, strings.TrimSpace(string(id)))
+}
+
 // building lets one test build at a time, so that the others find the result.
 var building sync.Mutex
 

@@ -1,0 +1,23 @@
+// Package storm tests the worst hour: all checks of three real nodes fail at once. They are http checks with an interval of 60 s, and
+// three people get mails about them.
+//
+// TestStorm lets all checks fail and recover, first with the small size and then with the large one. It demands:
+//
+//   - Each recipient gets every DOWN, and then every UP.
+//   - Nothing is sent without a majority, and nobody gets another mail, such as one about dmonitor itself.
+//   - No node ends.
+//   - An outage of the large storm takes at most twice the processor time of one of the small storm.
+//
+// It prints what an outage costs, and how long another team waits for the mail about an outage that begins in the middle of the storm.
+//
+// TestMajorityIsLost and TestRestarts kill nodes in the middle of the large storm. People must still hear of the outages.
+//
+// No test has a time limit of its own: it waits as long as events are committed or mails arrive. If a test fails, the nodes' logs are in
+// .cache/storm.
+//
+//	make test-storm
+//	make test-storm SIZES=200,400 TESTFLAGS="-run TestRestarts"
+//	make test-storm COMMIT=8dd1abea   # or PROGRAM=path/to/dmonitor
+//
+// The tests have the build tag "storm". They need Linux, and an idle machine, because they compare processor times.
+package storm
