@@ -24,6 +24,7 @@ type Book struct {
 	awake   time.Time      // since when this arbiter runs with a majority
 	ticked  time.Time      // when it last did
 	clock   time.Time      // at the last Tick
+	moved   time.Time      // when the bus last answered a write of this arbiter, or committed an event that was waiting here
 	refused uint64
 	stale   uint64
 }
@@ -206,7 +207,7 @@ type Summary struct {
 	Known   int       // alerts in memory
 	Open    int       // that fire, as outages or as warnings
 	Waiting int       // with something that isn't written yet
-	Late    int       // whose events have waited for longer than an election
+	Late    int       // whose events can't be committed; not those that only wait behind others
 	Since   time.Time // since when the first of them waits
 	Refused uint64    // firings beyond a limit, since the start
 	Stale   uint64    // firings that came just after their resolve, since the start
@@ -219,7 +220,7 @@ func (b *Book) Summary(now time.Time) Summary {
 		s.Open += from.open
 	}
 	for _, e := range b.waiting {
-		if e.late(now) {
+		if b.isLate(e, now) {
 			s.Late, s.Since = s.Late+1, moment.Sooner(s.Since, e.since)
 		}
 	}

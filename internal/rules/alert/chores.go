@@ -57,12 +57,10 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 	for _, id := range changed {
 		b.touch(b.entries[id], true, now)
 	}
-	longest := func(x, y *entry) int { return cmp.Or(x.due.Compare(y.due), cmp.Compare(x.view.ID, y.view.ID)) }
-	for _, e := range slices.SortedFunc(maps.Values(b.waiting), longest) {
+	for _, e := range b.longestWaiting(func(e *entry) bool { return e.needsQueue(now) }) {
 		b.plan(e, e.due, now)
-		if !e.late(now) || now.Sub(e.announced) < announceEvery {
-			continue
-		}
+	}
+	for _, e := range b.longestWaiting(func(e *entry) bool { return b.isLate(e, now) && now.Sub(e.announced) >= announceEvery }) {
 		if o := e.lastPending(b.node); o != nil && o.Event != events.Removed {
 			e.announced, uncommitted = now, append(uncommitted, events.Uncommitted{By: b.node, Since: o.Time, Outage: o})
 		}
@@ -70,8 +68,15 @@ func (b *Book) Tick(majority bool, now time.Time) (uncommitted []events.Uncommit
 	return uncommitted
 }
 
-func (e *entry) late(now time.Time) bool {
-	return !e.since.IsZero() && now.Sub(e.since) >= events.UncommittedAfter
+// longestWaiting returns the wanted entries among those that have a job, the one that was due first at the front.
+func (b *Book) longestWaiting(wanted func(*entry) bool) (some []*entry) {
+	for _, e := range b.waiting {
+		if wanted(e) {
+			some = append(some, e)
+		}
+	}
+	slices.SortFunc(some, func(x, y *entry) int { return cmp.Or(x.due.Compare(y.due), cmp.Compare(x.view.ID, y.view.ID)) })
+	return some
 }
 
 // lastPending returns the newest of the events that wait to be committed.

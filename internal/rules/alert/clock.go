@@ -121,16 +121,16 @@ func (b *Book) setBack(now time.Time) {
 			*at = moment.Past(*at, now)
 		}
 	}
-	past(&b.awake, &b.ticked)
+	past(&b.awake, &b.ticked, &b.moved)
 	for node, p := range b.peers {
 		past(&p.changed)
 		b.peers[node] = p
 	}
 	for _, s := range b.sources {
-		past(&s.missing, &s.moved)
+		past(&s.missing, &s.backlogMoved)
 	}
 	for _, e := range b.entries {
-		past(&e.due, &e.since, &e.announced, &e.heard.last, &e.heard.resolve, &e.heard.late)
+		past(&e.due, &e.since, &e.failures.first, &e.failures.last, &e.announced, &e.heard.last, &e.heard.resolve, &e.heard.late)
 		for i := range e.begins {
 			past(&e.begins[i])
 		}

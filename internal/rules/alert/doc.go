@@ -13,11 +13,13 @@
 //	limits.go   keeps floods apart      pace.go     lets checks overtake them     prune.go    bounds the history of alerts
 //	overflow.go stands for the rest     clock.go    copes with wrong clocks       late.go     lets a late firing wait
 //	known.go    says which alerts share a key                   answer.go   says it for one book
+//	slow.go     tells a backlog from a bus that stores nothing
 //
 // # From a report to an outage
 //
-// All arbiters get a report at the same moment. The one on the node that received it writes first, and the others follow after 3 s. Most
-// reports only repeat that an alert fires. These wait in the journals for up to a minute, and share one write (jobs.go).
+// All arbiters get a report at the same moment. The one on the node that received it writes first, and the others follow after 3 s, unless
+// it is working through a backlog. Most reports only repeat that an alert fires. These wait in the journals for up to a minute, and share
+// one write (jobs.go).
 //
 // Suppose one arbiter lets an alert expire while another one stores a repetition. The expiry is a write of the record, too, so the stored
 // repetition prevents it.

@@ -21,6 +21,7 @@ type entry struct {
 
 	due       time.Time // when to do its next job; zero: it has none
 	since     time.Time // since when events wait to be committed; zero: none does
+	failures  failures
 	announced time.Time
 	tries     int
 	working   bool    // it is queued, or its job is being done

@@ -43,10 +43,10 @@ func (b *Book) touch(e *entry, first bool, now time.Time) {
 	b.enrol(e)
 	at := now
 	next, noticed := e.change(b.node, now)
-	e.countEvent(noticed && next.Remark == nil, now)
+	b.countEvent(e, noticed && next.Remark == nil, now)
 	_, settles := e.settled()
 	if !noticed {
-		e.since = time.Time{}
+		e.stopWaiting()
 	} else if e.since.IsZero() {
 		e.since = now
 	}
@@ -90,10 +90,18 @@ func (e *entry) settled() (ends Record, some bool) {
 // plan has an entry's next job done at a time, or earlier.
 func (b *Book) plan(e *entry, at, now time.Time) {
 	e.due, b.waiting[e.view.ID] = moment.Sooner(e.due, at), e
-	if !e.working && !e.due.After(now) {
-		e.working, e.owner.queue = true, append(e.owner.queue, e)
+	if !e.needsQueue(now) {
+		return
+	}
+	e.working = true
+	if s := e.owner; e.paid { // Otherwise a backlog would have all its records stored before its first event.
+		s.begun = append(s.begun, e)
+	} else {
+		s.queue = append(s.queue, e)
 	}
 }
+
+func (e *entry) needsQueue(now time.Time) bool { return !e.working && !e.due.After(now) }
 
 // Next returns a job that is due. The caller does it, and then calls Done, Lost or Failed. Each alert has one job at a time. The source with
 // the fewest jobs goes first, so that a flood delays no other one.
@@ -104,7 +112,7 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 			return Job{}, false
 		}
 		e := from.dequeue()
-		if b.holds(e) { // It stays due, so the next Tick queues it again.
+		if b.holds(e, now) { // It stays due, so the next Tick queues it again.
 			e.stopWorking()
 			continue
 		}
@@ -125,7 +133,7 @@ func (b *Book) Next(now time.Time) (Job, bool) {
 // sourceWithFewestJobs returns nil if no job is due. Of sources with equally many, it returns the first by name.
 func (b *Book) sourceWithFewestJobs() (fewest *source) {
 	for _, s := range b.sources {
-		if len(s.queue) == 0 {
+		if s.jobs() == 0 {
 			continue
 		}
 		if fewest == nil || s.goesBefore(fewest) {
@@ -136,13 +144,19 @@ func (b *Book) sourceWithFewestJobs() (fewest *source) {
 }
 
 func (s *source) goesBefore(o *source) bool {
-	return cmp.Or(cmp.Compare(len(s.queue), len(o.queue)), s.compare(o.lane)) < 0
+	return cmp.Or(cmp.Compare(s.jobs(), o.jobs()), s.compare(o.lane)) < 0
 }
 
+func (s *source) jobs() int { return len(s.begun) + len(s.queue) }
+
 func (s *source) dequeue() *entry {
-	e := s.queue[0]
-	s.queue[0] = nil // The array must not keep an entry that the book forgets.
-	s.queue = s.queue[1:]
+	from := &s.queue
+	if len(s.begun) > 0 {
+		from = &s.begun
+	}
+	e := (*from)[0]
+	(*from)[0] = nil // The array must not keep an entry that the book forgets.
+	*from = (*from)[1:]
 	return e
 }
 
@@ -193,6 +207,7 @@ func (b *Book) Lost(job Job, now time.Time) { b.finish(job, false, now) }
 
 func (b *Book) finish(job Job, won bool, now time.Time) {
 	e := b.entries[job.ID]
+	b.moved = now
 	switch {
 	case job.Record != nil:
 		if !won || job.Last > e.seq {
@@ -228,4 +243,7 @@ func (b *Book) Failed(job Job, now time.Time) {
 	e.working, e.proven, e.paid, e.chore = false, false, false, nil
 	e.due, b.waiting[job.ID] = now.Add(min(time.Second<<min(e.tries, 8), maxRetry)), e
 	e.tries++
+	if !e.since.IsZero() {
+		e.failures.add(now)
+	}
 }

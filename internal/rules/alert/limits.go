@@ -56,6 +56,7 @@ type source struct {
 	open, known int
 	hours       [24]struct{ hour, began int64 }
 	queue       []*entry  // whose jobs are due
+	begun       []*entry  // likewise, but the pace has let their events pass, so they go first
 	beyond      *beyond   // nil: this arbiter has refused nothing for the present overflow
 	missing     time.Time // since when the configuration lacks the file
 }
@@ -184,7 +185,7 @@ func (b *Book) tendSource(s *source, now time.Time) {
 		b.tendOverflow(s, e, now)
 	} else {
 		s.beyond = nil
-		if s.known == 0 && len(s.queue) == 0 {
+		if s.known == 0 && s.jobs() == 0 {
 			delete(b.sources, s.lane)
 		}
 	}

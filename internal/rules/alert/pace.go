@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -23,8 +22,8 @@ const mostNames = 1000
 
 // pace is how many events a source has had lately.
 type pace struct {
-	spent int       // less PerSecond for each Tick
-	moved time.Time // when the last one was committed
+	spent        int       // less PerSecond for each Tick
+	backlogMoved time.Time // when another arbiter last committed one that had waited
 
 	names     []string // of the alerts that have begun since the source was last at rest, while new ones count
 	overtaken int      // how often one with a new name hasn't waited
@@ -104,12 +103,15 @@ func (p *pace) isNew(e *entry) bool {
 
 // holds reports whether the job of an entry has to wait for a later Tick. Otherwise it counts the entry's next event. The record waits, too,
 // unless an intake needs it: the journals have it, and the nodes are busy enough accepting the flood.
-func (b *Book) holds(e *entry) bool {
+func (b *Book) holds(e *entry, now time.Time) bool {
 	s := e.owner
 	if !e.news || e.paid || e.hurried && e.unsaved() || e.view.ID == s.overflowID {
 		return false
 	}
 	goesFirst := slices.ContainsFunc(e.view.Marks, func(m Mark) bool { return m.At.Equal(e.view.Latest) && b.leads(m.Node) })
+	if !goesFirst && s.anotherWorks(now) {
+		return true
+	}
 	most := AtOnce
 	if !goesFirst {
 		most = PerSecond // That is spent as long as the arbiter that goes first works.
@@ -121,7 +123,6 @@ func (b *Book) holds(e *entry) bool {
 	case isNew:
 		s.overtaken++
 	default:
-		e.since = moment.Later(e.since, s.moved) // It isn't late while those before it are committed.
 		return true
 	}
 	e.pay()
@@ -146,7 +147,7 @@ func (e *entry) chargeShare() {
 
 // countEvent follows a change of an entry. news is whether it has an event to commit now. An event that it was waiting for counts whichever
 // arbiter has committed it. If an alert was resolved while its beginning waited, the end follows at once, and people get WAS DOWN.
-func (e *entry) countEvent(news bool, now time.Time) {
+func (b *Book) countEvent(e *entry, news bool, now time.Time) {
 	last, s := e.lastEvent(), e.owner
 	if e.news && last.After(e.lastCounted) {
 		endFollows := e.paid && news && e.hasBegun()
@@ -154,7 +155,8 @@ func (e *entry) countEvent(news bool, now time.Time) {
 			s.spent = min(s.spent+1, 2*AtOnce)
 			e.chargeShare()
 		}
-		s.moved, e.paid = now, false
+		b.noteCommit(e, now)
+		e.paid = false
 		if endFollows {
 			e.pay()
 		}

@@ -127,8 +127,11 @@ func TestAnEndFollowsItsBeginningWithoutWaiting(t *testing.T) {
 	t.Parallel()
 	a := newArbiter(t, alert.DefaultLimits)
 	a.take(over("prom", 100)...)
-	for _, want := range []int{alert.AtOnce, 0, 0, alert.PerSecond} { // The ends count, too.
-		a.wantPassing("closed", want)
+	for _, want := range []int{alert.AtOnce / 2, alert.PerSecond/2 + 1, alert.PerSecond / 2} { // The ends count, too.
+		jobs := a.work()
+		if opened, closed := strings.Count(jobs, "opened"), strings.Count(jobs, "closed"); opened != want || closed != want {
+			t.Fatalf("%d opened and %d closed, want %d of each", opened, closed, want)
+		}
 		a.jump(time.Second)
 	}
 }

@@ -55,6 +55,7 @@ type Keeper struct {
 	trim     chan struct{} // the journal may have lines that nobody needs
 	prune    chan struct{}
 	majority atomic.Bool
+	waiting  atomic.Pointer[time.Time] // see WaitingSince
 	started  time.Time
 
 	peersMu sync.Mutex
@@ -149,6 +150,15 @@ func (k *Keeper) Configure(c events.Catalog) {
 
 // Majority records whether there is one.
 func (k *Keeper) Majority(there bool) { k.majority.Store(there) }
+
+// WaitingSince returns since when the oldest accepted alert has waited to be committed, by Options.Clock, or the zero time if none waits. The
+// answer is up to a second old. It never waits for the alerts.
+func (k *Keeper) WaitingSince() time.Time {
+	if since := k.waiting.Load(); since != nil {
+		return *since
+	}
+	return time.Time{}
+}
 
 // Peer records whether a node is up and has an arbiter. It never waits for the alerts.
 func (k *Keeper) Peer(node string, arbiter bool) {

@@ -165,3 +165,22 @@ func openAlerts(ctx context.Context, b *bus.Bus) (map[string]int, error) {
 	}
 	return open, err
 }
+
+func TestWaitingSinceLastsUntilTheAlertIsCommitted(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	log, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
+	if err == nil {
+		err = b.JetStream().DeleteStream(t.Context(), events.StreamOutages)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := start(t, Options{Bus: b, Node: "a", Data: t.TempDir()})
+	n.accept(fire("a"))
+	testkit.Eventually(t, "the alert waits", func() bool { return !n.WaitingSince().IsZero() })
+	if _, err := b.JetStream().CreateStream(t.Context(), log.CachedInfo().Config); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "no alert waits", func() bool { return n.WaitingSince().IsZero() })
+}

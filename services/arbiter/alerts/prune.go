@@ -27,7 +27,7 @@ func (k *Keeper) pruneHistory(ctx context.Context) {
 func (k *Keeper) pruneIfDue(ctx context.Context, last alert.Pruning) alert.Pruning {
 	try, stop := context.WithTimeout(ctx, pruneWait)
 	defer stop()
-	ask, stopAsking := context.WithTimeout(ctx, writeWait)
+	ask, stopAsking := context.WithTimeout(ctx, askWait)
 	defer stopAsking()
 	levels, err := store.StreamLevels(ask, k.o.Bus, k.o.Shares)
 	if err != nil || !last.Due(levels, k.o.Shares, time.Now()) {

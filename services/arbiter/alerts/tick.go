@@ -28,7 +28,7 @@ func newMetrics(r prometheus.Registerer) metrics {
 	return metrics{
 		open: auto.NewGauge(prometheus.GaugeOpts{Name: "dmonitor_alerts_open", Help: "Alerts that fire, as outages or warnings, as this arbiter knows."}),
 		late: auto.NewGauge(prometheus.GaugeOpts{
-			Name: "dmonitor_alerts_uncommitted", Help: "Accepted alerts whose events have waited for half a minute to be committed.",
+			Name: "dmonitor_alerts_uncommitted", Help: "Accepted alerts whose events could not be committed for half a minute. Those that only wait behind others don't count.",
 		}),
 		beyond: auto.NewCounter(prometheus.CounterOpts{
 			Name: "dmonitor_alerts_beyond_limit_total", Help: "Reports of alerts that were only counted, because their sender has too many.",
@@ -50,6 +50,7 @@ func (k *Keeper) tick(ctx context.Context) {
 				k.meetPeers(now)
 				k.book.Oldest(k.o.Formats.Oldest())
 				uncommitted, s = k.book.Tick(k.majority.Load(), now), k.book.Summary(now)
+				k.waiting.Store(new(k.book.WaitingSince()))
 				for _, id := range slices.Collect(maps.Keys(k.waiters)) {
 					k.stored(id)
 				}
@@ -61,8 +62,9 @@ func (k *Keeper) tick(ctx context.Context) {
 			if s.Waiting > 0 {
 				signal(k.wake)
 				signal(k.reread)
+			} else {
+				signal(k.trim)
 			}
-			signal(k.trim)
 			signal(k.prune)
 			k.show(s)
 			known = s.Known > 0
@@ -92,7 +94,7 @@ func (k *Keeper) show(s alert.Summary) {
 		}
 		k.o.Problems.Report(problem.KindAlerts, problem.New(problem.AlertsUnstored, events.Problem{
 			Cause: cause,
-			Text:  text, Since: s.Since, Urgent: true, Remedy: "start the missing nodes, or make room on their disks",
+			Text:  text, Since: s.Since, Urgent: true, Remedy: "make room on the disks, or start the missing nodes",
 		}))
 	}
 }

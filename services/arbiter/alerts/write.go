@@ -15,8 +15,9 @@ import (
 const (
 	// writers is how many jobs are done at the same time. An alert takes two, and between continents each takes half a second.
 	writers = 64
-	// writeWait bounds one job. A log that elects its leader never answers, so waiting longer would only delay the next attempt.
-	writeWait = 3 * time.Second
+	// askWait bounds what a job reads first. Its write has no limit here: only the bus knows whether it waits behind others of this
+	// process, and it gives up when those aren't answered either.
+	askWait = 3 * time.Second
 )
 
 // work does the book's jobs until ctx ends.
@@ -41,8 +42,6 @@ func (k *Keeper) work(ctx context.Context) {
 
 // do writes a job. If another write was first, it reads that one from the leader.
 func (k *Keeper) do(ctx context.Context, job alert.Job) {
-	ctx, stop := context.WithTimeout(ctx, writeWait)
-	defer stop()
 	job.Outage = k.o.Formats.Stamped(job.Outage)
 	seq, err := k.write(ctx, job)
 	if err == nil {
@@ -86,6 +85,8 @@ func (k *Keeper) lacks(ctx context.Context, file string) error {
 	if file == "" {
 		return nil
 	}
+	ctx, stop := context.WithTimeout(ctx, askWait)
+	defer stop()
 	c, err := k.o.Bus.WholeCatalog(ctx)
 	if _, has := c.Inbound[file]; has {
 		return fmt.Errorf("inbound.d/%s exists", file)
@@ -97,7 +98,9 @@ func (k *Keeper) lacks(ctx context.Context, file string) error {
 func (k *Keeper) acknowledge(ctx context.Context, r events.Remark) error {
 	var all []events.Remark
 	r.Step = 1
-	err := k.o.Bus.RemarksOf(ctx, r.Check, time.Time{}, func(old events.Remark) error {
+	read, stop := context.WithTimeout(ctx, askWait)
+	defer stop()
+	err := k.o.Bus.RemarksOf(read, r.Check, time.Time{}, func(old events.Remark) error {
 		all = append(all, old)
 		if old.Outage == r.Outage && old.Kind == events.Acknowledged {
 			r.Step = max(r.Step, old.Step+1)
