@@ -116,7 +116,7 @@ func (a *app) inForce(isNow bool) (events.Catalog, []events.Silence, error) {
 	catalog := events.Merge(contributions)
 	view.AddAlerts(ctx, b, &catalog)
 	if urgent, differs := view.WithoutFor(catalog); isNow && differs && store.LeaderAnswers(a.ctx, b) != nil {
-		fmt.Fprintln(a.stderr, "note: there is no majority, so for is ignored, and people are notified about 40 s later than shown")
+		fmt.Fprintln(a.stderr, "note: nothing can be committed (a disk fails, or too few nodes are up), so for is ignored, and people are notified about 40 s later than shown")
 		catalog = urgent
 	}
 	return catalog, silences, nil

@@ -138,7 +138,7 @@ func (r *record) problem(name string, s *settings, wanted, now time.Time) (event
 		since = r.renewal().Add(r.life() / 24)
 	}
 	why := "no node has finished an order"
-	remedy := "the nodes need a majority for that: see the other lines of dmonitor status, and the log"
+	remedy := "nothing can be stored while a disk fails or too few nodes are up: see the other lines of dmonitor status, and the log"
 	if r.Authority == s.Authority && (r.Failures > 1 || !r.NotBefore.IsZero()) {
 		why = r.Reason
 		since = r.Failing

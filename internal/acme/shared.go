@@ -90,7 +90,7 @@ func (s *shared) hold(r record) {
 		err = folder.Replace(s.file(), []byte(sealed))
 	}
 	if err != nil {
-		s.o.Log.Warn().Err(err).Msg("can't keep a certificate on disk, which this node needs for a start without a majority")
+		s.o.Log.Warn().Err(err).Msg("can't keep a certificate on disk, which this node needs for its next start")
 		return
 	}
 	s.onDisk = sealed

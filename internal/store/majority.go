@@ -13,3 +13,7 @@ func LeaderAnswers(ctx context.Context, b *bus.Bus) error {
 	_, err := b.LeaseHolder(ctx, events.LeaseScheduler)
 	return err
 }
+
+// Lone reports whether this process is the only member of its bus, and isn't growing into a cluster. If such a node can't store, people
+// hear of its disk, and not of a majority.
+func Lone(b *bus.Bus) bool { return b.Alone() && b.ClusterAddr() == "" }

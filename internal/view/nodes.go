@@ -64,6 +64,9 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 	v := MergeNodes(members, present, holder)
 	if holderErr != nil {
 		v.Trouble = "the scheduler is not known, because the nodes have no leader; are more than half of the nodes in nodes.txt up?"
+		if v.isLone() {
+			v.Trouble = "the scheduler is not known; " + diskRemedy
+		}
 	}
 	if configErr != nil {
 		v.Trouble = cmp.Or(v.Trouble, "nodes that are gone may be missing from this list: "+configErr.Error())

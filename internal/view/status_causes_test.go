@@ -57,6 +57,20 @@ func TestLostMajorityIsOneLine(t *testing.T) {
 	}
 }
 
+func TestASingleNodeBlamesItsDisk(t *testing.T) {
+	one := Nodes{Nodes: []Node{{Node: "fra", Member: true, Up: true}, {Node: "a remote prober", Up: true}}}
+	stored := events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Code: "lone", By: "fra"}
+	for _, s := range []Status{{Members: one, Trouble: one.whyNoLeader()}, {Members: one, Troubles: []events.Trouble{stored}}} {
+		f := s.ByCause(time.Now())[0]
+		if !strings.Contains(f.Text, "disk") || !strings.Contains(f.Remedy, "disk") || strings.Contains(f.Text+f.Remedy, "majority") {
+			t.Errorf("%+v", f)
+		}
+	}
+	if two := (Nodes{Nodes: []Node{one.Nodes[0], {Address: "nyc:2929"}}}); two.whyNoLeader() != NoMajority {
+		t.Errorf("a node that misses its peer says: %s", two.whyNoLeader())
+	}
+}
+
 // Another node would not help a check whose plugin says UNKNOWN. It would help one whose node is down.
 func TestEachBlindCauseHasItsRemedy(t *testing.T) {
 	s := Status{Troubles: []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}}}}

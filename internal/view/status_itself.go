@@ -28,6 +28,10 @@ const (
 	NoMajority = "there is no majority of the nodes, or none yet: storing an outage or an acknowledgement can fail; " +
 		"people are still notified of what two nodes agree on, after half a minute"
 
+	// diskStoresNothing is what a single node says instead.
+	diskStoresNothing = "the disk doesn't answer: storing an outage or an acknowledgement can fail; people are still notified, after half a minute"
+	diskRemedy        = "is the disk under the data folder (DMONITOR_DATA) full, read-only or broken?"
+
 	awayRemedy = "is dmonitor running there, and does it reach port 2929 of the others?"
 )
 
@@ -76,11 +80,38 @@ func (s *Status) findTroubles(time.Time) (found []Finding) {
 	return found
 }
 
+// isLone reports whether there is a single member of the bus, and nodes.txt lists no other one.
+func (v Nodes) isLone() bool {
+	members := 0
+	for _, n := range v.Nodes {
+		if n.Member || n.Address != "" {
+			members++
+		}
+	}
+	return members == 1
+}
+
+// whyNoLeader returns what status says if the leader of a log doesn't answer.
+func (v Nodes) whyNoLeader() string {
+	switch {
+	case v.isLone():
+		return diskStoresNothing
+	case len(v.Links.Hidden) > 0:
+		return board.NoLeaderHere
+	default:
+		return NoMajority
+	}
+}
+
 func (s *Status) noMajority() Finding {
+	if s.Members.isLone() {
+		return Finding{What: "TROUBLE", Text: s.Trouble, Remedy: diskRemedy}
+	}
 	return Finding{What: "TROUBLE", Text: s.Trouble, Remedy: "more than half of the nodes in nodes.txt have to run and reach each other"}
 }
 
 func (s *Status) troubleFinding(t events.Trouble) Finding {
+	t = troublecode.ForPeople(t)
 	text := t.Reason
 	if began := Moment(t.Began); !troublecode.SaysSince(t, began) {
 		text = fmt.Sprintf("%s, since %s: %s", t.TroubleKey, began, text)

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -52,11 +51,8 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	s := StatusOf(&f, now())
 	s.Scheduler, s.Pending, s.Waiting, s.Failed = q.scheduler, q.pending, q.waiting, list(q.failed)
 	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
-		s.Trouble = NoMajority
+		s.Trouble = f.Members.whyNoLeader()
 		s.majorityLost = len(f.Members.Links.Hidden) == 0
-		if !s.majorityLost {
-			s.Trouble = board.NoLeaderHere
-		}
 	}
 	s.unread = deliveriesErr
 	calls := aftermath{catalog: f.Catalog, deliveries: q.deliveries, silences: silences}

@@ -206,7 +206,7 @@ func (b *Bus) remember() {
 		return // The bus lacks pieces of a contribution. The copy from before has all of it.
 	}
 	if err := b.memory.put(read.roots, read.pieces); err != nil {
-		b.log.Warn().Err(err).Msg("can't store a copy of the configuration for a start without a majority")
+		b.log.Warn().Err(err).Msg("can't store a copy of the configuration on disk, for the next start")
 	}
 }
 

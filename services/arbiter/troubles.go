@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
@@ -23,7 +24,7 @@ func (a *Arbiter) watchMajority(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		in := trouble.Majority{There: err == nil}
+		in := trouble.Majority{There: err == nil, Lone: store.Lone(a.bus)}
 		if err != nil {
 			in.Why, in.Late = err.Error(), time.Since(confirmed)
 		} else {

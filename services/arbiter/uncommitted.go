@@ -209,7 +209,7 @@ func (a *Arbiter) proposeUncommitted(ctx context.Context) {
 func (a *Arbiter) publishUncommitted(u events.Uncommitted) error {
 	if a.data != "" && !a.uncommitted.add(u) && !a.uncommitted.full {
 		a.uncommitted.full = true
-		a.log.Warn().Int("most", maxUncommitted).Msg("too many uncommitted events to store all; if this process stops before there is a majority, people may not be notified when some outages end")
+		a.log.Warn().Int("most", maxUncommitted).Msg("too many uncommitted events to store all; if this process stops before they are committed, people may not be notified when some outages end")
 	}
 	return a.bus.Publish(&u)
 }
@@ -252,11 +252,11 @@ func (a *Arbiter) saveUncommitted(ctx context.Context) {
 			err := writeUncommitted(a.data, all)
 			switch {
 			case errors.Is(err, os.ErrNotExist): // As in stayAlive.
-				a.log.Debug().Err(err).Msg("no data folder: if this process stops before there is a majority, people may not be notified when outages end")
+				a.log.Debug().Err(err).Msg("no data folder: if this process stops before they are committed, people may not be notified when outages end")
 			case err != nil:
 				a.unwritten.Store(true)
 				if !logged {
-					a.log.Warn().Err(err).Msg("can't write the uncommitted events; if this process stops before there is a majority, people may not be notified when outages end")
+					a.log.Warn().Err(err).Msg("can't write the uncommitted events; if this process stops before they are committed, people may not be notified when outages end")
 				}
 			}
 			logged = err != nil

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -203,7 +204,11 @@ func (w *watcher) readRecent(ctx context.Context, from time.Time) (rest time.Tim
 func (w *watcher) readLease(ctx context.Context) {
 	noMajority := w.bus.Majority(ctx)
 	if ctx.Err() == nil {
-		w.update(func(b *board.Board) bool { return b.Majority(noMajority, w.now()) })
+		lone := store.Lone(w.bus)
+		w.update(func(b *board.Board) bool {
+			b.Lone(lone)
+			return b.Majority(noMajority, w.now())
+		})
 	}
 	ctx, stop := context.WithTimeout(ctx, readWait/5)
 	defer stop()

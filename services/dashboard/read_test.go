@@ -29,7 +29,7 @@ func TestUnreadOutagesAreUnknown(t *testing.T) {
 	if ready() {
 		t.Fatal("the board is ready without the outages")
 	}
-	s.until("/", "Outages are unknown", "no majority")
+	s.until("/", "Outages are unknown", "disk stores nothing") // The node is the only one.
 	s.until("/api/overview", `"state":"trouble"`, "outages unknown; ")
 	s.until("/status", "an outage may be missing")
 

@@ -9,6 +9,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -147,6 +148,9 @@ func (m *Mailer) store(ctx context.Context, id uint64, a outbox.Store) {
 
 // record stores deliveries in order. One that hangs doesn't keep the other mailers from hearing of the next.
 func (m *Mailer) record(ctx context.Context, all []events.Delivery) (err error) {
+	if store.Lone(m.bus) {
+		all = delivery.OfLoneNode(all)
+	}
 	for _, d := range all[:len(all)-1] {
 		soon, cancel := context.WithTimeout(ctx, m.timing.Courtesy)
 		err = cmp.Or(err, m.bus.PutDelivery(soon, d))

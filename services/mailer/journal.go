@@ -34,7 +34,7 @@ func openJournal(folder string) (*journal, error) {
 		return j, nil
 	}
 	if err != nil {
-		return &journal{}, fmt.Errorf("read who was notified without a majority: %w", err)
+		return &journal{}, fmt.Errorf("read who was notified of uncommitted events: %w", err)
 	}
 	for line := range bytes.SplitSeq(data, []byte("\n")) {
 		var t events.Told
@@ -54,20 +54,20 @@ func (j *journal) add(sync bool, all ...events.Told) error {
 	for _, t := range all {
 		line, err := events.Encode(&t)
 		if err != nil {
-			return fmt.Errorf("write who was notified without a majority: %w", err)
+			return fmt.Errorf("write who was notified of uncommitted events: %w", err)
 		}
 		b = append(append(b, line...), '\n')
 	}
 	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
-		return fmt.Errorf("write who was notified without a majority: %w", err)
+		return fmt.Errorf("write who was notified of uncommitted events: %w", err)
 	}
 	_, err = f.Write(b)
 	if err == nil && sync {
 		err = f.Sync()
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("write who was notified without a majority: %w", err)
+		return fmt.Errorf("write who was notified of uncommitted events: %w", err)
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (j *journal) rewrite(all []events.Told) error {
 		b.WriteByte('\n')
 	}
 	if err := folder.Replace(j.path, b.Bytes()); err != nil {
-		return fmt.Errorf("write who was notified without a majority: %w", err)
+		return fmt.Errorf("write who was notified of uncommitted events: %w", err)
 	}
 	return nil
 }

@@ -177,7 +177,7 @@ func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 	countPending(o.Metrics, b)
 	var err error
 	if m.journal, err = openJournal(o.Data); err != nil {
-		m.log.Error().Err(err).Msg("can't use the journal of notifications without a majority; after a restart people may be notified twice")
+		m.log.Error().Err(err).Msg("can't use the journal of notifications about uncommitted events; after a restart people may be notified twice")
 	}
 	m.channels = newChannelSender(m, o)
 	m.chats = newChats(m)

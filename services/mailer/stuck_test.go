@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -25,7 +26,7 @@ func TestCommittedButNotQueued(t *testing.T) {
 	now := time.Now()
 	o := outageOf(ssh, "r1", events.Opened, now, now)
 	seq := commit(t, b, o, 0)
-	if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "sent without a majority") {
+	if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "not stored on disk") { // The node is the only one.
 		t.Errorf("subject %q", subject)
 	}
 	if p, ok := found.get(outbox.QueueProblem); !ok || !p.Urgent || !strings.Contains(p.Text, "queue notice") {
@@ -33,6 +34,9 @@ func TestCommittedButNotQueued(t *testing.T) {
 	}
 	mend()
 	testkit.Eventually(t, "it is on record", func() bool { return len(deliveries(t, b)) == 1 && pending(t, b) == 0 })
+	if d := deliveries(t, b)[0]; !delivery.ByTurn(&d) || !strings.Contains(d.Answer, "disk") {
+		t.Errorf("on record is %+v", d)
+	}
 	commit(t, b, outageOf(ssh, "r1", events.Closed, now, time.Now()), seq)
 	wantSubjects(t, in, "DOWN ssh", "UP ssh")
 	testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.get(outbox.QueueProblem); return !ok })

@@ -73,6 +73,10 @@ func testDisks(t *testing.T, f diskFault, failing, nodes int) {
 	if failing <= nodes/2 {
 		rig.Until(t, "operators are notified of the node that doesn't store", func() bool { return mailsAbout(s, "DISK of node node-1 stores nothing") > 0 })
 	}
+	if nodes == 1 {
+		rig.Until(t, "operators are notified of the disk", func() bool { return mailsAbout(s, "DISK of node node-1 stores nothing") > 0 })
+		neverSaysMajority(t, s)
+	}
 	s.Settle(t, results, nodes)
 
 	for _, d := range disks {
@@ -92,8 +96,35 @@ func testDisks(t *testing.T, f diskFault, failing, nodes int) {
 	if down, up := mailsAbout(s, "DOWN "), mailsAbout(s, "UP "); down != 1 || up != 1 {
 		t.Errorf("%d mails that it is down, and %d that it is up, want one of each", down, up)
 	}
+	if nodes == 1 {
+		rig.Until(t, "operators are notified that it stores again", func() bool { return mailsAbout(s, "DISK of node node-1 stores again") > 0 })
+		neverSaysMajority(t, s)
+	}
 	for _, n := range s.Nodes {
 		n.Stop()
+	}
+}
+
+// neverSaysMajority looks at what a single node has said, and says now.
+func neverSaysMajority(t *testing.T, s *rig.Stage) {
+	t.Helper()
+	n := s.Nodes[0]
+	var said []string
+	for _, m := range s.Inbox.Mails() {
+		said = append(said, m.Subject+"\n"+m.Text)
+	}
+	for _, args := range [][]string{{"status"}, {"why", "127.0.0.1/tcp"}} {
+		out, errs, _ := n.RunAll(args...)
+		said = append(said, out+errs)
+	}
+	for _, path := range []string{"/readyz", "/", "/nodes", "/notices"} {
+		_, page := rig.Get("http://"+n.Addr+":8080"+path, "")
+		said = append(said, page)
+	}
+	for _, text := range said {
+		if strings.Contains(strings.ToLower(text), "majority") {
+			t.Errorf("a single node speaks of a majority:\n%s", text)
+		}
 	}
 }
 

@@ -161,7 +161,7 @@ func TestForIsIgnoredWhenTheMajorityIsLost(t *testing.T) {
 	killed := time.Now()
 	rig.Until(t, "the mailer has waited for the majority", func() bool { return time.Since(killed) > events.UncommittedAfter })
 	s.mailed("DOWN")
-	s.says("there is no majority, so it doesn't wait", "why", forCheck.String())
+	s.says("nothing can be committed (a disk fails, or too few nodes are up), so it doesn't wait", "why", forCheck.String())
 	s.says("at once", "whom", forCheck.String())
 	for _, args := range [][]string{{"status"}, {"whom", forCheck.String()}} {
 		out, _ := s.Nodes[0].Run(args...)

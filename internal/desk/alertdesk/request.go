@@ -41,7 +41,7 @@ func (r Raised) Text() string {
 	case r.Again:
 		return "This alert is open already, so nobody is notified again."
 	case r.Waits:
-		return "The alert is stored, but its outage hasn't begun yet: the nodes lack a majority, or people have raised too many alerts. See dmonitor status."
+		return "The alert is stored, but its outage hasn't begun yet: a disk fails, too few nodes are up, or people have raised too many alerts. See dmonitor status."
 	case !r.Silenced.IsZero():
 		return fmt.Sprintf("The alert is open, but a silence or maintenance suppresses it until %s. Nobody is notified before then.",
 			r.Silenced.UTC().Format("2006-01-02 15:04 MST"))

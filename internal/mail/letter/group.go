@@ -56,7 +56,7 @@ func WriteGroup(items []Item, o Options) Letter {
 	}
 	back := ""
 	if o.Uncommitted != "" {
-		back = " (" + withoutMajority + ")"
+		back = " (" + o.notCommitted() + ")"
 	}
 	ids, notices := make([]string, 0, len(items)), make([]events.Notice, 0, len(items))
 	for _, i := range items {

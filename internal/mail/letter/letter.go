@@ -40,6 +40,7 @@ type Options struct {
 	Warned  Warned    // the warning that came before the outage; zero: there was none
 	// Uncommitted is the node whose mailer sends this letter although the event could not be committed; empty if it is committed.
 	Uncommitted string
+	Lone        bool   // the node is the only one, so the letter blames its disk, and never speaks of a majority
 	Detail      Detail // how much the letter says
 	Page        string // the address of dmonitor's page, to which the letter links; empty: none
 	Channel     bool   // the text goes to a notification channel, not by mail

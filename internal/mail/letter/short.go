@@ -193,7 +193,7 @@ func (s *short) asides(items []Item, lines []*outageLine) {
 		all = append(all, "This message is "+events.Span(s.Now.Sub(Due(oldest)))+" late.")
 	}
 	if s.Uncommitted != "" {
-		all = append(all, "It was "+withoutMajority+", so you may get it twice.")
+		all = append(all, "It was "+s.notCommitted()+", so you may get it twice.")
 	}
 	s.add(slices.Concat(all, instead(notices...), corrects(s.Options))...)
 }

@@ -23,7 +23,7 @@ func writeTrouble(l Letter, n events.Notice, o Options) Letter {
 		s.Facts = append([]fact{{"Why", r}}, s.Facts...)
 	}
 	if o.Uncommitted != "" && t.Kind != events.TroubleMajority { // That subject says it anyway.
-		s.Title = strings.TrimSuffix(s.Title, ")") + ", " + withoutMajority + ")"
+		s.Title = strings.TrimSuffix(s.Title, ")") + ", " + o.notCommitted() + ")"
 	}
 	s.Title = events.Cut(s.Title, maxSubject)
 	if o.Detail == Bare {
@@ -31,6 +31,9 @@ func writeTrouble(l Letter, n events.Notice, o Options) Letter {
 	}
 	s.Page, s.Commands = overview(o.Page), []string{"dmonitor status", "dmonitor nodes"}
 	s.Foot = fmt.Sprintf("dmonitor, about itself; problem %s, decided by %s", events.Cut(cleanName(t.Trouble), maxReason), events.Cut(cleanName(t.By), maxReason))
+	if troublecode.Code(t.Code) == troublecode.Lone { // Its id begins with its kind.
+		s.Foot = "dmonitor, about itself; decided by " + nodeName(t.By)
+	}
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l
 }
@@ -154,7 +157,35 @@ func describeNode(t events.Trouble, ended bool) sheet {
 	return s
 }
 
+// describeLoneDisk is describeMajority for a single node. Its end doesn't say that the disk is OK, because it may still be almost full.
+func describeLoneDisk(t events.Trouble, ended bool) sheet {
+	node := nodeName(t.By)
+	if ended {
+		return sheet{
+			Title:     fmt.Sprintf("DISK of node %s stores again (dmonitor)", node),
+			Sentences: []string{fmt.Sprintf("Node %s has been able to store outages and notifications again since %s.", node, stamp(t.Time))},
+		}
+	}
+	return storesNothing(node, t, fmt.Sprintf("the node keeps running checks; people are notified of an outage after %s; changes of the configuration wait",
+		events.Span(events.UncommittedAfter)))
+}
+
+func storesNothing(node string, t events.Trouble, means string) sheet {
+	return sheet{
+		Title:     fmt.Sprintf("DISK of node %s stores nothing (dmonitor)", node),
+		Sentences: []string{fmt.Sprintf("Node %s can't store outages and notifications. The problem began at %s.", node, stamp(t.Began))},
+		Facts: []fact{
+			{"Means", means},
+			{"Do", fmt.Sprintf("look at the disk under the data folder (DMONITOR_DATA) on %s: is it full, read-only or broken (dmesg)? "+
+				"dmonitor continues by itself once the disk works; if the disk is OK, restart dmonitor there", node)},
+		},
+	}
+}
+
 func describeMajority(t events.Trouble, ended bool) sheet {
+	if troublecode.Code(t.Code) == troublecode.Lone {
+		return describeLoneDisk(t, ended)
+	}
 	if ended {
 		return sheet{
 			Title:     "MAJORITY is back (dmonitor)",
@@ -183,15 +214,8 @@ func describeDisk(t events.Trouble, ended bool) sheet {
 			Sentences: []string{fmt.Sprintf("The disk of node %s has been OK again since %s.", node, stamp(t.Time))},
 		}
 	case t.Urgent:
-		return sheet{
-			Title:     fmt.Sprintf("DISK of node %s stores nothing (dmonitor)", node),
-			Sentences: []string{fmt.Sprintf("Node %s can't store outages and notifications. The problem began at %s.", node, stamp(t.Began))},
-			Facts: []fact{
-				{"Means", "the node keeps running checks and notifying people, but doesn't count for the majority: if more nodes fail, nothing can be committed"},
-				{"Do", fmt.Sprintf("look at the disk under the data folder (DMONITOR_DATA) on %s: is it full, read-only or broken (dmesg)? "+
-					"dmonitor continues by itself once the disk works; if the disk is OK, restart dmonitor there", node)},
-			},
-		}
+		return storesNothing(node, t,
+			"the node keeps running checks and notifying people, but doesn't count for the majority: if more nodes fail, nothing can be committed")
 	default:
 		return sheet{
 			Title:     fmt.Sprintf("DISK of node %s is almost full (dmonitor)", node),

@@ -102,7 +102,7 @@ func newView(n events.Notice, o Options) view {
 	}
 	v.Asides = slices.Concat(corrects(o), v.Asides, uncommitted(o), cutShort(o), instead(n), late(n, o))
 	if o.Uncommitted != "" {
-		v.InBrief += ", " + withoutMajority
+		v.InBrief += ", " + o.notCommitted()
 	}
 	if output := firstOutput(ev); ev.Event == events.Opened && output != "" && v.Alert == nil { // After the end, such output explains nothing.
 		v.Facts = append(v.Facts, fact{"Why", output})
@@ -342,13 +342,23 @@ func lateBy(what string, n events.Notice, o Options) string {
 		o.message(), events.Span(o.Now.Sub(due)), what, stamp(due), o.message(), stamp(o.Now))
 }
 
-// withoutMajority is in the brackets of a subject if the event is not committed.
-const withoutMajority = "sent without a majority"
+// notCommitted returns what is in the brackets of a subject if the event is not committed.
+func (o Options) notCommitted() string {
+	if o.Lone {
+		return "not stored on disk"
+	}
+	return "sent without a majority"
+}
 
 // uncommitted says that the event is not committed, and what follows from that.
 func uncommitted(o Options) []string {
 	if o.Uncommitted == "" {
 		return nil
+	}
+	if o.Lone {
+		return []string{fmt.Sprintf("Not stored on disk: node %s could not store this event within %s, because its disk is full, read-only or hangs. "+
+			"It notifies you anyway, because silence would be worse. If the node restarts, you may get this %s twice.",
+			cleanName(o.Uncommitted), events.Span(events.UncommittedAfter), o.message())}
 	}
 	return []string{fmt.Sprintf("Sent without a majority: this event could not be committed within %s, because too many nodes are down or "+
 		"unreachable, or their disks fail. Node %s notifies you anyway, because silence would be worse. You may get this %s twice, "+
@@ -358,15 +368,19 @@ func uncommitted(o Options) []string {
 
 func whyLate(n events.Notice, o Options) string {
 	queued := n.Created.Sub(Due(n))
+	awaited, hindrance := "a majority", "there was no majority"
+	if o.Lone {
+		awaited, hindrance = "the disk", "the disk stored nothing"
+	}
 	switch failure := events.Cut(line(o.Failure), maxFailure); {
 	case o.Uncommitted != "":
-		return "it waited for a majority, and then for the " + o.server()
+		return "it waited for " + awaited + ", and then for the " + o.server()
 	case failure != "":
 		return fmt.Sprintf("attempt %d failed: %s", max(o.Attempt-1, 1), strings.TrimRight(failure, "."))
 	case o.Attempt > 1:
 		return fmt.Sprintf("attempt %d failed; the log of the node that made it says why", o.Attempt-1)
 	case queued > LateAfter:
-		return fmt.Sprintf("it was queued %s after the event, because no mailer was running or there was no majority", events.Span(queued))
+		return fmt.Sprintf("it was queued %s after the event, because no mailer was running or %s", events.Span(queued), hindrance)
 	case n.Waited != nil:
 		return "it waited to be sent together with others, because many were coming"
 	default:

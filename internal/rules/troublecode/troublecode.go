@@ -2,6 +2,7 @@
 package troublecode
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -18,7 +19,17 @@ const (
 	Abstains  Code = "abstains"   // blind: the plugin runs, and says UNKNOWN
 	Gone      Code = "gone"       // node: it has been silent or stopped since the trouble began
 	NeverSeen Code = "never_seen" // node: the arbiter has waited since then for its first message
+	Lone      Code = "lone"       // majority: the node is the only one, so its disk is to blame
 )
+
+// ForPeople returns a trouble as people read it. If a single node can't commit, programs see the kind majority, but people hear of the disk.
+func ForPeople(t events.Trouble) events.Trouble {
+	if t.Kind == events.TroubleMajority && Code(t.Code) == Lone {
+		t.TroubleKey = events.TroubleKey{Kind: events.TroubleDisk, Node: cmp.Or(t.By, "this node")}
+		t.Urgent = true
+	}
+	return t
+}
 
 // OfBlind returns the code of a trouble about blind checks.
 func OfBlind(t events.Trouble) Code {

@@ -33,7 +33,7 @@ func Remedy(t events.Trouble, role events.Role) string {
 	if t.Kind == events.TroubleBlind && troublecode.OfBlind(t) == troublecode.Abstains {
 		return "repair what the plugin gives as its reason for UNKNOWN; dmonitor try HOST/TEST then asks all nodes again"
 	}
-	return t.Remedy(role)
+	return troublecode.ForPeople(t).Remedy(role)
 }
 
 // Remedy returns what to do about a blind check.

@@ -29,6 +29,7 @@ type Board struct {
 	leader   string
 	findings map[found]events.Finding
 	cut      *events.Trouble // there is no majority, which can't be committed to the log meanwhile; nil: there is one
+	lone     bool            // see Lone
 	problems []Problem
 	role     func(node string) events.Role // on the bus
 	silent   []string                      // nodes in nodes.txt that do not answer

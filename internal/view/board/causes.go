@@ -31,6 +31,7 @@ func (o Overview) Causes() (c Causes) {
 		if slices.ContainsFunc(all, func(one alike.Cause) bool { return one.Repeats(t.Trouble) }) {
 			continue
 		}
+		t.Trouble = troublecode.ForPeople(t.Trouble)
 		t.Reason = troublecode.Reason(t.Trouble)
 		if t.Kind == events.TroubleBlind && o.blindReason != "" {
 			t.Reason = o.blindReason

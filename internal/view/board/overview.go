@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -205,7 +206,10 @@ func (b *Board) Majority(why error, at time.Time) (news bool) {
 			TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: at, Began: at,
 			Reason: "there is no majority, so nothing can be committed: " + why.Error(),
 		}
-		if len(b.hidden) > 0 {
+		if b.lone {
+			b.cut.Code = string(troublecode.Lone)
+			b.cut.Reason = "the disk stores nothing, so nothing can be committed: " + why.Error()
+		} else if len(b.hidden) > 0 {
 			b.cut.Reason = NoLeaderHere
 		}
 		if was != nil {
@@ -220,6 +224,9 @@ func (b *Board) Majority(why error, at time.Time) (news bool) {
 	}
 	return true
 }
+
+// Lone sets whether the node is the only one, so that the next call of Majority blames its disk.
+func (b *Board) Lone(lone bool) { b.lone = lone }
 
 // HasMajority reports what Majority has set.
 func (b *Board) HasMajority() bool { return b.cut == nil }

@@ -41,7 +41,8 @@ func (m *incident) brokenWait() (g Gate, isBroken bool) {
 	case by != nil:
 		return m.acknowledgedInWait(by, wait), true
 	case m.closed == nil && m.lacks(Notices):
-		why := "there is no majority, so it doesn't wait (for): people are notified after about 40 s, and that is recorded when the majority is back"
+		why := "nothing can be committed (a disk fails, or too few nodes are up), so it doesn't wait (for): " +
+			"people are notified after about 40 s, and that is recorded later"
 		return Gate{State: Unclear, Why: why}, true
 	}
 	return g, false

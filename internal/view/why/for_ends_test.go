@@ -53,7 +53,7 @@ func TestWhatBecameOfAWait(t *testing.T) {
 		why.Evidence
 		want, not string
 	}{
-		"no majority":         {alone, "unclear: there is no majority, so it doesn't wait", "waits until"},
+		"no majority":         {alone, "unclear: nothing can be committed (a disk fails, or too few nodes are up), so it doesn't wait", "waits until"},
 		"acknowledged":        {acknowledgedBy(waitingFor(), "root", time.Time{}), acknowledged, "people are notified"},
 		"acknowledged, over":  {endedAt(acknowledgedBy(waitingFor(), "root", time.Time{}), 4000, events.Closed, ""), acknowledged, "was due"},
 		"for a minute":        {acknowledgedBy(waitingFor(), "root", at(1860)), "people are notified at 04:00:07 if it is still DOWN", "was due"},

@@ -239,7 +239,8 @@ func (m *incident) committed() Gate {
 	case m.noMajority():
 		return Gate{
 			State: Stopped, lead: "not notified yet",
-			Why: fmt.Sprintf("there is no majority of the nodes, so the outage can't be committed; if two nodes agree, people are notified without it after %s",
+			Why: fmt.Sprintf("the outage can't be committed, because a disk fails or too few nodes are up; "+
+				"if two nodes agree, or there is only one, people are notified after %s",
 				fineSpan(events.UncommittedAfter)),
 		}
 	default:

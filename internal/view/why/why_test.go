@@ -174,14 +174,14 @@ var stopped = []scenario{
 	},
 	{
 		"no majority", agreed(), func(e *why.Evidence) { e.Unread = []why.Source{why.Notices} },
-		why.Committed, "not notified yet: there is no majority of the nodes, so the outage can't be committed; if two nodes agree, people are notified without it after 30 s",
+		why.Committed, "not notified yet: the outage can't be committed, because a disk fails or too few nodes are up; if two nodes agree, or there is only one, people are notified after 30 s",
 	},
 	{
 		"no majority in the night", agreed(), func(e *why.Evidence) {
 			e.Now = at(7200)
 			e.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Began: at(-5), Time: at(-5)}}
 		},
-		why.Committed, "not notified yet: there is no majority of the nodes, so the outage can't be committed; if two nodes agree, people are notified without it after 30 s",
+		why.Committed, "not notified yet: the outage can't be committed, because a disk fails or too few nodes are up; if two nodes agree, or there is only one, people are notified after 30 s",
 	},
 	{
 		"silenced", declared(), func(e *why.Evidence) {

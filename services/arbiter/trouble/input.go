@@ -34,6 +34,7 @@ type NodeGone struct {
 // Majority reports whether a decision could be committed. The caller passes it regularly. Before the first time there is none.
 type Majority struct {
 	There bool
+	Lone  bool          // the node is the only one, and isn't growing into a cluster
 	Why   string        // why there is none, for people
 	Late  time.Duration // for how long it may have been missing before the caller noticed
 }

@@ -11,6 +11,7 @@ import (
 // majority is the state of the majority: whether decisions can be committed.
 type majority struct {
 	there     bool
+	lone      bool
 	why       string
 	changed   time.Time       // when that last changed
 	late      time.Duration   // how long before that it was lost
@@ -24,6 +25,7 @@ type majority struct {
 func (s *State) setMajority(in Majority, now time.Time) {
 	m := &s.majority
 	m.why = in.Why
+	m.lone = in.Lone
 	if m.there == in.There {
 		return
 	}
@@ -59,6 +61,9 @@ func (s *State) publishMajority(now time.Time) {
 		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: dated, Began: s.clock.Of(m.lost()), By: s.by,
 		Code: string(troublecode.Plain),
 	}
+	if m.lone {
+		t.Code = string(troublecode.Lone)
+	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	if m.published != nil {
 		t = *m.published
@@ -82,6 +87,15 @@ func (s *State) dueMajority(m *keyState) (time.Time, events.TroubleEvent, bool) 
 		return at, events.Began, true
 	}
 	return time.Time{}, "", false
+}
+
+// describeMajority words the end. It speaks of what the beginning spoke of, also if the node has got peers meanwhile.
+func describeMajority(t, open *events.Trouble) {
+	t.Reason = "there is a majority again, after " + lasted(t, t.Time)
+	if troublecode.Code(open.Code) == troublecode.Lone {
+		t.Code = open.Code
+		t.Reason = "the disk stores again, after " + lasted(t, t.Time)
+	}
 }
 
 // Published returns the event that was published about the missing majority and is not in the log yet, or nil. Don't change it.

@@ -259,7 +259,7 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	case events.TroubleCopy:
 		s.describeCondition(t, s.behind, "no copy is behind on a node that is up and can store")
 	case events.TroubleMajority:
-		t.Reason = "there is a majority again, after " + lasted(t, t.Time)
+		describeMajority(t, m.open())
 	}
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	t.Reason = events.CleanText(t.Reason, events.MaxReason)

@@ -176,7 +176,7 @@ func (s *State) write() {
 		say()
 		s.writing, s.lacks = false, got.Outcome != Done
 		if s.lacks && !lacked {
-			s.do(note(Error, nil, "can't write the journal of notifications without a majority; if this process ends now, people may be notified twice").because(got.Error))
+			s.do(note(Error, nil, "can't write the journal of notifications about uncommitted events; if this process ends now, people may be notified twice").because(got.Error))
 		}
 		if len(s.unwritten) > 0 {
 			s.write()

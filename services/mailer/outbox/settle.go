@@ -74,7 +74,7 @@ func (s *State) delivered(rows []*row, answer delivery.Answer) {
 		s.recordOr(r, all, func() { s.announce(told) }, func() { s.do(n) })
 		return
 	}
-	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s without a majority (%s)", r.to, answer.Text)
+	n.Level, n.Counter, n.Text = Warning, CountUncommitted, fmt.Sprintf("notified %s before that could be stored (%s)", r.to, answer.Text)
 	s.do(n)
 	s.announce(told)
 	if len(h.tasks) > 0 {

@@ -284,9 +284,9 @@ func (s *State) turnFailed(r *row, f *Failure) {
 	t.failed = true
 	if f.Fault == BadAddress {
 		t.refused = append(t.refused, r.to)
-		s.do(note(Error, r.story, "%s can't be notified without a majority", r.to).because(f.Text))
+		s.do(note(Error, r.story, "%s can't be notified while nothing is stored", r.to).because(f.Text))
 	} else {
-		s.do(note(Error, r.story, "%s not notified without a majority yet; trying again", r.to).because(f.Text))
+		s.do(note(Error, r.story, "%s not notified yet, while nothing is stored; trying again", r.to).because(f.Text))
 	}
 	s.letGo(r, false, 0)
 }

@@ -1,9 +1,11 @@
 package delivery
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Older nodes know no codes, and read the words of these answers. A test fails if they would get one wrong.
@@ -11,6 +13,17 @@ import (
 // AnswerByTurn returns the answer of a notice that a mailer has sent without a majority.
 func AnswerByTurn(by string, at time.Time) Answer {
 	return Answer{CodeByTurn, "notified without a majority by " + by + " at " + at.UTC().Format(time.RFC3339)}
+}
+
+// OfLoneNode returns the deliveries as a single node stores them: it blames its disk, and not a majority. Only the code says ByTurn then.
+func OfLoneNode(all []events.Delivery) []events.Delivery {
+	all = slices.Clone(all)
+	for i := range all {
+		if ByTurn(&all[i]) {
+			SetAnswer(&all[i], Answer{CodeByTurn, "notified while the disk stored nothing"})
+		}
+	}
+	return all
 }
 
 // AnswerNeedless returns the answer of a notice that needs no message of its own.

@@ -264,7 +264,7 @@ schemas:
       recipients: {type: array, description: Those who can't be notified., items: {type: string}}
       urgent: {type: boolean, description: The node's disk stores nothing.}
       prober: {type: boolean, description: The node is a remote prober.}
-      code: {type: string, description: 'What reason says, for programs: plain, overload, abstains, gone or never_seen. Treat any other value as plain. Old messages lack it.'}
+      code: {type: string, description: 'What reason says, for programs: plain, overload, abstains, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
       quotes: {type: string, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
       retired: {type: boolean, description: The node was removed for good.}
       v: {type: integer, description: The version of the message.}
