@@ -25,6 +25,7 @@ type Book struct {
 	ticked  time.Time      // when it last did
 	clock   time.Time      // at the last Tick
 	moved   time.Time      // when the bus last answered a write of this arbiter, or committed an event that was waiting here
+	log     failures       // of the events for the log of outages
 	refused uint64
 	stale   uint64
 }

@@ -121,7 +121,7 @@ func (b *Book) setBack(now time.Time) {
 			*at = moment.Past(*at, now)
 		}
 	}
-	past(&b.awake, &b.ticked, &b.moved)
+	past(&b.awake, &b.ticked, &b.moved, &b.log.first, &b.log.last)
 	for node, p := range b.peers {
 		past(&p.changed)
 		b.peers[node] = p

@@ -246,4 +246,7 @@ func (b *Book) Failed(job Job, now time.Time) {
 	if !e.since.IsZero() {
 		e.failures.add(now)
 	}
+	if job.Outage != nil {
+		b.log.add(now)
+	}
 }

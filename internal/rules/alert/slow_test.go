@@ -2,6 +2,7 @@ package alert_test
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -83,22 +84,43 @@ func TestAllAreLateWhenNothingIsStored(t *testing.T) {
 	}
 }
 
+func TestAllAreLateWhenOnlyRecordsAreStored(t *testing.T) {
+	t.Parallel()
+	a := backlog(t)
+	isEvent := func(job alert.Job) bool { return job.Outage != nil }
+	if announced := a.slowly(30, isEvent); len(announced) > 0 {
+		t.Fatal("announced during what may be an election")
+	}
+	if announced := a.slowly(3, isEvent); len(announced) != 200 {
+		t.Errorf("%d were announced", len(announced))
+	}
+	if a.slowly(2, never); a.Summary(a.now).Late > 0 {
+		t.Errorf("the log stores again: %+v", a.Summary(a.now))
+	}
+}
+
 func TestAnAlertWhoseWriteKeepsFailingIsLate(t *testing.T) {
 	t.Parallel()
 	a := newArbiter(t, alert.DefaultLimits)
 	bad := fire("bad")
-	a.take(bad)
-	pass := func(seconds int) (announced []events.Uncommitted) {
-		for range seconds {
-			a.take(bad) // Its record is stored again and again, but its event never is.
-			announced = append(announced, a.slowly(1, func(job alert.Job) bool { return job.Outage != nil })...)
+	pass := func(from, to int) (announced []events.Uncommitted) {
+		for i := from; i < to; i++ {
+			a.take(bad, fire(strconv.Itoa(i))) // Its record is stored again and again, and so are the events of others.
+			for job, ok := a.Next(a.now); ok; job, ok = a.Next(a.now) {
+				if job.Outage != nil && job.ID == bad.ID() {
+					a.Failed(job, a.now)
+				} else {
+					a.finish(job)
+				}
+			}
+			announced = append(announced, a.jump(time.Second)...)
 		}
 		return announced
 	}
-	if announced := pass(30); len(announced) > 0 {
+	if announced := pass(0, 30); len(announced) > 0 {
 		t.Fatal("announced during what may be an election")
 	}
-	if announced, s := pass(10), a.Summary(a.now); len(announced) == 0 || s.Late != 1 {
+	if announced, s := pass(30, 40), a.Summary(a.now); len(announced) == 0 || s.Late != 1 {
 		t.Errorf("%d were announced; %+v", len(announced), s)
 	}
 }
@@ -142,7 +164,7 @@ func TestOthersLeaveABacklogToTheArbiterThatWorksThroughIt(t *testing.T) {
 			t.Fatalf("after %v: wrote %q, and announced %d", a.now.Sub(start), jobs, len(announced))
 		}
 	}
-	a.jump(3 * time.Second) // The peer has stopped.
+	a.jump(10 * time.Second) // The peer has stopped.
 	a.wantPassing("opened", alert.PerSecond)
 }
 

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -15,6 +17,9 @@ import (
 const (
 	// writers is how many jobs are done at the same time. An alert takes two, and between continents each takes half a second.
 	writers = 64
+	// loneWriters is that for a single node. It syncs each write by itself, and answers only after all that were waiting. So if a sync takes
+	// 200 ms, 64 writes would get no answer for 13 s, and time out together.
+	loneWriters = 4
 	// askWait bounds what a job reads first. Its write has no limit here: only the bus knows whether it waits behind others of this
 	// process, and it gives up when those aren't answered either.
 	askWait = 3 * time.Second
@@ -24,20 +29,30 @@ const (
 func (k *Keeper) work(ctx context.Context) {
 	var all sync.WaitGroup
 	defer all.Wait()
-	free := make(chan struct{}, writers)
-	for range writers {
-		free <- struct{}{}
-	}
-	for await(ctx, free) {
-		var job alert.Job
-		for due := false; !due; {
+	var running atomic.Int64
+	for ctx.Err() == nil {
+		job, due := alert.Job{}, false
+		if running.Load() < k.writers() {
 			k.locked(func(now time.Time) { job, due = k.book.Next(now) })
-			if !due && !await(ctx, k.wake) {
-				return
-			}
 		}
-		all.Go(func() { k.do(ctx, job); free <- struct{}{} })
+		if !due {
+			await(ctx, k.wake)
+			continue
+		}
+		running.Add(1)
+		all.Go(func() {
+			k.do(ctx, job)
+			running.Add(-1)
+			signal(k.wake)
+		})
 	}
+}
+
+func (k *Keeper) writers() int64 {
+	if store.Lone(k.o.Bus) {
+		return loneWriters
+	}
+	return writers
 }
 
 // do writes a job. If another write was first, it reads that one from the leader.
