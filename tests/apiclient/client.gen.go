@@ -1532,7 +1532,7 @@ type Trouble struct {
 		Test   *string `json:"test,omitempty"`
 	} `json:"checks,omitempty"`
 
-	// Code What reason says, for programs: plain, overload, abstains, gone or never_seen. Treat any other value as plain. Old messages lack it.
+	// Code What reason says, for programs: plain, overload, abstains, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.
 	Code  *string `json:"code,omitempty"`
 	Event *string `json:"event,omitempty"`
 
