@@ -111,7 +111,7 @@ func neverSaysMajority(t *testing.T, s *rig.Stage) {
 	n := s.Nodes[0]
 	var said []string
 	for _, m := range s.Inbox.Mails() {
-		said = append(said, m.Subject+"\n"+m.Text)
+		said = append(said, m.Subject+"\n"+m.Text())
 	}
 	for _, args := range [][]string{{"status"}, {"why", "127.0.0.1/tcp"}} {
 		out, errs, _ := n.RunAll(args...)

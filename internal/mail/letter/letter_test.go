@@ -119,6 +119,10 @@ func golden() map[string]func() (events.Notice, Options) {
 		"uncommitted": with(two, func(n *events.Notice, o *Options) {
 			o.Now, o.Uncommitted = n.Outage.Time.Add(33*time.Second), "tokyo-1"
 		}),
+		"uncommitted-lone": with(opened(osakaDown), func(n *events.Notice, o *Options) {
+			n.Outage.Able, n.Outage.Agree = 1, 1
+			o.Now, o.Uncommitted, o.Lone = n.Outage.Time.Add(33*time.Second), "osaka-1", true
+		}),
 		"warned": with(two, func(n *events.Notice, o *Options) {
 			o.Warned = Warned{Since: n.Outage.Opened.AddDate(0, 0, -9), Output: "certificate expires in 2 days\nmore"}
 		}),

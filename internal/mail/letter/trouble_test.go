@@ -79,7 +79,13 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	behind := events.TroubleKey{Kind: events.TroubleCopy}
 	removedProber := removed
 	removedProber.Prober = true
+	lone, loneEnded := troubleOf(majority, events.Began, 1, "the disk is full"), troubleOf(majority, events.Ended, 2, "the disk stores again, after 12 min 5 s")
+	lone.Code, loneEnded.Code = "lone", "lone"
 	return map[string]func() (events.Notice, Options){
+		"trouble-lone": plain(lone, func(o *Options) {
+			o.Now, o.Uncommitted, o.Lone = decided.Add(33*time.Second), "osaka-1", true
+		}),
+		"trouble-lone-ended":      plain(loneEnded, nil),
 		"trouble-blind":           plain(blindOf(events.Began, 1, 2, "only osaka-1 is able: tokyo-1 is gone"), nil),
 		"trouble-blind-one":       plain(blindOf(events.Began, 1, 1, "only osaka-1 is able: tokyo-1 is gone"), nil),
 		"trouble-blind-grew":      plain(blindOf(events.Grew, 2, 203, "tokyo-1 is gone"), nil),
