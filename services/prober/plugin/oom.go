@@ -2,12 +2,11 @@ package plugin
 
 import (
 	"os"
+	"strings"
 	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
 // When memory runs out, Linux kills the process with the highest score: its thousandths of the memory, plus oom_score_adj. The worker runs
@@ -27,7 +26,9 @@ func setOOMScore(pid, score string) {
 // countOOMKills returns how many processes Linux has killed for lack of memory; empty if that is unknown.
 func countOOMKills() string {
 	text, _ := os.ReadFile("/proc/vmstat")
-	return child.Field(text, "oom_kill ")
+	_, rest, _ := strings.Cut(string(text), "\noom_kill ")
+	count, _, _ := strings.Cut(rest, "\n")
+	return count
 }
 
 // oomKills follows that count. Suppose the kernel kills curl in "curl … || echo FAIL": the FAIL says nothing about the host. But the
