@@ -123,7 +123,7 @@ func stopsOnlyHeartbeat(p events.Problem) bool {
 func isListed(p events.Problem) bool {
 	listed := []string{
 		problem.KindPage, problem.KindCertificate, problem.KindCopies, problem.KindClock, problem.KindKey, problem.KindJoin,
-		problem.KindOverload, problem.KindUnheard, problem.KindSubscribers, problem.KindCrashes,
+		problem.KindOverload, problem.KindUnheard, problem.KindSubscribers, problem.KindCrashes, problem.KindBacklog,
 	}
 	return slices.Contains(listed, p.Kind) && !failsReady(p)
 }
@@ -197,7 +197,7 @@ func (p *Process) well(ctx context.Context, parts []Part, ready <-chan struct{})
 	if p.plain && p.Env.BusURL != "" {
 		return p.urgent()
 	}
-	if err := p.Bus.Majority(ctx); err != nil {
+	if err := problem.UnlessSlow(p.Bus.Majority(ctx)); err != nil {
 		return fmt.Errorf("the log of outages can't be written: %w", err)
 	}
 	return p.urgent()

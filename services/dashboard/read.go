@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
@@ -202,7 +203,7 @@ func (w *watcher) readRecent(ctx context.Context, from time.Time) (rest time.Tim
 
 // readLease finds out whether there is a majority, and which node is the scheduler. It also removes old data from the board.
 func (w *watcher) readLease(ctx context.Context) {
-	noMajority := w.bus.Majority(ctx)
+	noMajority := problem.UnlessSlow(w.bus.Majority(ctx))
 	if ctx.Err() == nil {
 		lone := store.Lone(w.bus)
 		w.update(func(b *board.Board) bool {

@@ -17,6 +17,7 @@ const (
 	KindRecords     = "records"
 	KindSite        = "site"
 	KindOverload    = events.ProblemOverload
+	KindBacklog     = "backlog"
 	KindPlugins     = "plugins"
 	KindConfig      = "config"
 	KindChecks      = "checks"
@@ -79,6 +80,9 @@ const (
 	SiteUnproven Code = "site-unproven"
 
 	Overloaded Code = "overloaded"
+
+	NotificationsBehind Code = "notifications-behind"
+	DecisionsStalled    Code = "decisions-stalled"
 
 	RunnerGone   Code = "runner-gone"
 	WorkerFailed Code = "worker-failed"

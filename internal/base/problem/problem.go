@@ -66,6 +66,14 @@ var ErrNoLeader = errors.New("the log of outages has no leader")
 // ErrSlow marks the error of a question that the bus hasn't answered in time, although it stores this process's writes. That is no lost majority.
 var ErrSlow = errors.New("the history is stored slowly, because a disk or a node is busy")
 
+// UnlessSlow returns an error, or nil if it is ErrSlow.
+func UnlessSlow(err error) error {
+	if errors.Is(err, ErrSlow) {
+		return nil
+	}
+	return err
+}
+
 // NoLeader is the first fact in the cause of a problem that comes from ErrNoLeader.
 const NoLeader = "no-leader"
 

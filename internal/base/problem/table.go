@@ -60,6 +60,9 @@ var table = map[Code]Row{
 
 	Overloaded: {Kind: KindOverload},
 
+	NotificationsBehind: {Kind: KindBacklog},
+	DecisionsStalled:    {Kind: KindBacklog, SparesReady: true},
+
 	RunnerGone:   {Kind: KindPlugins},
 	WorkerFailed: {Kind: KindPlugins},
 
