@@ -63,7 +63,7 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage, code stri
 // acknowledge an outage that ended a moment ago, but one that began a moment ago must be found.
 func (b *Bus) outageToAcknowledge(ctx context.Context, c events.Check, outage string) (Committed, error) {
 	if m, err := b.readOne(ctx, events.StreamOutages, directReq{Last: events.ProposeFilter(c)}); err == nil {
-		if last, known, _ := outageLog.decode(m); known && opens(last, outage) {
+		if last, known, _ := outageLog.decode(b, m); known && opens(last, outage) {
 			return last, nil
 		}
 	}

@@ -51,16 +51,19 @@ func (b *Bus) consume(ctx context.Context, from durable, slow func(jetstream.Msg
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	free := make(chan struct{}, maxBeside)
+	batch := 1
 	return b.keepPulling(ctx, from, func(ctx context.Context, cons jetstream.Consumer) error {
-		return b.pull(ctx, cons, func(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, own *ownership) {
+		return b.pull(ctx, cons, batch, func(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, own *ownership) {
 			work := func() {
 				defer own.keepExtending(msg, extendFor)()
 				handle(ctx, msg, meta, own)
 			}
 			if !slow(msg) {
+				batch = 1
 				work()
 				return
 			}
+			defer func() { batch = nextBatch(meta.NumPending, cap(free)-len(free)) }()
 			select {
 			case free <- struct{}{}:
 				beside.Go(func() { defer func() { <-free }(); work() })
@@ -69,6 +72,11 @@ func (b *Bus) consume(ctx context.Context, from durable, slow func(jetstream.Msg
 			}
 		})
 	})
+}
+
+// nextBatch returns how many slow messages to request. Each pull is a write, so a backlog comes in batches.
+func nextBatch(pending uint64, room int) int {
+	return max(min(int(min(pending, pullMost)), room), 1)
 }
 
 // keepPulling calls pull again and again until ctx ends, with pauses after errors.
@@ -99,8 +107,8 @@ func (b *Bus) keepPulling(ctx context.Context, from durable, pull func(context.C
 	return ctx.Err()
 }
 
-// pull requests one message and handles it. It is no error if none arrives within eventWait.
-func (b *Bus) pull(ctx context.Context, cons jetstream.Consumer, handle handler) error {
+// pull requests some messages and handles them. It is no error if fewer arrive within eventWait.
+func (b *Bus) pull(ctx context.Context, cons jetstream.Consumer, batch int, handle handler) error {
 	wait, stop := context.WithCancel(ctx)
 	defer stop()
 	beat := heartbeat
@@ -108,18 +116,20 @@ func (b *Bus) pull(ctx context.Context, cons jetstream.Consumer, handle handler)
 		beat = aloneHeartbeat
 		defer context.AfterFunc(b.membership.reopened(), stop)() // The stores have forgotten the pull.
 	}
-	msg, err := cons.Next(jetstream.FetchContext(patiently(wait, eventWait)), jetstream.FetchHeartbeat(beat))
-	if errors.Is(err, nats.ErrTimeout) {
-		return nil
-	}
+	pulled, err := cons.Fetch(batch, jetstream.FetchContext(patiently(wait, eventWait)), jetstream.FetchHeartbeat(beat))
 	if err != nil {
 		return err
 	}
-	meta, err := msg.Metadata()
-	if err != nil {
+	for msg := range pulled.Messages() {
+		meta, err := msg.Metadata()
+		if err != nil {
+			return err
+		}
+		// If this process was frozen, another one may have the event, too. That does no harm: events can be handled twice.
+		handle(ctx, msg, meta, newOwnership(time.Now()))
+	}
+	if err := pulled.Error(); !errors.Is(err, nats.ErrTimeout) {
 		return err
 	}
-	// If this process was frozen, another one may have the event, too. That does no harm: events can be handled twice.
-	handle(ctx, msg, meta, newOwnership(time.Now()))
 	return nil
 }

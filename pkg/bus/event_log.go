@@ -22,7 +22,7 @@ type eventLog[K comparable, C any] struct {
 
 	// parse returns the key in a subject. known is false if only newer versions know such events.
 	parse func(subject string) (key K, known bool, err error)
-	read  func(stored) (C, error)
+	read  func(*Bus, stored) (C, error)
 	seq   func(*C) *uint64 // the sequence in a committed event
 }
 
@@ -53,11 +53,11 @@ func (l *eventLog[K, C]) propose(ctx context.Context, b *Bus, e event, key K, la
 }
 
 // decode returns an event. known is false if only newer versions know such events.
-func (l *eventLog[K, C]) decode(m stored) (c C, known bool, err error) {
+func (l *eventLog[K, C]) decode(b *Bus, m stored) (c C, known bool, err error) {
 	if _, known, err = l.parse(m.subject); err != nil || !known {
 		return c, false, err
 	}
-	c, err = l.read(m)
+	c, err = l.read(b, m)
 	return c, err == nil, err
 }
 
@@ -76,7 +76,7 @@ func (l *eventLog[K, C]) lastOf(b *Bus, read func(handle func(stored) error) err
 			return b.passOver(m, err)
 		}
 		newest[key] = m.seq
-		c, known, err := l.decode(m)
+		c, known, err := l.decode(b, m)
 		if err != nil {
 			return b.passOver(m, err)
 		}
@@ -99,7 +99,7 @@ func (l *eventLog[K, C]) lastOf(b *Bus, read func(handle func(stored) error) err
 // that only newer versions know.
 func (l *eventLog[K, C]) since(ctx context.Context, b *Bus, pattern string, from time.Time, handle func(C, []byte) error) error {
 	return b.readSince(ctx, l.stream, pattern, from, func(m stored) error {
-		c, known, err := l.decode(m)
+		c, known, err := l.decode(b, m)
 		switch {
 		case err != nil:
 			return b.passOver(m, err)
@@ -120,7 +120,7 @@ func (l *eventLog[K, C]) subscribe(b *Bus, handle func(C)) (*Subscription, error
 		if l.stream == events.StreamOutages {
 			b.recentOutages.add(m)
 		}
-		c, known, err := l.decode(m)
+		c, known, err := l.decode(b, m)
 		if err == nil && known {
 			handle(c)
 		}
@@ -132,12 +132,12 @@ func (l *eventLog[K, C]) subscribe(b *Bus, handle func(C)) (*Subscription, error
 // error, and if only a newer version can read it: until a member of that version gets it.
 func (l *eventLog[K, C]) consume(ctx context.Context, b *Bus, consumer string, slow func(C) bool, handle func(context.Context, C) error) error {
 	isSlow := func(msg jetstream.Msg) bool {
-		c, known, err := l.decode(stored{subject: msg.Subject(), data: msg.Data()})
+		c, known, err := l.decode(b, stored{subject: msg.Subject(), data: msg.Data()})
 		return err == nil && known && slow(c)
 	}
 	return b.consume(ctx, consumerOf(l.stream, consumer), isSlow, func(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, _ *ownership) {
 		m := stored{subject: msg.Subject(), data: msg.Data(), seq: meta.Sequence.Stream, time: meta.Timestamp}
-		c, known, err := l.decode(m)
+		c, known, err := l.decode(b, m)
 		switch {
 		case err == nil && !known:
 			b.leaveToNewer(ctx, msg, meta, events.ErrEvent)

@@ -126,7 +126,7 @@ func FuzzStored(f *testing.F) {
 			}
 			return
 		}
-		c, known, err := outageLog.decode(m)
+		c, known, err := outageLog.decode(new(Bus), m)
 		if known && (err != nil || c.Validate() != nil || c.Seq != m.seq) {
 			t.Errorf("taken for a committed event: %+v (%v)", c, err)
 		}

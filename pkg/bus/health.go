@@ -22,6 +22,7 @@ const maxHealth = 4 * maxMembers
 func (b *Bus) AnswerHealth(health func() events.Health) (*Subscription, error) {
 	return b.subscribe(events.SubjectHealth, func(msg *nats.Msg) error {
 		h := health()
+		h.Stores = b.lines.anyStores()
 		h.Tidy()
 		data, err := json.Marshal(h)
 		if err != nil {

@@ -116,6 +116,7 @@ type Bus struct {
 	troubles mirror[stored] // the last of each subject
 
 	recentOutages, recentDeliveries recent
+	decoded                         decodedOutages
 
 	misleading sync.Map // the streams in which a search by time has skipped messages
 

@@ -10,7 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Committed is an event of an outage that the log has stored.
+// Committed is an event of an outage that the log has stored. Readers in one process share what its pointers refer to, so nobody may change that.
 type Committed struct {
 	events.Outage
 	Seq    uint64    // its place in the log; the last of its check is what Propose compares with
@@ -23,8 +23,8 @@ var outageLog = eventLog[events.Check, Committed]{
 		event, check, err := events.ParseOutageSubject(subject)
 		return check, slices.Contains(events.Events, event), err
 	},
-	read: func(m stored) (Committed, error) {
-		o, err := events.Decode[events.Outage](m.subject, m.data)
+	read: func(b *Bus, m stored) (Committed, error) {
+		o, err := b.decoded.decode(m)
 		return Committed{Outage: o, Seq: m.seq, Stored: m.time}, err
 	},
 	seq: func(c *Committed) *uint64 { return &c.Seq },
@@ -56,7 +56,7 @@ func (b *Bus) LastOutage(ctx context.Context, c events.Check) (Committed, error)
 			return Committed{}, err
 		}
 		if err == nil {
-			if got, known, err := outageLog.decode(m); err == nil && known {
+			if got, known, err := outageLog.decode(b, m); err == nil && known {
 				return got, nil
 			}
 		}

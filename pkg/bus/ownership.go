@@ -47,24 +47,22 @@ func (o *ownership) extend(now time.Time) bool {
 // passed: a handler that hangs for longer loses the message.
 func (o *ownership) keepExtending(msg jetstream.Msg, limit time.Duration) (stop func()) {
 	until := time.Now().Add(limit)
-	done := make(chan struct{})
-	stopped := make(chan struct{})
-	go func() {
-		defer close(stopped)
-		tick := time.NewTicker(extendEvery)
-		defer tick.Stop()
-		for {
-			select {
-			case <-done:
-				return
-			case <-tick.C:
-				// The tick may be from before a standstill, so the clock is read again.
-				now := time.Now()
-				if now.After(until) || !o.extend(now) || errors.Is(msg.InProgress(), jetstream.ErrMsgAlreadyAckd) {
-					return
-				}
-			}
+	var mu sync.Mutex // held during an extension, so that none follows stop
+	var timer *time.Timer
+	mu.Lock()
+	defer mu.Unlock()
+	timer = time.AfterFunc(extendEvery, func() {
+		mu.Lock()
+		defer mu.Unlock()
+		now := time.Now()
+		if now.Before(until) && o.extend(now) && !errors.Is(msg.InProgress(), jetstream.ErrMsgAlreadyAckd) {
+			timer.Reset(extendEvery)
 		}
-	}()
-	return func() { close(done); <-stopped }
+	})
+	return func() {
+		mu.Lock()
+		defer mu.Unlock()
+		until = time.Time{}
+		timer.Stop()
+	}
 }

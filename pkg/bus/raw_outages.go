@@ -34,7 +34,7 @@ func (r Raw) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle 
 		req = directReq{Start: new(at.Add(time.Nanosecond)), Next: events.AllPropose}
 	}
 	return gone, r.b.readDirect(ctx, events.StreamOutages, req, func(m stored) error {
-		c, known, err := outageLog.decode(m)
+		c, known, err := outageLog.decode(r.b, m)
 		if err != nil {
 			return r.b.passOver(m, err)
 		}

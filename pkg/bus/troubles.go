@@ -23,7 +23,7 @@ var troubleLog = eventLog[events.TroubleKey, CommittedTrouble]{
 		event, key, err := events.ParseTroubleSubject(subject)
 		return key, slices.Contains(events.TroubleEvents, event), err
 	},
-	read: func(m stored) (CommittedTrouble, error) {
+	read: func(_ *Bus, m stored) (CommittedTrouble, error) {
 		t, err := events.Decode[events.Trouble](m.subject, m.data)
 		return CommittedTrouble{Trouble: t, Seq: m.seq, Stored: m.time}, err
 	},

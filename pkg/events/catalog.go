@@ -287,10 +287,15 @@ func (c Catalog) RecipientSettings(check Check) (all []Recipient) {
 		return nil
 	}
 	if len(d.Recipients) == 0 {
-		for _, r := range c.Recipients {
-			if r.Wants(check) {
-				all = append(all, r)
+		wanting := make([]int, 0, 16) // A recipient is large, and a storm asks this very often: the list is allocated once.
+		for i := range c.Recipients {
+			if c.Recipients[i].Wants(check) {
+				wanting = append(wanting, i)
 			}
+		}
+		all = slices.Grow(all, len(wanting))
+		for _, i := range wanting {
+			all = append(all, c.Recipients[i])
 		}
 		return all
 	}

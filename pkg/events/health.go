@@ -22,6 +22,8 @@ type Health struct {
 	Page string `json:"page,omitempty"`
 	// Lacks has "arbiter" and "mailer" if this process doesn't run these services.
 	Lacks []string `json:"lacks,omitempty"`
+	// Stores says that the bus has stored a write of this process within UncommittedAfter.
+	Stores bool `json:"stores,omitempty"`
 }
 
 // Problem is something wrong with a dmonitor process itself.
