@@ -31,8 +31,6 @@ const (
 	// also read again after rereadSoon, because the first copy may have been out of date.
 	rereadEvery = 30 * time.Second
 	rereadSoon  = 3 * time.Second
-	// writers is how many proposals are written at the same time. There can be many, if a whole network fails at once.
-	writers = 64
 )
 
 // Options of an arbiter. Bus and Node are needed.
@@ -78,7 +76,7 @@ type Arbiter struct {
 	reread  chan struct{} // a request to read the log again
 	calls   chan func()   // functions for the goroutine that owns the state
 	slow    atomic.Uint64
-	writing chan struct{} // one token per proposal that is being written
+	writing atomic.Int64 // proposals that are being written
 	tasks   sync.WaitGroup
 	stored  storedConfig
 	formats *feature.Watch
@@ -94,6 +92,7 @@ type Arbiter struct {
 
 	// Owned by the goroutine of Run.
 	state       *round.State
+	backlog     round.Backlog
 	troubles    *trouble.State
 	troubleWake time.Time // when troubles needs a tick; zero: never
 	now         time.Time // never runs backwards
@@ -137,7 +136,7 @@ func New(o Options) (*Arbiter, error) {
 	a := &Arbiter{
 		bus: o.Bus, node: o.Node, data: o.Data, log: o.Log, key: o.Key, problems: o.Problems, pulse: o.Pulse, clock: o.Clock,
 		created: time.Now(), inputs: make(chan input, queue),
-		reread: make(chan struct{}, 1), calls: make(chan func()), writing: make(chan struct{}, writers),
+		reread: make(chan struct{}, 1), calls: make(chan func()),
 		rounds: make(chan endedRound, roundsWaiting),
 		saves:  make(chan []events.Uncommitted, 1), noting: make(chan map[string]string, 1),
 		state: round.New(o.Node), troubles: trouble.New(o.Node, o.Rules), messages: messages{log: o.Log}, statistics: newStatistics(o),

@@ -212,9 +212,7 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	l := newLab(t, cl, 3)
 	check, all := court(t, l, "late.example.com", 2)
 	late := all[2]
-	for range writers {
-		late.writing <- struct{}{}
-	}
+	late.writing.Add(round.Writers)
 	all[0].stop() // Otherwise the second one alone could be faster than the late one's decision.
 	all[1].stop()
 	l.all(check, events.Fail)
@@ -222,7 +220,11 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	goOn := make(chan struct{})
 	resume := sync.OnceFunc(func() { close(goOn) })
 	defer resume()
-	late.calls <- func() { <-goOn }
+	late.calls <- func() {
+		<-goOn
+		late.writing.Add(-round.Writers)
+		late.writeBacklog(t.Context()) // before it hears of the other events
+	}
 
 	other := startArbiter(t, cl.Bus(0), cl.Name(0))
 	testkit.Eventually(t, "opened by another", lastIs(cl.Bus(0), check, events.Opened))
@@ -232,12 +234,8 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	if last[0].By != cl.Name(0) {
 		t.Fatalf("the log says %+v", last)
 	}
-	<-late.writing // The late proposal, which waits for its turn, is written now. After that there is room again.
-	late.writing <- struct{}{}
-	for range writers {
-		<-late.writing
-	}
 	resume()
+	testkit.Eventually(t, "the late proposal has ended", func() bool { return late.do(t.Context(), func() {}) == nil && late.writing.Load() == 0 })
 	seq := last[len(last)-1].Seq
 	agreed(t, []*runningArbiter{late, other}, check, round.IsUp, seq)
 	wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)

@@ -15,6 +15,7 @@
 //   - If a decision can't be committed for half a minute, the arbiter publishes it to the mailers that it can reach
 //     (events.Uncommitted), again every few seconds. It does the same with the fact that there is no majority. When the
 //     majority is back, the arbiter retries at once if it notices, and within 20 s in any case.
+//   - A decision that waits behind others which the log accepts is only late (backlog.go). After a minute that is a problem of this process.
 //   - Events that were published as uncommitted are stored in the data folder. After a restart the arbiter proposes them again,
 //     once it has read the log and the configuration: people were notified of the outage, so they must be notified of its end,
 //     too. An event usually is on the disk a second after it was published, and always when the arbiter stops.

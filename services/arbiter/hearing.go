@@ -39,6 +39,7 @@ type hearing struct {
 
 	// Owned by the goroutine of run.
 	store    *store.HeardOutages
+	took     time.Duration             // the last judgement
 	reported map[string]events.Problem // by key
 	logged   map[string]bool           // the outages that were unheard at the last judgement
 }
@@ -101,8 +102,20 @@ func (h *hearing) run(ctx context.Context) {
 			return
 		case there := <-h.majority:
 			h.judge(ctx, there)
+			h.rest(ctx)
 		}
 	}
+}
+
+// rest waits after a judgement that has taken long, and drops the request that has grown old meanwhile.
+func (h *hearing) rest(ctx context.Context) {
+	if d := restAfter(h.took); d > majorityEvery && pause(ctx, d) {
+		select {
+		case <-h.majority:
+		default:
+		}
+	}
+	h.took = 0
 }
 
 func (h *hearing) judge(ctx context.Context, majority bool) {
@@ -123,8 +136,10 @@ func (h *hearing) judge(ctx context.Context, majority bool) {
 			h.log.Debug().Err(err).Msg("can't read who was notified; trying again")
 		}
 	}
+	began := time.Now()
 	var j unheard.Judgement
 	h.tell(func(w *unheard.Witness, now time.Time) { j = w.Judge(now) })
+	h.took = time.Since(began)
 	h.show(&j)
 	if err := h.write(ctx, &j); err != nil && ctx.Err() == nil {
 		h.log.Debug().Err(err).Msg("can't store which outages are heard; trying again")

@@ -15,7 +15,7 @@ const (
 	// logPatience is how long an arbiter waits at the start until it can read the log. It is safe to continue without, because
 	// the log refuses an event that doesn't follow its last one. Waiting longer would delay handling nodes and results.
 	logPatience = 5 * time.Second
-	// proposeWait bounds one attempt to write an event, including reading the log afterwards.
+	// proposeWait bounds the reading of the log after an attempt to write an event. For a trouble it includes the attempt.
 	proposeWait = 15 * time.Second
 )
 
@@ -98,45 +98,35 @@ func (a *Arbiter) followLog(ctx context.Context) {
 	}
 }
 
-// propose writes an event and reports the outcome to the state machine. If another event was first, or the outcome is unknown, it
-// reads the log first, so that the state machine knows the truth before the next attempt.
-func (a *Arbiter) propose(ctx context.Context, d round.Decision) {
-	failed := round.ProposalFailed{Check: d.Check, ID: d.Outage.ID}
-	if d.Kind == round.ProposeRemoved { // Before it takes one of the places for writers: no outage must wait for this.
+// propose writes an event, and returns the outcome for the state machine. If another event was first, or the outcome is unknown, it
+// reads the log, so that the state machine knows the truth before the next attempt.
+func (a *Arbiter) propose(ctx context.Context, d round.Decision, failed round.ProposalFailed) []round.Input {
+	if d.Kind == round.ProposeRemoved {
 		if err := a.stored.lacks(ctx, d.Check, a.bus.WholeCatalog); err != nil {
 			a.log.Debug().Err(err).Int("try", d.Try).Msg("a check seems to be removed, but that isn't certain; its outage stays open for now")
-			a.put(ctx, failed)
-			return
+			return []round.Input{failed}
 		}
 	}
 	if !a.awaitClock(ctx) {
-		a.put(ctx, failed)
-		return
+		return []round.Input{failed}
 	}
-	select {
-	case a.writing <- struct{}{}:
-		defer func() { <-a.writing }()
-	case <-ctx.Done():
-		return
-	}
-	try, stop := context.WithTimeout(ctx, proposeWait)
-	defer stop()
-	seq, err := a.bus.Propose(try, *d.Outage, d.Last)
+	seq, err := a.bus.Propose(ctx, *d.Outage, d.Last)
 	if err == nil {
 		a.metrics.committed(d.Outage)
-		a.put(ctx, round.Committed{Outage: d.Outage, Seq: seq})
-		return
+		return []round.Input{round.Committed{Outage: d.Outage, Seq: seq}}
 	}
 	if !errors.Is(err, bus.ErrConflict) {
 		a.messages.notWritten(d, err)
 	}
+	try, stop := context.WithTimeout(ctx, proposeWait)
+	defer stop()
 	last, readErr := a.bus.LastOutage(try, d.Check)
 	switch {
 	case readErr != nil && !errors.Is(readErr, bus.ErrNotFound):
 	case errors.Is(err, bus.ErrConflict) && last.Seq < d.Last:
-		a.put(ctx, rewound(d.Check, last, d.Last))
+		return []round.Input{rewound(d.Check, last, d.Last), failed}
 	case last.Seq > 0: // With ErrNotFound, the event is of a newer version.
-		a.put(ctx, committed(last))
+		return []round.Input{committed(last), failed}
 	}
-	a.put(ctx, failed)
+	return []round.Input{failed}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -43,13 +44,10 @@ func (a *Arbiter) loop(ctx context.Context) {
 	}
 }
 
-// wake returns when one of the state machines needs a tick; zero if none does.
+// wake returns when one of the state machines or the backlog needs a tick; zero if none does.
 func (a *Arbiter) wake() time.Time {
-	at, ok := round.Next(a.state)
-	if !ok || (!a.troubleWake.IsZero() && a.troubleWake.Before(at)) {
-		return a.troubleWake
-	}
-	return at
+	at, _ := round.Next(a.state)
+	return moment.Sooner(moment.Sooner(at, a.troubleWake), a.backlog.Wake(a.now))
 }
 
 func (a *Arbiter) tick(ctx context.Context) {
@@ -165,7 +163,7 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 				a.messages.notAsked(d, err)
 			}
 		case round.ProposeOpened, round.ProposeClosed, round.ProposeRemoved:
-			a.tasks.Go(func() { a.propose(ctx, d) })
+			a.backlog.Add(a.state, d, a.now)
 		case round.Uncommitted:
 			a.messages.uncommitted(d, a.publishUncommitted(events.Uncommitted{By: a.node, Since: d.Since, Outage: d.Outage}))
 		case round.Blind, round.NotBlind:
@@ -175,6 +173,7 @@ func (a *Arbiter) apply(ctx context.Context, in round.Input, at time.Time) {
 		}
 	}
 	a.messages.decisions(decisions)
+	a.writeBacklog(ctx)
 }
 
 // countHour updates the statistics. Until the configuration and the log have been read, nobody knows the state of the checks. While
@@ -209,6 +208,8 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 		a.gone(ctx, node, false, now)
 	}
 	round.Alone(a.state, a.bus.Alone())
+	a.backlog.OnDuty = round.OnDuty(a.there.up())
+	a.reportBacklog(now)
 	a.shareWork(ctx, now)
 	if a.results == nil && !a.standby.Idle() {
 		a.watchResults(ctx, now)

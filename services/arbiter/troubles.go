@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -20,7 +21,7 @@ const majorityEvery = 5 * time.Second
 func (a *Arbiter) watchMajority(ctx context.Context) {
 	was, confirmed := true, time.Now()
 	for {
-		err := a.bus.Majority(ctx)
+		err := problem.UnlessSlow(a.bus.Majority(ctx))
 		if ctx.Err() != nil {
 			return
 		}

@@ -72,7 +72,9 @@ func (a *Arbiter) updateFindings(ctx context.Context, now time.Time) {
 		return
 	}
 	w.calm, w.odd = w.book.Empty(), round.UnusualChanges(a.state)
+	began := time.Now()
 	changes := w.book.Look(now, a.reports(w.book), func(c events.Check) bool { return round.IsConfigured(a.state, c) })
+	w.next = now.Add(max(lookEvery, restAfter(time.Since(began))))
 	a.metrics.findings(w.book)
 	if len(changes) > 0 {
 		w.busy = true

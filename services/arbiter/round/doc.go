@@ -15,6 +15,7 @@
 //   - If a decision can't be committed for events.UncommittedAfter and at least two nodes have voted, it is published as
 //     uncommitted (Uncommitted). That is repeated every 5 s until an event of the check is committed or the check is removed.
 //     A node that is alone decides nothing then, because it probably has a problem itself.
+//     A decision that only waits behind others which the log accepts isn't published (Backlog).
 //   - An event that was published as uncommitted before a restart (Remembered) is proposed unchanged, unless the log has a
 //     newer event of the check. So the opposite event can follow once there is a majority.
 //   - A closed event contains how late it may be (Outage.Gap). That is set if the check wasn't run for longer than usual,

@@ -1,6 +1,7 @@
 package round
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,7 +24,8 @@ type proposal struct {
 	undated   *events.Outage // the same by the machine's clock; nil: it was decided before a restart
 	since     time.Time      // when it was decided
 	tries     int
-	writing   bool // the caller is writing it
+	failing   time.Time // when its first attempt that has failed began; zero: none has
+	writing   bool      // the caller is writing it, or has it in its Backlog
 	retry     time.Time
 	publishAt time.Time // when to publish it as uncommitted next
 	published int
@@ -109,6 +111,7 @@ func (s *State) failed(in ProposalFailed, now time.Time) {
 	}
 	p := c.pending
 	p.writing = false
+	p.failing = cmp.Or(p.failing, p.since.Add(in.Waited))
 	p.retry = now.Add(min(firstRetry<<min(p.tries-1, 16), maxRetry))
 	s.schedule(c)
 }
@@ -126,6 +129,10 @@ func (s *State) proposeAgain() {
 // publishUncommitted has the pending event published as uncommitted, if at least two nodes voted or there is no other member.
 func (s *State) publishUncommitted(c *check, now time.Time) {
 	p := c.pending
+	if until := s.slowUntil(p); now.Before(until) {
+		p.publishAt = until
+		return
+	}
 	p.publishAt = now.Add(publishEvery)
 	s.date(p)
 	o := p.outage
@@ -140,6 +147,15 @@ func (s *State) publishUncommitted(c *check, now time.Time) {
 		Kind: Uncommitted, Check: c.Check, Round: o.Round, Reason: o.Reason, Votes: o.Votes,
 		Outage: o, Since: p.since, Try: p.published,
 	})
+}
+
+// slowUntil returns until when a proposal counts as merely waiting behind others: the log accepts those, and it hasn't kept refusing this one.
+// Mailers follow an event that was published once, so that goes on until it is committed.
+func (s *State) slowUntil(p *proposal) time.Time {
+	if p.published > 0 || s.stored.IsZero() {
+		return time.Time{}
+	}
+	return moment.Sooner(s.stored, p.failing).Add(events.UncommittedAfter)
 }
 
 // withLaterVotes returns the pending event with the votes that have arrived since it was decided: one site's UP vote can close an
@@ -183,6 +199,9 @@ func (s *State) committed(o *events.Outage, seq uint64, now time.Time) {
 		return // The latest event is of a newer version. This is still the last one that this version can read.
 	}
 	newer := c.pending.follows(o)
+	if c.pending != nil && !newer {
+		s.stored = now
+	}
 	var ended *Ended
 	// Before a restart, this node may have decided the same in another round.
 	if s.own(c, o) && o.Event != events.Removed && o.Time.Sub(c.pending.outage.Time).Abs() < time.Millisecond {

@@ -24,6 +24,7 @@ func Unusual(s *State, also func(events.Check) bool) iter.Seq[Reports] {
 				continue
 			}
 			r := Reports{Check: name, Interval: c.def.Interval.Duration(), Agree: c.def.Agree, Open: c.outage != nil}
+			r.Results = make([]events.NodeVote, 0, len(c.results))
 			for _, w := range c.results {
 				if c.def.LooksFrom(w.node) {
 					r.Results = append(r.Results, w.asVote())

@@ -43,19 +43,25 @@ func (b *Standby) Update(node string, up []events.Presence, quiet func() bool, n
 	return b.idle != was
 }
 
-// instead returns the nodes whose arbiters are on duty, each at another site; nil if this node is one of them, or if there are too few.
-func instead(node string, up []events.Presence) (names []string) {
+// instead returns the nodes whose arbiters are on duty; nil if this node is one of them, or if there are too few.
+func instead(node string, up []events.Presence) []string {
+	names := OnDuty(up)
+	if len(names) < onDuty || slices.Contains(names, node) {
+		return nil
+	}
+	return names
+}
+
+// OnDuty returns the nodes whose arbiters surely judge the results, each at another site. up is sorted by name.
+func OnDuty(up []events.Presence) []string {
 	arbiters, noArbiter := up, func(p events.Presence) bool { return !p.Arbiter }
 	if slices.ContainsFunc(up, noArbiter) {
 		arbiters = slices.DeleteFunc(slices.Clone(up), noArbiter)
 	}
-	names = make([]string, 0, onDuty)
+	names := make([]string, 0, onDuty)
 	duty := events.Definition{Run: events.Run{Check: events.Check{Host: "arbiters"}}, Sites: onDuty}
 	for _, i := range duty.Chosen(arbiters, make([]int, 0, onDuty)) {
 		names = append(names, arbiters[i].Node)
-	}
-	if len(names) < onDuty || slices.Contains(names, node) {
-		return nil
 	}
 	return names
 }

@@ -21,6 +21,7 @@ type State struct {
 	locate     func(*events.Outage) *events.Where // see Locate
 	timers     timers
 	slept      Slept
+	stored     time.Time         // when the log last settled one of this arbiter's proposals
 	clock      moment.Correction // see Correct
 	rounds     Rounds
 	previous   lastResult // of the node whose result may start a round: its result before that one
