@@ -6,6 +6,7 @@
 //	loop.go       one goroutine owns the state
 //	inputs.go     what the bus delivers goes in
 //	effects.go    what comes out is carried out by workers, which decide nothing; read.go reads, journal.go writes to the disk
+//	slots.go      limits the calls on the bus that are under way; backlog.go takes events only as fast as their notices are sent
 //	deliver.go    sends a mail (package smtp); channel.go sends through an included channel or a program
 //	bulletins.go  writes what is about no outage: warnings, reports, reminders of turns on call
 //	answers.go    reads who has pressed a button of a message; verify.go and trial.go test the way to a recipient

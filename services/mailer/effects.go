@@ -16,24 +16,10 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
-// slots limit the calls on the bus that are under way. Each kind has its own, so that in a storm no renewal waits behind searches.
-type slots struct{ queue, store, settle, find chan struct{} }
-
-// Between continents a call takes half a second, however many are under way. But on a slow disk, each write waits for those before it.
-const (
-	writesAtOnce = 64
-	findsAtOnce  = 128
-)
-
-func newSlots() slots {
-	writes := func() chan struct{} { return make(chan struct{}, writesAtOnce) }
-	return slots{queue: writes(), store: writes(), settle: writes(), find: make(chan struct{}, findsAtOnce)}
-}
-
 // carryOut does what an effect says, or starts a worker that does. Only the loop calls it. It decides nothing.
 func (m *Mailer) carryOut(ctx context.Context, e outbox.Effect) {
-	call := func(slot chan struct{}, do func(context.Context) error) {
-		m.work(ctx, e.ID, slot, func(ctx context.Context, _ *outbox.Result) error { return do(ctx) })
+	call := func(in *slot, do func(context.Context) error) {
+		m.work(ctx, e.ID, in, func(ctx context.Context, _ *outbox.Result) error { return do(ctx) })
 	}
 	switch a := e.Do.(type) {
 	case outbox.Queue:
@@ -94,34 +80,6 @@ func (m *Mailer) carryOut(ctx context.Context, e outbox.Effect) {
 	}
 }
 
-// work makes one call in a goroutine of its own, when a slot is free (nil: at once), and gives its result to the loop.
-func (m *Mailer) work(ctx context.Context, id uint64, slot chan struct{}, do func(context.Context, *outbox.Result) error) {
-	m.workers.Go(func() {
-		ctx, cancel := context.WithTimeout(ctx, m.timing.call)
-		defer cancel()
-		r := outbox.Result{ID: id, Outcome: outbox.Done}
-		err := func() error {
-			if slot != nil {
-				select {
-				case slot <- struct{}{}:
-					defer func() { <-slot }()
-				case <-ctx.Done():
-					return ctx.Err()
-				}
-			}
-			return do(ctx, &r)
-		}()
-		if err != nil {
-			r.Outcome, r.Error = outbox.Unknown, err.Error()
-			r.NoLeader = errors.Is(err, problem.ErrNoLeader)
-			if errors.Is(err, bus.ErrConflict) {
-				r.Outcome = outbox.Refused
-			}
-		}
-		m.input(r)
-	})
-}
-
 func (m *Mailer) endTask(id uint64) {
 	close(m.tasks[id].ended)
 	delete(m.tasks, id)
@@ -129,7 +87,11 @@ func (m *Mailer) endTask(id uint64) {
 
 func (m *Mailer) store(ctx context.Context, id uint64, a outbox.Store) {
 	t := m.tasks[a.Task]
-	m.work(ctx, id, m.slots.store, func(ctx context.Context, r *outbox.Result) (err error) {
+	in := m.slots.postpone
+	if t == nil {
+		in = m.slots.claim
+	}
+	m.work(ctx, id, in, func(ctx context.Context, r *outbox.Result) (err error) {
 		switch {
 		case t == nil:
 			r.Seq, err = bus.ReplaceWaiting(ctx, m.bus, a.Waiting, a.Expect)
@@ -152,9 +114,9 @@ func (m *Mailer) record(ctx context.Context, all []events.Delivery) (err error) 
 		all = delivery.OfLoneNode(all)
 	}
 	for _, d := range all[:len(all)-1] {
-		soon, cancel := context.WithTimeout(ctx, m.timing.Courtesy)
+		soon, end := m.slots.settle.line.Begin(ctx, m.timing.Courtesy)
 		err = cmp.Or(err, m.bus.PutDelivery(soon, d))
-		cancel()
+		end(false)
 	}
 	return cmp.Or(m.bus.PutDelivery(ctx, all[len(all)-1]), err)
 }
@@ -166,11 +128,11 @@ func (m *Mailer) publish(message events.Message) {
 }
 
 func (m *Mailer) probe(ctx context.Context) error {
-	if err := m.bus.Majority(ctx); err != nil {
+	if err := problem.UnlessSlow(m.bus.Majority(ctx)); err != nil {
 		return err
 	}
 	_, err := m.bus.UntakenNotices(ctx)
-	return err
+	return problem.UnlessSlow(err)
 }
 
 func (m *Mailer) runCheck(ctx context.Context, id uint64, a outbox.RunCheck) error {

@@ -26,6 +26,15 @@ func (m *Mailer) open(recipient string, about events.Check) (all []letter.Open) 
 	return all
 }
 
+// mostOpen is up to how many open outages a message says anything about the others. To go through more would delay all messages.
+const mostOpen = 1000
+
+// hasTooManyOpen reports whether there are more.
+func (m *Mailer) hasTooManyOpen() (yes bool) {
+	m.ask(func(s *outbox.State, _ time.Time) { yes = s.CountOpen() > mostOpen })
+	return yes
+}
+
 // withOtherOutages adds what follows for a message from the other open outages: its extent, and a link that offers them. Programs and incident
 // managers get a message for each outage, and no more than that outage.
 func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options, sent time.Time) letter.Options {
@@ -35,14 +44,20 @@ func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options, sent ti
 	if catalog == nil || first.Outage.Outage == "" || !m.running.Load() || channels.HasNoPauses(channelOf(first.Recipient)) {
 		return o
 	}
-	o.Open = m.open(first.Recipient, first.Outage.Check)
+	tooMany := m.hasTooManyOpen()
+	if !tooMany {
+		o.Open = m.open(first.Recipient, first.Outage.Check)
+	}
+	hasRoom := !trait.OfRecipient(first.Recipient).Phone
+	if opens && (hasRoom || tooMany || len(o.Open) > 1) {
+		o.Query = func(token string) string { return link.Sent + "=" + link.Proof(m.ring(), token, sent) }
+	}
+	if tooMany {
+		return o
+	}
 	if !opens {
 		o.Extent = letter.Remaining(catalog, items, o.Open)
 		return o
-	}
-	hasRoom := !trait.OfRecipient(first.Recipient).Phone
-	if hasRoom || len(o.Open) > 1 {
-		o.Query = func(token string) string { return link.Sent + "=" + link.Proof(m.ring(), token, sent) }
 	}
 	var latest fold.Latest
 	if read := m.others.latest.Load(); read != nil {
@@ -90,7 +105,7 @@ func (m *Mailer) readOtherHosts(ctx context.Context) error {
 
 func (m *Mailer) readExtent(ctx context.Context) {
 	catalog, now := m.catalog.Load(), m.now()
-	if catalog == nil {
+	if catalog == nil || m.hasTooManyOpen() {
 		return
 	}
 	open := m.open("", events.Check{})

@@ -105,12 +105,20 @@ func (m *Mailer) handOutage(ctx context.Context, o bus.Committed) error {
 
 // handOutageFirst takes an event from the first consumer. Usually the node that has committed it is queueing its notices already.
 func (m *Mailer) handOutageFirst(ctx context.Context, o bus.Committed) error {
+	m.awaitRoom(ctx)
 	underWay := false
 	m.ask(func(s *outbox.State, _ time.Time) { underWay = s.UnderWay(ofOutage(o)) })
 	if underWay {
 		return m.handOutageAgain(ctx, o)
 	}
 	return m.handOutage(ctx, o)
+}
+
+// handOutageSecond takes an event from the second consumer.
+func (m *Mailer) handOutageSecond(ctx context.Context, o bus.Committed) error {
+	m.awaitBacklog(ctx)
+	m.awaitRoom(ctx)
+	return m.handOutageAgain(ctx, o)
 }
 
 // handOutageAgain takes an event that a mailer has handled before, perhaps with an older version or configuration. That mostly repeats its

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -16,6 +17,8 @@ type loop struct {
 	steps   chan func(*outbox.State, time.Time)
 	ended   chan struct{} // closed when it takes no more steps
 	running atomic.Bool
+	lone    atomic.Bool // see store.Lone; the loop keeps it up to date
+	intake  intake
 
 	// Only steps use these.
 	tasks   map[uint64]*task
@@ -28,7 +31,7 @@ type loop struct {
 func newLoop() loop {
 	return loop{
 		steps: make(chan func(*outbox.State, time.Time), 256), ended: make(chan struct{}),
-		tasks: map[uint64]*task{}, handed: map[uint64]chan error{}, slots: newSlots(),
+		tasks: map[uint64]*task{}, handed: map[uint64]chan error{}, intake: intake{turn: make(chan struct{}, 1)},
 	}
 }
 
@@ -70,10 +73,12 @@ func (m *Mailer) decide(ctx context.Context) error {
 	defer cancel()
 	defer close(m.ended)
 	m.running.Store(true)
+	m.slots = newSlots()
 	s := outbox.New(outbox.Options{
 		Node: m.node, Server: m.mailRoute().server(m.node), Flapping: m.flapping, Remind: m.remind,
 		Timing: m.timing.Timing, Journal: m.journal.atStart, Traits: m.traits(),
 	}, m.now())
+	m.setLimits(s)
 	tick, next := proc.NewTicker(time.Second), time.NewTimer(0)
 	defer tick.Stop()
 	defer next.Stop()
@@ -83,6 +88,7 @@ func (m *Mailer) decide(ctx context.Context) error {
 		for _, e := range s.Ready() {
 			m.carryOut(work, e)
 		}
+		m.intake.backlog.Store(s.HasBacklog())
 		if stop == nil && s.Idle() {
 			return nil
 		}
@@ -93,6 +99,7 @@ func (m *Mailer) decide(ctx context.Context) error {
 		case step := <-m.steps:
 			step(s, m.now())
 		case <-tick.C:
+			m.setLimits(s)
 			s.Step(outbox.Tick{}, m.now())
 		case <-next.C:
 			s.Step(outbox.Tick{}, m.now())
@@ -103,6 +110,20 @@ func (m *Mailer) decide(ctx context.Context) error {
 			return nil
 		}
 	}
+}
+
+// setLimits sets how much may be under way, which changes when a lone node grows into a cluster. A lone node has one mailer, which needs no
+// records to put everything into one message.
+func (m *Mailer) setLimits(s *outbox.State) {
+	limits, writes := outbox.DefaultLimits, writesAtOnce
+	if m.bus.Alone() {
+		writes = writesAtOnceAlone
+		limits.Records = 10
+		limits.Busy = 4 * writes
+	}
+	s.Limits = limits
+	m.lone.Store(store.Lone(m.bus))
+	m.slots.limitWrites(writes)
 }
 
 // traits returns the function that tells the outbox what a recipient's channel is like.

@@ -12,7 +12,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -131,7 +130,7 @@ func (m *Mailer) awaitSettings(ctx context.Context) bool {
 // letterOptions returns the sender and the address of the page.
 func (m *Mailer) letterOptions() letter.Options {
 	file := cmp.Or(m.secrets().Catalog.Cluster, &events.Cluster{})
-	return letter.Options{From: m.mailRoute().from, Now: m.now(), Page: cmp.Or(m.routes.page, file.URL), Lone: store.Lone(m.bus)}
+	return letter.Options{From: m.mailRoute().from, Now: m.now(), Page: cmp.Or(m.routes.page, file.URL), Lone: m.lone.Load()}
 }
 
 // Package smtp names variables in its errors. These replace them with the keys of a file.

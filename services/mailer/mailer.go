@@ -212,7 +212,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	beside := func(events.Outage) bool { return true }
 	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutageFirst) })
 	part("read outages for channels", func(ctx context.Context) error {
-		return m.bus.ConsumeOutagesForChannels(ctx, beside, m.handOutageAgain)
+		return m.bus.ConsumeOutagesForChannels(ctx, func(events.Outage) bool { return !m.intake.backlog.Load() }, m.handOutageSecond)
 	})
 	part("read troubles", func(ctx context.Context) error { return m.bus.ConsumeTroubles(ctx, m.handTrouble) })
 	part("read troubles for channels", func(ctx context.Context) error { return m.bus.ConsumeTroublesForChannels(ctx, m.handTrouble) })

@@ -25,6 +25,8 @@
 //     one of these is played, too.
 //   - From seed 100,000,001 on, checks have `for` (waits.go, waits_judge.go). For every four other stories, one of these is played, too.
 //     Some have a parent that blips, edits of `for`, or a majority that is lost after a hand-over (waits_plots.go, waits_plots_judge.go).
+//   - From seed 110,000,001 on, the mailers take such a storm for a backlog, and every third one loses its majority. For every twenty other
+//     stories, one of these is played, too.
 //
 // Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
 // purpose, or be UNHEARD (hearing_judge.go).

@@ -26,6 +26,9 @@ type mailer struct {
 func (n *node) startMailer() {
 	w := n.w
 	o := outbox.Options{Node: n.name, Server: n.server(), Flapping: w.flapping, Timing: outbox.DefaultTiming, Traits: traits}
+	if w.backlog {
+		o.Limits = smallLimits
+	}
 	o.Timing.Unreached = unreached
 	o.Timing.Round = w.roundPause
 	o.Journal = append(o.Journal, n.journal...)

@@ -447,6 +447,7 @@ func TestStories(t *testing.T) {
 				}
 				if s%strandedEvery == 0 {
 					play(strandedSeeds + s/strandedEvery%crews)
+					play(backlogSeeds + s/strandedEvery%crews)
 				}
 			}
 		})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 // stormSeeds is the seed after which many hosts fail within a short time.
@@ -14,15 +15,31 @@ const stormSeeds = clockSeeds + crews
 // strandedSeeds is the seed after which a storm also loses its majority, while notices wait in a pause.
 const strandedSeeds = stormSeeds + crews
 
-func hasStorm(seed uint64) bool { return seed >= stormSeeds && seed < strandedSeeds+crews }
+// backlogSeeds is the seed after which the mailers take a storm for a large one: they park its events, and keep its notices in hand.
+const backlogSeeds = waitSeeds + crews
 
-func isStranded(seed uint64) bool { return hasStorm(seed) && seed >= strandedSeeds }
+func hasStorm(seed uint64) bool {
+	return seed >= stormSeeds && seed < strandedSeeds+crews || hasBacklog(seed)
+}
+
+func hasBacklog(seed uint64) bool { return seed >= backlogSeeds && seed < backlogSeeds+crews }
+
+func isStranded(seed uint64) bool {
+	if hasBacklog(seed) {
+		return seed%3 == 0
+	}
+	return hasStorm(seed) && seed >= strandedSeeds
+}
+
+// smallLimits make two dozen hosts a backlog.
+var smallLimits = outbox.Limits{Events: 3, EventsEach: 1, Records: 2, Busy: 12}
 
 const (
 	longestPause = time.Minute
 	// mostPerMinute is how many messages about checks somebody may get within a minute: three before a storm is one, those that the
 	// mailers send before they hear of each other, and one after each pause.
-	mostPerMinute = 12
+	mostPerMinute   = 12
+	pausesPerMinute = 4
 )
 
 // planStorm adds hosts that fail one after the other, and recover in the same way.
@@ -78,18 +95,22 @@ func (j *judge) stormsAreFewMessages() {
 	if !j.storm {
 		return
 	}
+	most := mostPerMinute
+	if j.backlog { // Each mailer sends what it has in hand.
+		most += (len(j.nodes) - 1) * pausesPerMinute
+	}
 	for _, to := range everybody {
 		all := j.aboutChecks(to)
 		for i, m := range all {
 			if m.items[0].Waited != nil && len(m.items) > 3 {
 				j.count("pauses in a storm")
 			}
-			if i < mostPerMinute || to == pager {
+			if i < most || to == pager {
 				continue
 			}
-			from := all[i-mostPerMinute].began
+			from := all[i-most].began
 			if m.began.Sub(from) < time.Minute && j.calm(from, m.began) && j.reachable(to, from, m.began) {
-				j.broken(12, to, "all checks", m.began, "%d messages in %v", mostPerMinute+1, m.began.Sub(from))
+				j.broken(12, to, "all checks", m.began, "%d messages in %v", most+1, m.began.Sub(from))
 				break
 			}
 		}

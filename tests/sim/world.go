@@ -45,6 +45,7 @@ type World struct {
 	sabotage sabotage
 	rewrite  func(events.Message) // changes each message on its way to the bus; nil: nothing does
 
+	backlog  bool          // the mailers have smallLimits
 	storm    bool          // many hosts fail within a short time
 	patience time.Duration // how long a notification may take while nothing fails
 
@@ -113,6 +114,7 @@ func New(seed uint64) *World {
 	}
 	if hasStorm(seed) { // They would take too long with so many checks.
 		w.storm, w.real = true, false
+		w.backlog = hasBacklog(seed)
 	}
 	if w.chance(0.12) {
 		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(steadyAfter)

@@ -15,15 +15,12 @@ func TestASingleNodeBlamesItsDisk(t *testing.T) {
 		one.Code = string(troublecode.Lone)
 		return []Item{{Notice: troubleNotice(one)}}
 	}
-	queuedLate := storm(1)
-	queuedLate[0].Created = decided.Add(time.Hour)
 	for name, c := range map[string]struct {
 		items       []Item
 		uncommitted string
 	}{
 		"an outage":            {storm(1), "fra"},
 		"several":              {storm(3), "fra"},
-		"queued late":          {queuedLate, ""},
 		"it can't commit":      {trouble(events.Began, 1), "fra"},
 		"it can commit, again": {trouble(events.Ended, 2), ""},
 	} {

@@ -344,9 +344,9 @@ func lateBy(what string, n events.Notice, o Options) string {
 
 func whyLate(n events.Notice, o Options) string {
 	queued := n.Created.Sub(Due(n))
-	awaited, hindrance := "a majority", "there was no majority"
+	awaited := "a majority"
 	if o.Lone {
-		awaited, hindrance = "the disk", "the disk stored nothing"
+		awaited = "the disk"
 	}
 	switch failure := events.Cut(line(o.Failure), maxFailure); {
 	case o.Uncommitted != "":
@@ -356,7 +356,7 @@ func whyLate(n events.Notice, o Options) string {
 	case o.Attempt > 1:
 		return fmt.Sprintf("attempt %d failed; the log of the node that made it says why", o.Attempt-1)
 	case queued > LateAfter:
-		return fmt.Sprintf("it was queued %s after the event, because no mailer was running or %s", events.Span(queued), hindrance)
+		return fmt.Sprintf("it was queued %s after the event, because dmonitor had a backlog or wasn't working", events.Span(queued))
 	case n.Waited != nil:
 		return "it waited to be sent together with others, because many were coming"
 	default:

@@ -30,7 +30,7 @@ func (s *State) patience(p *parcel) (d time.Duration) {
 		}
 		decided := letter.Decided(h.notice)
 		again := h.claims() || h.tasks[0].Attempt > 1 || r.round > 0 || h.noWait // It may have a record.
-		if again || decided.Before(s.gap) || h.taken.Before(s.gap) || s.now.Sub(decided) > s.Timing.Stale || moment.Ahead(decided, s.now) {
+		if again || decided.Before(s.gap) || h.taken.Before(s.gap) || s.ageOf(r.story, decided) > s.Timing.Stale || moment.Ahead(decided, s.now) {
 			return s.Timing.Election
 		}
 		if decided.Before(s.gap.Add(skew)) && !s.witnessed(r.story) || r.remark != "" || len(s.unclear(r)) > 0 || s.lacksHistory(r) {
@@ -104,7 +104,7 @@ func (s *State) isStranger(key string, x *story) bool {
 
 // check asks the leaders once whether the rows were sent, and what is true now. Without an answer, the parcel goes after a while.
 func (s *State) check(p *parcel) (time.Time, bool) {
-	old := !p.asked.IsZero() && s.now.Sub(p.asked) > answerFresh && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
+	old := !p.asked.IsZero() && s.now.Sub(moment.Later(p.asked, p.heard)) > answerFresh && (p.answered || s.now.Sub(s.silent) > s.Timing.First)
 	if p.finds == 0 && (p.asked.Before(s.gap) || old || p.answered && slices.ContainsFunc(p.rows, s.lacksHistory)) {
 		p.asked = (time.Time{})
 		if old {
@@ -118,6 +118,9 @@ func (s *State) check(p *parcel) (time.Time, bool) {
 	if p.first.Before(s.gap) {
 		p.first = s.now
 	}
+	if p.finds > 0 && p.queued {
+		p.first = moment.Later(p.first, s.found)
+	}
 	until := p.first.Add(patience)
 	if again := p.asked.Add(s.Timing.retry() / 4); p.finds == 0 && s.now.Before(again) {
 		until = moment.Sooner(until, again)
@@ -129,6 +132,7 @@ func (s *State) check(p *parcel) (time.Time, bool) {
 
 func (s *State) askLeaders(p *parcel) {
 	p.asked, p.silent, p.answered, p.found, p.passed = s.now, s.silent, false, map[string]Found{}, nil
+	p.queued = s.isBusy()
 	var topics []*topic
 	for _, r := range p.rows {
 		if !slices.Contains(topics, r.story.topic) {
@@ -158,6 +162,9 @@ func (s *State) askLeaders(p *parcel) {
 		s.find(t, ids, since, func(found map[string]Found) {
 			p.finds, all = p.finds-1, all && found != nil
 			maps.Copy(p.found, found)
+			if p.queued {
+				p.heard = s.now
+			}
 			p.answered = all && p.finds == 0 && !slices.ContainsFunc(p.rows, s.lacksHistory)
 			if p.answered {
 				p.first = time.Time{}

@@ -9,6 +9,7 @@
 //	permit.go   gets the permit to send: a task from the queue, a claim on a record (wait.go), or a turn without the bus (turn.go)
 //	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
 //	storm.go    makes the parcel wait for the end of a pause, while one sender keeps its recipient busy; host.go, for its host's other checks
+//	backlog.go  leaves the events of a large storm to the consumer; storm_hand.go keeps its notices in hand instead of in records
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
 //	for.go      watches the bus while an outage waits because of `for`, and asks for turns if the majority is lost
@@ -45,7 +46,7 @@
 //  11. Nothing repeats without end, whatever any clock says. One event is corrected three times at most. After the third correction of a DOWN,
 //     that of an earlier outage's end waits for the recovery, and is given up after a day.
 //  12. A storm is a few messages. The first is sent at once, and then the pauses grow to a minute. A check never waits for a storm of alerts.
-//     Turns, retries and corrections have no pauses.
+//     Turns, retries and corrections have no pauses. In a large storm each mailer sends a message of its own, and a full one at once.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
 // times that it has written. No clock makes a mailer give up a notice.

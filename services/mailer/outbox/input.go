@@ -122,7 +122,8 @@ const (
 type Result struct {
 	ID      uint64
 	Outcome Outcome
-	Error   string // why it isn't done
+	Error   string        // why it isn't done
+	Waited  time.Duration // behind other effects, before it began
 
 	NoLeader bool   // of a Probe that isn't done: the log of outages has no leader
 	Rejected bool   // of a Store that isn't done: the stream has answered that it can't store it, for example because it is full

@@ -49,6 +49,8 @@ func (s *State) tidyJournal() {
 	s.book.ForgetSilences(s.now)
 	s.forgetLapses()
 	s.forgetStorms()
+	s.forgetKept()
+	s.forgetEvents()
 	maps.DeleteFunc(s.ended, func(_ incident, at time.Time) bool { return s.now.Sub(at) > keep })
 	if s.lacks {
 		s.write()
@@ -203,8 +205,8 @@ func (s *State) ask(about string) { s.do(Publish{&events.ToldAsk{By: s.Node, Abo
 
 // askAround asks all mailers whom they have notified, if an event is so old that the network may have been split since. It returns when the
 // answers can have arrived, also to a question of a moment ago. A fresh event waits only for those to the question after a Gap.
-func (s *State) askAround(e Event) time.Time {
-	old := s.now.Sub(e.decided()) > s.Timing.Stale
+func (s *State) askAround(x *story, e Event) time.Time {
+	old := s.ageOf(x, e.decided()) > s.Timing.Stale
 	if !old && s.askedAt.After(s.gap.Add(s.Timing.Ask)) {
 		return time.Time{}
 	}

@@ -63,8 +63,8 @@ func (c Committed) apply(s *State) {
 	justStored := c.Stored.After(s.started) && s.now.Sub(c.Stored) < fresh && !moment.Ahead(c.Stored, s.now)
 	if !c.Read || isNew && justStored {
 		n := s.newsOf(x, c.Event)
-		if c.Outage != nil && c.Outage.By == s.Node && !c.Read {
-			x.topic.takeOn(n, s.now)
+		if !c.Read && !s.parkIfMany(n) && c.Outage != nil && c.Outage.By == s.Node {
+			s.takeOn(n)
 		}
 	}
 }

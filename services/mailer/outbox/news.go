@@ -18,6 +18,8 @@ type news struct {
 	catalog *events.Catalog // from its leader; nil: this node's copy counts
 	handed  []handed
 
+	parked, wasParked bool // see backlog.go
+
 	history   bool      // the log was read for people who were notified without the queue
 	asked     time.Time // when that was last tried
 	led       bool      // the leaders have answered then
@@ -51,9 +53,11 @@ func (s *State) newsOf(x *story, e Event) *news {
 }
 
 // takeOn makes an event this mailer's business, and those before it: what follows from an event depends on them.
-func (t *topic) takeOn(n *news, now time.Time) {
+func (s *State) takeOn(n *news) {
+	t := n.story.topic
 	for _, o := range t.news[:slices.Index(t.news, n)+1] {
-		o.from = moment.Sooner(o.from, now)
+		s.unpark(o)
+		o.from = moment.Sooner(o.from, s.now)
 	}
 }
 
@@ -69,13 +73,16 @@ func (h Handed) apply(s *State) {
 	n := s.newsOf(x, h.Event)
 	h.Catalog.Alerts = s.alerts
 	n.catalog, n.done, n.handed = &h.Catalog, false, append(n.handed, handed{h.ID, s.now})
-	x.topic.takeOn(n, s.now)
+	s.takeOn(n)
+	if h.Outage != nil {
+		s.releaseUpTo(h.Seq)
+	}
 }
 
 func (h HeldUp) apply(s *State) {
 	if h.known() {
 		x, _ := s.learnEvent(h.Event, false)
-		x.topic.takeOn(s.newsOf(x, h.Event), s.now)
+		s.takeOn(s.newsOf(x, h.Event))
 	}
 }
 
@@ -92,7 +99,7 @@ func (s *State) UnderWay(e Event) bool {
 func (s *State) inform(t *topic, n *news) (next time.Time) {
 	patience := s.Timing.Courtesy // In doubt people are notified.
 	switch {
-	case n.ready:
+	case n.ready, n.parked:
 		return next
 	case s.now.Before(n.from) && !s.mayCorrect(t):
 		return n.from
@@ -102,7 +109,7 @@ func (s *State) inform(t *topic, n *news) (next time.Time) {
 	if ok, until := s.caughtUp(t, patience); !ok {
 		return until
 	}
-	if until := s.askAround(n.Event); s.now.Before(until) {
+	if until := s.askAround(n.story, n.Event); s.now.Before(until) {
 		return until
 	}
 	if since := s.historyFor(n.Event); !since.IsZero() && !n.history {
@@ -155,13 +162,24 @@ func (n *news) isUnsent() bool {
 	return slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting || r.isPaused() })
 }
 
+// waitsSince returns since when a consumer has waited for an event's notices, without the time behind calls that the bus has answered.
+func (s *State) waitsSince(t *topic, h handed) time.Time {
+	if t.failing.IsZero() && s.isBusy() {
+		return moment.Later(h.at, moment.Later(s.wrote, s.found))
+	}
+	return h.at
+}
+
 // watch answers the consumers, and follows the notices of each event until they are sent, or wait for something other than the end of a
 // pause. It returns when to look again.
 func (s *State) watch(t *topic) (next time.Time) {
 	overdue := false
 	t.news = slices.DeleteFunc(t.news, func(n *news) bool {
+		if n.parked {
+			return false
+		}
 		n.handed = slices.DeleteFunc(n.handed, func(h handed) bool {
-			switch until := h.at.Add(s.Timing.Stuck); {
+			switch until := s.waitsSince(t, h).Add(s.Timing.Stuck); {
 			case n.done:
 				s.do(Handled{ID: h.id})
 			case s.now.Before(until):

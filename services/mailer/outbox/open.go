@@ -33,5 +33,15 @@ func (s *State) Open(recipient string, about events.Check) (all []letter.Open) {
 	return all
 }
 
+// CountOpen returns how many outages Open would list.
+func (s *State) CountOpen() (n int) {
+	for _, t := range s.topics {
+		if x := t.last(); x != nil && t.isCheck() && !x.over() {
+			n++
+		}
+	}
+	return n
+}
+
 // hasLeft reports whether this mailer knows that a row's message has arrived, or is on its way.
 func (r *row) hasLeft() bool { return r.arrived() || r.hand != nil && r.hand.sending }

@@ -92,7 +92,7 @@ func (o *owing) want(w want, doubt bool) {
 
 // certain reports whether an event is so fresh that its notices need no search: the queue still knows their ids.
 func (o *owing) certain(n *news) bool {
-	isFresh := o.now.Sub(n.decided()) < o.Timing.Stale && !moment.Ahead(n.decided(), o.now)
+	isFresh := o.ageOf(n.story, n.decided()) < o.Timing.Stale && !moment.Ahead(n.decided(), o.now)
 	return isFresh && !n.heard.Before(o.gap) && !n.decided().Before(o.gap.Add(-skew))
 }
 
@@ -135,7 +135,7 @@ func (o *owing) event(n *news) bool {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark
 			}
 			if (d.Remark != nil || n.step() > 1 || !o.hasHeard(to, x)) && (len(n.handed) > 0 || !o.isNewcomer(to, n)) {
-				o.want(w, true)
+				o.want(w, n.needsProof())
 			}
 		}
 	}

@@ -82,7 +82,7 @@ func (o *owing) end(x *story, to string, late bool) {
 		w.event, w.certain = &o.t.news[i].Event, o.certain(o.t.news[i])
 	}
 	if i >= 0 || late && !x.end.Unknown(o.now) { // Otherwise it may have ended long ago.
-		o.want(w, i >= 0)
+		o.want(w, i >= 0 && o.t.news[i].needsProof())
 	}
 }
 

@@ -129,7 +129,7 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 		}
 		return from
 	}
-	start := moment.Later(from, x.seen).Add(hanging)
+	start := moment.Later(from, moment.Later(x.seen, x.released)).Add(hanging)
 	for _, r := range o.t.rows {
 		if r.story == x && r.role().opens() {
 			start = moment.Sooner(start, r.tried)

@@ -24,6 +24,8 @@ type parcel struct {
 	finds    int       // Finds under way
 	claims   int       // claims under way
 	asked    time.Time // when the leaders were last asked; zero: not yet
+	queued   bool      // it has asked while this mailer was busy, so its questions have waited behind others
+	heard    time.Time // when the last answer to such a question came
 	first    time.Time // since when they are asked without an answer
 	silent   time.Time // when they had last failed to answer by then
 	answered bool
@@ -197,10 +199,11 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 			}
 			continue
 		}
-		if s.now.Sub(e.decided()) > s.Timing.Stale && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
-			s.askAround(e)
+		stale := s.ageOf(r.story, e.decided()) > s.Timing.Stale
+		if stale && !p.endsPause && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
+			s.askAround(r.story, e)
 		}
-		if s.now.Sub(e.decided()) > s.Timing.Stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
+		if stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
 			until = moment.Sooner(until, s.answered)
 		}
 		if !s.adopt(e, *r) && (claimed(about) || other) && patient {
@@ -242,6 +245,9 @@ func (s *State) isLeftToEnd(r *row) bool {
 		return false
 	}
 	end := s.rows[x.noticeID(x.steps, r.to)]
+	if end == nil && x.isParked() { // It may not be queued for minutes, and then it waits for this row.
+		return false
+	}
 	return end == nil || end.pending() && (end.hand == nil || end.hasTurn() && !r.hasTurn()) // A turn keeps nobody from getting the task.
 }
 
@@ -286,10 +292,18 @@ func (s *State) keepOrder(p *parcel) (until time.Time, ok bool) {
 		return until, true
 	case p.byTurn || p.finds > 0:
 		return until, false
-	case s.now.Sub(p.asked) >= s.Timing.First:
+	case s.now.Sub(p.asked) >= s.askEvery():
 		s.askLeaders(p)
 	}
-	return moment.Sooner(until, p.asked.Add(s.Timing.First)), false
+	return moment.Sooner(until, p.asked.Add(s.askEvery())), false
+}
+
+// askEvery returns how often a parcel asks the leaders about the message for which it waits. Usually it hears of that one anyway.
+func (s *State) askEvery() time.Duration {
+	if s.isBusy() {
+		return s.Timing.Stuck
+	}
+	return s.Timing.First
 }
 
 // ahead returns the last row before another one that is unsent and not in its parcel; nil if there is none. Without the bus, only what

@@ -87,10 +87,19 @@ func (t Task) apply(s *State) {
 	}
 	h.since = s.past(h.since)
 	s.take(r, h)
+	if t.isFirstWord() {
+		s.reportIfBehind(r.story, Event{Outage: &t.Outage})
+	}
 	if t.Attempt > 1 || r.story.over() {
 		s.restoreRemark(r, events.Flapping)
 	}
 	s.pack(r)
+}
+
+// isFirstWord reports whether a task is the first attempt to send a notice that was due as soon as its outage began or ended.
+func (t *Task) isFirstWord() bool {
+	isLater := !t.Due.IsZero() || t.Remark != nil || t.Corrects != "" || t.Instead != ""
+	return t.Outage.ID != "" && t.Attempt == 1 && t.Waited == nil && !isLater
 }
 
 // lead begins to send a notice that waits.
@@ -119,13 +128,14 @@ func (s *State) isLate(w *events.Waiting) bool {
 // claim writes a record back with the next round, as one that isn't due, if nobody has changed it. It does so again and again, as long as
 // the notice is in hand.
 func (s *State) claim(r *row, expect uint64, then func(Result)) {
-	h, asked := r.hand, s.now
+	h, since := r.hand, s.now
 	w := events.Waiting{Notice: h.notice, For: events.ForTime, Due: s.now.Add(s.Timing.Claim), Tried: s.now, By: s.Node}
 	w.Notice.Waited = new(*h.notice.Waited)
 	w.Notice.Waited.Round = h.round + 1
 	h.writing = true
 	s.call(Store{Waiting: w, Expect: expect}, func(got Result) {
 		h.writing = false
+		asked := since.Add(got.Waited)
 		if got.Outcome == Done {
 			h.seq, h.round, h.until = got.Seq, h.round+1, asked.Add(s.Timing.Claim*3/4)
 			if !r.final() && r.round <= h.round {

@@ -219,7 +219,7 @@ func (s *State) find(t *topic, ids []string, since time.Time, then func(map[stri
 		}
 		t.deep = t.deep || deep
 		if len(ids) > 0 {
-			t.led = s.now
+			t.led, s.found = s.now, s.now
 		}
 		s.learnLog(t, got, t.isWhole(got.Events, since))
 		all := make(map[string]Found, len(ids))

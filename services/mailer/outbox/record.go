@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -77,7 +78,12 @@ func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 		}
 		h, ended = nil, func() {}
 	}
-	isLate := func() {
+	var isLate func()
+	isLate = func() {
+		if until := moment.Later(began, s.wrote).Add(s.Timing.Claim / 2); s.isBusy() && s.now.Before(until) && s.stopped.IsZero() {
+			s.set(late, until, isLate) // It only waits behind others.
+			return
+		}
 		slow()
 		if !s.stopped.IsZero() {
 			release()
@@ -99,6 +105,8 @@ func (s *State) recordOr(r *row, all []events.Delivery, slow, ended func()) {
 			s.do(note(Warning, r.story, "the notification to %s has ended, but that can't be recorded; trying again", r.to).because(got.Error))
 			s.recording++
 			s.recordLater(all)
+		} else {
+			s.wrote = s.now
 		}
 		s.unset(late)
 		release()

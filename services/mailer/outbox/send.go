@@ -193,6 +193,11 @@ func (Stop) apply(s *State) {
 			s.sift(p)
 		}
 	}
+	for _, k := range s.kept {
+		if k.parcel != nil {
+			s.takeKept(k)
+		}
+	}
 	var held []*topic
 	for _, r := range s.rows {
 		if r.hand != nil {

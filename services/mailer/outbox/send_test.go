@@ -434,7 +434,8 @@ func TestAllTextIsRejected(t *testing.T) {
 	w.refuse(sendTo(ann), Failure{Fault: BadText})
 	w.down(w.many(200, "h%d/ssh")...)
 	w.wait(4 * second)
-	w.expect(w.attempts < 30 && len(w.records) == 200, "%d attempts, %d notices wait", w.attempts, len(w.records))
+	waiting := len(w.records) + len(w.queue)
+	w.expect(w.attempts < 30 && waiting == 200, "%d attempts, %d notices wait", w.attempts, waiting)
 }
 
 // A mailer that stops waits for the reply to a mail whose text is sent, and records it.

@@ -185,7 +185,15 @@ func (s *State) postpone(r *row, w events.Waiting, failure string) {
 		if !h.claims() {
 			store.Task = h.tasks[len(h.tasks)-1].ID
 		}
-		s.call(store, func(got Result) { s.postponed(r, store, got) })
+		storm := new(kept)
+		if w.Storm {
+			storm = s.keptOf(s.stormOf(r))
+		}
+		storm.storing++
+		s.call(store, func(got Result) {
+			storm.storing--
+			s.postponed(r, store, got)
+		})
 	})
 }
 

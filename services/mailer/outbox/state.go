@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -16,6 +17,7 @@ type Options struct {
 	Flapping int           // see quiet.New
 	Remind   time.Duration // of alerts; 0: the default; negative: never
 	Timing   Timing
+	Limits   Limits        // zero: DefaultLimits
 	Journal  []events.Told // what the journal had at the start
 	// Traits returns what is special about a recipient's channel. It must always return the same; nil: nothing is special.
 	Traits func(recipient string) Traits
@@ -48,6 +50,7 @@ type State struct {
 	alerts     map[events.Check]events.Reported // of the topics that are alerts; it is Alerts in every catalog here
 	table
 	reader
+	backlog
 	waitingRoom
 	sender
 	recorder
@@ -63,6 +66,7 @@ func New(o Options, now time.Time) *State {
 	if o.Traits == nil {
 		o.Traits = func(string) Traits { return Traits{} }
 	}
+	o.Limits = cmp.Or(o.Limits, DefaultLimits)
 	s := &State{
 		Options: o, now: now, started: now, calls: map[uint64]func(Result){}, reported: map[string]*alarm{}, book: quiet.New(o.Node, o.Flapping),
 		table: newTable(), waitingRoom: newWaitingRoom(), sender: newSender(), turns: newTurns(o.Node), lookout: newLookout(),
@@ -186,8 +190,9 @@ func (n Note) because(err string) Note { n.Error = err; return n }
 
 // The keys of the problems that a State reports.
 const (
-	StoreProblem = "store waiting notifications"
-	QueueProblem = "queue notifications"
+	StoreProblem   = "store waiting notifications"
+	QueueProblem   = "queue notifications"
+	BacklogProblem = "notifications are behind"
 )
 
 // report reports a problem that appears again with each attempt. If another mailer succeeds, there is no next attempt here. So the

@@ -55,7 +55,9 @@ func (s *State) nextTopic() (t *topic) {
 
 // mayCall reports whether there is room for a call about a topic. Otherwise the topic is refreshed when there is.
 func (s *State) mayCall(t *topic) bool {
-	if s.busy < mostCalls || slices.ContainsFunc(t.news, func(n *news) bool { return len(n.handed) > 0 }) {
+	isHanded := slices.ContainsFunc(t.news, func(n *news) bool { return len(n.handed) > 0 })
+	failsAlone := !t.failing.IsZero() && s.unstored.IsZero() // Behind a backlog, it would seem to keep failing.
+	if s.busy < mostCalls || isHanded || failsAlone {
 		return true
 	}
 	if !t.starved {
@@ -103,6 +105,9 @@ func (s *State) pay(t *topic, d debt) (next time.Time) {
 
 // paid records that nothing is owed about a topic.
 func (s *State) paid(t *topic, decided []*news) {
+	if t.found != nil { // The leaders have answered, and there was nothing to store.
+		s.unstored = time.Time{}
+	}
 	t.found, t.failing, t.missing, t.waking, t.offer = nil, time.Time{}, time.Time{}, time.Time{}, nil
 	if !slices.ContainsFunc(t.rows, func(r *row) bool { return r.hand != nil && r.hand.parcel != nil }) { // It may wait for that result.
 		t.look.rest()
@@ -132,7 +137,7 @@ func (s *State) doubts(t *topic) (ids []string, next time.Time) {
 		if r.state != queued || r.sure || r.hand != nil {
 			continue
 		}
-		if at := r.seen.Add(s.Timing.Stuck); s.now.Before(at) {
+		if at := moment.Later(r.seen, s.moved).Add(s.Timing.Stuck); s.now.Before(at) {
 			next = moment.Sooner(next, at)
 		} else {
 			ids = append(ids, r.id)
@@ -172,6 +177,10 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 	s.busy++
 	s.find(t, slices.Concat(ids, s.uncounted(t, wants)), since, func(all map[string]Found) {
 		s.busy--
+		if all == nil && s.isBusy() && s.now.Sub(s.found) < s.Timing.Stuck { // The leaders are only slow.
+			t.retry = s.now.Add(s.Timing.retry())
+			return
+		}
 		if all == nil {
 			s.tryAgain(t)
 			return
@@ -262,6 +271,7 @@ func (s *State) stored(r *row, got Result, record *events.Waiting) {
 	switch {
 	case got.Outcome == Done:
 		r.sure, t.failing, s.unstored = true, time.Time{}, time.Time{}
+		s.wrote = s.now
 		s.resolve(QueueProblem)
 		if r.state == owed && !record.Due.IsZero() {
 			s.wait(r, record)

@@ -79,7 +79,8 @@ func (s *State) holdForStorm(p *parcel) bool {
 	if len(p.rows) == 0 || !s.mayPause(p) {
 		return false
 	}
-	storm := s.storm(s.stormOf(p.rows[0]))
+	key := s.stormOf(p.rows[0])
+	storm := s.storm(key)
 	for _, r := range p.rows {
 		about, name := s.subjectOf(r)
 		if storm.Note(s.Timing.Storm, about, name, s.now) {
@@ -102,6 +103,11 @@ func (s *State) holdForStorm(p *parcel) bool {
 	for _, r := range p.rows {
 		about, _ := s.subjectOf(r)
 		storm.Held(s.Timing.Storm, about, until, s.now)
+	}
+	if s.keepInHand(key, p, until) {
+		return true
+	}
+	for _, r := range p.rows {
 		r.hand.attempt--
 		s.postpone(r, events.Waiting{For: events.ForTime, Due: until, Storm: true}, "")
 	}
@@ -190,10 +196,10 @@ func (s *State) tryStorm(g *group) {
 	}
 	due := first.until
 	if first.by != s.Node || s.noRoute[g.key.recipient] && s.others {
-		due = due.Add(s.Timing.TakeOver)
+		due = moment.Later(due, g.claimed).Add(s.Timing.TakeOver) // Another mailer may be working through many messages.
 	}
 	s.set(&g.alarm, moment.Later(first.until, s.now.Add(s.Timing.retry())), func() { s.tryStorm(g) })
-	sending := g.out > 0 && s.now.Before(g.due)
+	sending := g.out > 0 && s.now.Before(g.due) || g.out > batch.MostHeld // Each claim needs renewals.
 	if len(rows) == 0 || s.now.Before(due) || sending || !s.stopped.IsZero() {
 		return
 	}
@@ -203,6 +209,7 @@ func (s *State) tryStorm(g *group) {
 		s.reach(r)
 		r.hand.parcel = p
 	}
+	s.takeAlong(g.key, p)
 	s.touch(p.rows[0].story.topic)
 }
 

@@ -76,6 +76,7 @@ type story struct {
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
 	heard        time.Time // seen, if this mailer has heard its beginning being committed; zero: it has only read that
 	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit
+	released     time.Time // when one of its events last left the backlog; zero: none was parked
 	announced    time.Time // when an arbiter last said that it can't commit one of its events
 
 	beginning, end  moment.Date

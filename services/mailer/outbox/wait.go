@@ -29,12 +29,15 @@ type waitingRoom struct {
 	noRoute map[string]bool      // recipients that this node can't reach
 	storms  map[groupKey]*batch.Storm
 	others  bool // there are other nodes
+
+	kept     map[groupKey]*kept
+	keptRows int
 }
 
 func newWaitingRoom() waitingRoom {
 	return waitingRoom{
 		groups: map[groupKey]*group{}, blamed: map[string]*group{}, lapses: map[string]lapse{}, reached: map[string]time.Time{}, noRoute: map[string]bool{},
-		storms: map[groupKey]*batch.Storm{},
+		storms: map[groupKey]*batch.Storm{}, kept: map[groupKey]*kept{},
 	}
 }
 
@@ -49,14 +52,15 @@ type groupKey struct {
 func (k groupKey) isMerged() bool { return k.host != "" || k.storm }
 
 type group struct {
-	key   groupKey
-	rows  list.List // the one that was tried longest ago first
-	due   time.Time
-	tried time.Time // the last failed attempt
-	by    string    // the mailer that stored the record which made it due; empty: nobody goes first
-	since time.Time // when its newest notice was first queued
-	alarm alarm
-	hours *dueDate // nil unless it is a bulletin that waits for its recipient's hours
+	key     groupKey
+	rows    list.List // the one that was tried longest ago first
+	due     time.Time
+	tried   time.Time // the last failed attempt
+	by      string    // the mailer that stored the record which made it due; empty: nobody goes first
+	since   time.Time // when its newest notice was first queued
+	claimed time.Time // when one of a large storm's records was last claimed
+	alarm   alarm
+	hours   *dueDate // nil unless it is a bulletin that waits for its recipient's hours
 
 	open bool   // an attempt has succeeded since the last failure
 	free []*row // they are due because of that, or for their last attempt
@@ -90,6 +94,8 @@ func (s *State) wait(r *row, record *events.Waiting) {
 		due, by = s.now.Add(s.Timing.Claim), ""
 		if g := s.groups[r.waits]; g != nil && !g.key.isMerged() && g.due.Before(due) { // The group waits for the result.
 			s.plan(g, due, "")
+		} else if g != nil && g.rows.Len() >= s.Limits.Busy {
+			g.claimed = s.now
 		}
 	case w.Storm:
 		key, due = s.waitInStorm(r, due, by)
