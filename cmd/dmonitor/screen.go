@@ -27,7 +27,7 @@ func (s *status) print(w io.Writer, now time.Time) {
 		printOnCall(w, o, now)
 	}
 	queue := events.Count(int(s.Pending), "notification") + " queued"
-	if s.Trouble != "" { // Only the queue's leader knows the number.
+	if s.Trouble != "" || s.QueueUnknown { // Only the queue's leader knows the number.
 		queue = "queued notifications unknown"
 	}
 	fmt.Fprintf(w, "%s; %s; %s\n", events.Count(s.Checks, "check"), events.Count(s.Recipients, "recipient"), queue)

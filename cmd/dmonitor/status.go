@@ -15,6 +15,9 @@ import (
 // askTimeout is how long a command waits for answers from the log.
 const askTimeout = view.Patience
 
+// statusTimeout is how long status may take. If the nodes are too busy to describe thousands of outages, it reads them from the log.
+const statusTimeout = 6 * askTimeout
+
 // logTimeout is how long a command may read a long part of the logs, perhaps over a slow line. A read that gets no answers fails by
 // itself within seconds.
 const logTimeout = 15 * time.Minute
@@ -35,7 +38,7 @@ func (c statusCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(a.ctx, statusTimeout)
 	defer cancel()
 	ring, _ := e.LoadKey()         // Without the right to read it, there is nothing to report.
 	blind := events.MaxBlindListed // enough to find their causes

@@ -47,6 +47,8 @@ type Status struct {
 	Copies       *copies.Count `json:"copies,omitempty"`        // nil: no node reports them
 	AddingCopies bool          `json:"adding_copies,omitempty"` // copies are missing, and nobody has to act yet
 
+	QueueUnknown bool `json:"-"` // the leaders haven't answered, so Scheduler, Pending and Waiting are missing
+
 	Members   Nodes                              `json:"-"`
 	MoreBlind int                                `json:"-"` // checks that are blind and not in Blind
 	Behind    map[events.Check]events.Check      `json:"-"` // outages that follow from another one, which is the value

@@ -1,6 +1,8 @@
 package view
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -68,6 +70,29 @@ func TestASingleNodeBlamesItsDisk(t *testing.T) {
 	}
 	if two := (Nodes{Nodes: []Node{one.Nodes[0], {Address: "nyc:2929"}}}); two.whyNoLeader() != NoMajority {
 		t.Errorf("a node that misses its peer says: %s", two.whyNoLeader())
+	}
+}
+
+func TestSlowLeaderIsNoLostMajority(t *testing.T) {
+	up := Node{Node: "fra", Member: true, Up: true}
+	away := Node{Address: "nyc:2929"}
+	for name, c := range map[string]struct {
+		nodes  []Node
+		err    error
+		stores bool
+		want   string
+	}{
+		"a busy cluster":             {[]Node{up, up, away}, context.DeadlineExceeded, true, ""},
+		"a slow disk":                {[]Node{up}, context.DeadlineExceeded, true, ""},
+		"nothing is stored":          {[]Node{up, up, up}, context.DeadlineExceeded, false, NoMajority},
+		"two nodes have just died":   {[]Node{up, away, away}, context.DeadlineExceeded, true, NoMajority},
+		"the bus knows of no leader": {[]Node{up, up, up}, errors.New("no leader"), true, NoMajority},
+	} {
+		s := Status{Members: Nodes{Nodes: c.nodes}}
+		s.withoutQueue(c.err, []events.Health{{}, {Stores: c.stores}})
+		if s.Trouble != c.want || (len(s.Notes) == 1) != (c.want == "") || s.findScheduler(time.Now()) != nil {
+			t.Errorf("%s: trouble %q, notes %q, %v", name, s.Trouble, s.Notes, s.findScheduler(time.Now()))
+		}
 	}
 }
 

@@ -91,6 +91,20 @@ func (v Nodes) isLone() bool {
 	return members == 1
 }
 
+// mostAreUp reports whether more than half of the bus's members answer, and this node reaches them all.
+func (v Nodes) mostAreUp() bool {
+	up, away := 0, 0
+	for _, n := range v.Nodes {
+		switch {
+		case n.Member && n.Up:
+			up++
+		case n.Member || n.Address != "":
+			away++
+		}
+	}
+	return up > away && len(v.Links.Hidden) == 0
+}
+
 // whyNoLeader returns what status says if the leader of a log doesn't answer.
 func (v Nodes) whyNoLeader() string {
 	switch {
@@ -271,7 +285,7 @@ func (s *Status) findMissingRecipients(time.Time) []Finding {
 }
 
 func (s *Status) findScheduler(time.Time) []Finding {
-	if s.Scheduler != "" || s.Trouble != "" {
+	if s.Scheduler != "" || s.Trouble != "" || s.QueueUnknown {
 		return nil
 	}
 	return []Finding{{

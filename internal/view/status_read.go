@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -50,10 +51,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	}
 	s := StatusOf(&f, now())
 	s.Scheduler, s.Pending, s.Waiting, s.Failed = q.scheduler, q.pending, q.waiting, list(q.failed)
-	if queueErr != nil { // Without a majority there is no leader, and the status has the data that could be read.
-		s.Trouble = f.Members.whyNoLeader()
-		s.majorityLost = len(f.Members.Links.Hidden) == 0
-	}
+	s.withoutQueue(queueErr, f.Health)
 	s.unread = deliveriesErr
 	calls := aftermath{catalog: f.Catalog, deliveries: q.deliveries, silences: silences}
 	calls.readAcknowledgements(ctx, b)
@@ -69,6 +67,21 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	}
 	s.CheckItself(now())
 	return s, nil
+}
+
+// withoutQueue says why the leaders haven't answered, if err isn't nil. The status has the data that could be read.
+func (s *Status) withoutQueue(err error, health []events.Health) {
+	if err == nil {
+		return
+	}
+	s.QueueUnknown = true
+	stores := slices.ContainsFunc(health, func(h events.Health) bool { return h.Stores })
+	if errors.Is(err, context.DeadlineExceeded) && stores && s.Members.mostAreUp() { // Slow is not down.
+		s.noteUnread("queued notifications", err)
+		return
+	}
+	s.Trouble = s.Members.whyNoLeader()
+	s.majorityLost = len(s.Members.Links.Hidden) == 0
 }
 
 func openTroubles(ctx context.Context, b *bus.Bus) (open []events.Trouble, err error) {
