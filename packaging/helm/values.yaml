@@ -55,8 +55,9 @@ metrics:
 
 # More variables, such as DMONITOR_SITE. Helm fails if one has a mistake. Write "on" and "off" in quotes.
 env: {}
+# Enough for 2,000 checks that are all down. docs/reference/performance.md has other sizes.
 resources:
-  requests: {cpu: 100m, memory: 256Mi}
+  requests: {cpu: 300m, memory: 512Mi}
 nodeSelector: {}
 tolerations: []
 # The pods get a token for Kubernetes' API only if you name an account.
