@@ -31,16 +31,25 @@ func (a *Arbiter) writeBacklog(ctx context.Context) {
 // when their notifications need the processor.
 func restAfter(took time.Duration) time.Duration { return min(100*took, 20*time.Second) }
 
-// reportBacklog reports decisions that have waited long to be committed.
-func (a *Arbiter) reportBacklog(now time.Time) {
-	if a.problems == nil {
-		return
+// longestWait returns for how long the oldest decision or alert has waited behind others to be committed.
+func (a *Arbiter) longestWait(now time.Time) (waited time.Duration) {
+	if since := a.backlog.WaitingSince(a.state, now); !since.IsZero() {
+		waited = now.Sub(since)
 	}
+	if since := a.alerts.WaitingSince(); !since.IsZero() {
+		waited = max(waited, a.clock.Now().Sub(since))
+	}
+	return waited
+}
+
+// reportBacklog reports a problem if that is long.
+func (a *Arbiter) reportBacklog(waited time.Duration) {
 	const key = "decisions wait"
-	since := a.backlog.WaitingSince(a.state, now)
-	if since.IsZero() || now.Sub(since) <= problem.BehindAfter {
+	switch {
+	case a.problems == nil:
+	case waited <= problem.BehindAfter:
 		a.problems.Resolve(key)
-		return
+	default:
+		a.problems.Report(key, problem.DecisionsBehind(waited))
 	}
-	a.problems.Report(key, problem.DecisionsBehind(now.Sub(since)))
 }

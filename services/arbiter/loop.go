@@ -209,7 +209,7 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 	}
 	round.Alone(a.state, a.bus.Alone())
 	a.backlog.OnDuty = round.OnDuty(a.there.up())
-	a.reportBacklog(now)
+	a.reportBacklog(a.longestWait(now))
 	a.shareWork(ctx, now)
 	if a.results == nil && !a.standby.Idle() {
 		a.watchResults(ctx, now)

@@ -20,7 +20,7 @@ const (
 // Behind is the problem that notifications are more than BehindAfter behind.
 func Behind() events.Problem {
 	return New(NotificationsBehind, events.Problem{
-		Text: "Notifications are over a minute behind, because many checks have failed or recovered at once", Remedy: backlogRemedy,
+		Text: "Notifications are over a minute behind: outages begin or end faster than the nodes can handle them", Remedy: backlogRemedy,
 	})
 }
 

@@ -151,8 +151,8 @@ func (k *Keeper) Configure(c events.Catalog) {
 // Majority records whether there is one.
 func (k *Keeper) Majority(there bool) { k.majority.Store(there) }
 
-// WaitingSince returns since when the oldest accepted alert has waited to be committed, by Options.Clock, or the zero time if none waits. The
-// answer is up to a second old. It never waits for the alerts.
+// WaitingSince returns since when the oldest accepted alert has waited to be committed, by Options.Clock, or the zero time if none waits. It is
+// also zero while alerts can't be committed: that is no backlog. The answer is up to a second old. It never waits for the alerts.
 func (k *Keeper) WaitingSince() time.Time {
 	if since := k.waiting.Load(); since != nil {
 		return *since

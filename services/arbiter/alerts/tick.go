@@ -50,7 +50,10 @@ func (k *Keeper) tick(ctx context.Context) {
 				k.meetPeers(now)
 				k.book.Oldest(k.o.Formats.Oldest())
 				uncommitted, s = k.book.Tick(k.majority.Load(), now), k.book.Summary(now)
-				k.waiting.Store(new(k.book.WaitingSince()))
+				k.waiting.Store(nil)
+				if s.Late == 0 && k.majority.Load() {
+					k.waiting.Store(new(k.book.WaitingSince()))
+				}
 				for _, id := range slices.Collect(maps.Keys(k.waiters)) {
 					k.stored(id)
 				}

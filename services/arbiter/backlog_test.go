@@ -1,0 +1,28 @@
+package arbiter
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+)
+
+func TestBacklogShowsAfterAMinuteAndIsUrgentAfterFive(t *testing.T) {
+	problems := reportedProblems{}
+	a := &Arbiter{problems: problems}
+	for _, step := range []struct {
+		waited time.Duration
+		code   problem.Code
+		urgent bool
+	}{
+		{time.Minute, "", false},
+		{time.Minute + time.Second, problem.NotificationsBehind, false},
+		{5 * time.Minute, problem.DecisionsStalled, true},
+		{0, "", false},
+	} {
+		a.reportBacklog(step.waited)
+		if p := problems["decisions wait"]; problem.Code(p.Code) != step.code || p.Urgent != step.urgent {
+			t.Errorf("after %v: %+v", step.waited, p)
+		}
+	}
+}
