@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -112,7 +113,7 @@ func (a *attempt) decide(ctx context.Context) {
 func (a *attempt) hasMajority(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), a.m.timing.call)
 	defer cancel()
-	for a.m.bus.Majority(ctx) != nil {
+	for problem.UnlessSlow(a.m.bus.Majority(ctx)) != nil {
 		pause(ctx, a.m.timing.due)
 		if ctx.Err() != nil {
 			return false

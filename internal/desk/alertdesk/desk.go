@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
@@ -130,7 +131,7 @@ func (d *Desk) close(ctx context.Context, by string, open []Closed, of, because 
 
 // matching returns the open alerts that match a pattern, sorted. It refuses if there is none.
 func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ error) {
-	if err := d.bus.Majority(ctx); err != nil { // Otherwise "nothing is open" might be old news.
+	if err := problem.UnlessSlow(d.bus.Majority(ctx)); err != nil { // Otherwise "nothing is open" might be old news.
 		return nil, err
 	}
 	matches, err := view.Matcher(ctx, d.bus, pattern)

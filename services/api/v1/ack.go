@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
@@ -77,7 +78,7 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 	if err := c.who.MaySilence(r.Pattern, ""); err != nil {
 		return reply{}, err
 	}
-	if err := s.o.Bus.Majority(ctx); err != nil { // Otherwise "nothing is down" might be old news.
+	if err := problem.UnlessSlow(s.o.Bus.Majority(ctx)); err != nil { // Otherwise "nothing is down" might be old news.
 		return reply{}, err
 	}
 	if order.Kind == events.OrderRemind {
