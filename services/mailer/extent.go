@@ -2,6 +2,7 @@ package mailer
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -53,6 +54,7 @@ func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options, sent ti
 		o.Query = func(token string) string { return link.Sent + "=" + link.Proof(m.ring(), token, sent) }
 	}
 	if tooMany {
+		o.Extent = fmt.Sprintf("Over %d outages are open.", mostOpen)
 		return o
 	}
 	if !opens {

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -207,9 +208,28 @@ func TestSlowRecipientLeavesRoomForOthers(t *testing.T) {
 	w := newWorld(t, 1)
 	names := w.many(mostInHand+2*batch.MostHeld, "h%d/ssh")
 	w.hold(checked, sendTo(ann))
-	w.storm(names)
+	w.down(names...)
+	w.wait(hangsAfter / 2)
+	w.expect(w.a.HasHandsFull(), "the mailer takes more events, although its messages are slow")
+	w.wait(hangsAfter)
+	w.expect(!w.a.HasHandsFull(), "the events of other channels wait for a server that hangs")
+	w.expect(len(w.queue) <= mostInHand, "%d tasks are in hand", len(w.queue))
+}
+
+func TestStormIsFewMessagesForEachOfManyPeople(t *testing.T) {
+	testrun.Long(t, "computes for long")
+	var people []events.Recipient
+	for i := range 20 {
+		people = append(people, to(fmt.Sprintf("p%d@example.com", i)))
+	}
+	w := newWorld(t, 1, people...)
+	names := w.many(batch.MostHeld, "h%d/ssh")
+	w.down(names...)
 	w.wait(minute)
-	w.expect(w.a.HasHandsFull() && len(w.queue) <= mostInHand, "%d tasks are in hand", len(w.queue))
+	for _, p := range people {
+		n := w.wantEach(p.Address, names, "DOWN")
+		w.expect(n <= 3, "%s has got %d messages", p.Address, n)
+	}
 }
 
 func TestNoticesInHandSurviveTheirMailer(t *testing.T) {

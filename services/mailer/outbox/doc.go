@@ -46,7 +46,7 @@
 //  11. Nothing repeats without end, whatever any clock says. One event is corrected three times at most. After the third correction of a DOWN,
 //     that of an earlier outage's end waits for the recovery, and is given up after a day.
 //  12. A storm is a few messages. The first is sent at once, and then the pauses grow to a minute. A check never waits for a storm of alerts.
-//     Turns, retries and corrections have no pauses. In a large storm each mailer sends a message of its own, and a full one at once.
+//     Turns, retries and corrections have no pauses. In a large storm each mailer sends a message of its own, and one of 250 rows or more at once.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
 // times that it has written. No clock makes a mailer give up a notice.

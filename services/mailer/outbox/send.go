@@ -34,6 +34,7 @@ type message struct {
 	lane     *lane
 	group    batch.Group[*parcel]
 	parts    [][]thread // the first is under way
+	began    time.Time  // of the first part
 	rejected int
 }
 
@@ -111,6 +112,7 @@ func (s *State) send(m *message) {
 		return
 	}
 	threads := m.parts[0]
+	m.began = s.now
 	over := make([]bool, len(threads))
 	for i, t := range threads {
 		over[i] = t.saysOver()

@@ -13,16 +13,25 @@ import (
 // keeps the tasks of the others, and sends them in a message of its own: when the pause is over, or as soon as that message is full.
 
 const (
-	mostKept  = 2000 // rows of all storms
-	leastKept = 100  // if there is no more room, so many are worth a message
+	mostKept  = 2000               // rows of all storms
+	leastKept = batch.MostHeld / 2 // if there is no more room, so many are worth a message
 	// If messages are slow, their rows stay in hand. With fullHands the mailer takes no more events, and with mostInHand it keeps no more
 	// rows: it must have room for the tasks of other recipients.
 	fullHands  = 2500
 	mostInHand = 3000
+	// hangsAfter is how long other channels may wait for a message. After that its server hangs.
+	hangsAfter = 10 * time.Second
 )
 
 // HasHandsFull reports whether this mailer should take no more events until it has sent some messages.
-func (s *State) HasHandsFull() bool { return s.hands > fullHands }
+func (s *State) HasHandsFull() bool {
+	for _, m := range s.sending {
+		if s.now.Sub(m.began) > hangsAfter {
+			return false
+		}
+	}
+	return s.hands > fullHands
+}
 
 // kept is the rows of one storm that this mailer has in hand.
 type kept struct {
@@ -54,15 +63,15 @@ func (s *State) keepInHand(key groupKey, p *parcel, until time.Time) bool {
 	if k.parcel == nil && records < s.Limits.Records || needsRenewals || s.hands > mostInHand {
 		return false
 	}
-	if k.parcel == nil {
-		k.parcel = &parcel{since: s.now, ready: true, endsPause: true}
-	}
 	most := batch.MostHeld
 	if s.keptRows >= mostKept {
 		most = leastKept
-		if len(k.parcel.rows)+len(p.rows) < most {
+		if k.counted+len(p.rows) < most {
 			return false
 		}
+	}
+	if k.parcel == nil {
+		k.parcel = &parcel{since: s.now, ready: true, endsPause: true}
 	}
 	for _, r := range p.rows {
 		r.hand.parcel = k.parcel
