@@ -111,6 +111,7 @@ type Bus struct {
 	reported sync.Map // the latest heardReports by question
 	inboxes  inboxes
 	lines    callLines
+	removals removals
 	farHours chan struct{} // one for each answer that is on its way from a far arbiter
 	silences mirror[events.Silence]
 	troubles mirror[stored] // the last of each subject

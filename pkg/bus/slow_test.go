@@ -41,6 +41,19 @@ func TestWritesWaitBehindEachOther(t *testing.T) {
 	}
 }
 
+func TestRoundsOfRemovalsFollowTheDisk(t *testing.T) {
+	t.Parallel()
+	for each, want := range map[time.Duration]int{time.Millisecond: mostRound, 250 * time.Millisecond: 16, 2 * time.Second: 4, time.Minute: leastRound} {
+		size := firstRound
+		for range 20 {
+			size = roundAfter(size, time.Duration(size)*each)
+		}
+		if size != want {
+			t.Errorf("if a removal takes %v, a round has %d, want %d", each, size, want)
+		}
+	}
+}
+
 func TestLateAnswerIsNoLostMajorityWhileWritesAreStored(t *testing.T) {
 	t.Parallel()
 	b := openReady(t, t.TempDir())

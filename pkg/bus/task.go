@@ -28,6 +28,8 @@ type Task struct {
 	turn      *turn
 	place     uint64
 	bus       *Bus
+	consuming context.Context // ends when this process takes no more notices
+	lingers   atomic.Bool     // it is postponed, and its removal has to wait for the next round
 }
 
 // turn decides which process gets the next notice. A process that has just put one back comes last, until it is done with one
@@ -65,11 +67,12 @@ const senders = "senders"
 const stepBack = time.Second
 
 // Done removes the notice from the queue, and returns nil when the queue has confirmed that. It tries until ctx ends, or for 30 s
-// if ctx has no deadline: if a notice was sent and stays in the queue, it is sent again.
+// if ctx has no deadline: if a notice was sent and stays in the queue, it is sent again. If many tasks end at once, it first waits for its
+// turn.
 func (t *Task) Done(ctx context.Context) error {
 	t.settled.Store(true)
 	t.turn.putBack.Store(nil)
-	if err := acknowledge(ctx, t.bus.lines.of(events.StreamNotices, acks), t.msg); err != nil {
+	if err := t.remove(ctx); err != nil {
 		return fmt.Errorf("take notice %s out of the queue: %w", t.ID, err)
 	}
 	return nil
@@ -86,8 +89,10 @@ func (t *Task) Postpone(ctx context.Context, w events.Waiting) error {
 	if w.For != events.ForTime {
 		t.turn.goLast()
 	}
-	if err := acknowledge(ctx, t.bus.lines.of(events.StreamNotices, acks), t.msg); err != nil {
-		t.bus.log.Warn().Err(err).Msgf("notice %s waits, but is still in the queue", t.ID)
+	if t.bus.removals.tryJoin(t) {
+		t.warnIfStillQueued(t.acknowledge(ctx))
+	} else {
+		t.lingers.Store(true)
 	}
 	return nil
 }
@@ -227,7 +232,11 @@ func (b *Bus) handTask(ctx context.Context, msg jetstream.Msg, meta *jetstream.M
 		return
 	}
 	t := &Task{Notice: n, Attempt: int(meta.NumDelivered), Queued: meta.Timestamp, msg: msg, ownership: own, turn: turn, place: meta.Sequence.Stream, bus: b}
+	t.consuming = ctx
 	handle(ctx, t)
+	if t.lingers.Load() {
+		t.warnIfStillQueued(t.remove(ctx))
+	}
 	if !t.settled.Load() {
 		_ = t.Retry(laterBy(ctx, meta.NumDelivered))
 	}

@@ -1,0 +1,109 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The queue confirms at once that a task is done, but then it syncs the removal of each notice by itself, and stores nothing meanwhile. On a
+// slow disk, one mail with 500 notices would stop it for minutes. So tasks end in rounds: each begins when the last one's notices are gone.
+
+const (
+	firstRound, leastRound, mostRound = 8, 2, 1024 // notices
+
+	quickRound   = 4 * time.Second // if a round takes less, the next one is twice as large
+	slowRound    = 8 * time.Second // if it takes more, half as large
+	longestRound = events.UncommittedAfter
+	roundsRest   = 2 * time.Minute // after so long without a removal, the first round comes again
+)
+
+// removals paces the ends of one process's tasks. The zero value is ready.
+type removals struct {
+	mu         sync.Mutex // held between two rounds
+	size, left int
+	last       *Task
+	lastAt     time.Time
+}
+
+// roundAfter returns the size of the round after one that has taken so long.
+func roundAfter(size int, took time.Duration) int {
+	switch {
+	case took < quickRound:
+		return min(2*size, mostRound)
+	case took > slowRound:
+		return max(size/2, leastRound)
+	default:
+		return size
+	}
+}
+
+// tryJoin adds a task to the present round, and reports whether that had room.
+func (r *removals) tryJoin(t *Task) bool {
+	if !r.mu.TryLock() {
+		return false
+	}
+	defer r.mu.Unlock()
+	return r.add(t)
+}
+
+// join adds a task to a round. It doesn't wait if the task's consumer has stopped.
+func (r *removals) join(t *Task) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.add(t) {
+		return
+	}
+	began := time.Now()
+	r.last.awaitRemoval()
+	r.size = roundAfter(r.size, time.Since(began))
+	r.left = r.size
+	r.add(t)
+}
+
+func (r *removals) add(t *Task) bool {
+	if time.Since(r.lastAt) > roundsRest {
+		r.size, r.left = firstRound, firstRound
+	}
+	if r.left == 0 {
+		return false
+	}
+	r.left--
+	r.last, r.lastAt = t, time.Now()
+	return true
+}
+
+// awaitRemoval returns when the queue no longer has the notice, or refuses to say.
+func (t *Task) awaitRemoval() {
+	ctx, stop := context.WithTimeout(t.consuming, longestRound)
+	defer stop()
+	for pause := catchUpTry; ctx.Err() == nil; pause = min(2*pause, readyTry) {
+		m, err := t.bus.lastFromLeader(ctx, events.StreamNotices, t.msg.Subject())
+		if m.seq != t.place && !isTimeout(err) {
+			return
+		}
+		_ = sleep(ctx, pause)
+	}
+}
+
+// remove takes the notice out of the queue when its round has come. The wait for that doesn't count against the deadline of ctx.
+func (t *Task) remove(ctx context.Context) error {
+	t.bus.removals.join(t)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		ctx = t.consuming
+	}
+	return t.acknowledge(ctx)
+}
+
+func (t *Task) acknowledge(ctx context.Context) error {
+	return acknowledge(ctx, t.bus.lines.of(events.StreamNotices, acks), t.msg)
+}
+
+func (t *Task) warnIfStillQueued(err error) {
+	if err != nil {
+		t.bus.log.Warn().Err(err).Msgf("notice %s waits, but is still in the queue", t.ID)
+	}
+}
