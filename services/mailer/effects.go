@@ -23,7 +23,11 @@ func (m *Mailer) carryOut(ctx context.Context, e outbox.Effect) {
 	}
 	switch a := e.Do.(type) {
 	case outbox.Queue:
-		call(m.slots.queue, func(ctx context.Context) error { return m.bus.PutNotice(ctx, a.Notice) })
+		m.work(ctx, e.ID, m.slots.queue, func(ctx context.Context, r *outbox.Result) error {
+			err := m.bus.PutNotice(ctx, a.Notice)
+			r.Rejected = err != nil && ctx.Err() == nil
+			return err
+		})
 	case outbox.Remark:
 		call(m.slots.queue, func(ctx context.Context) error { return m.bus.PutRemark(ctx, a.Remark) })
 	case outbox.Store:

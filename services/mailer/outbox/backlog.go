@@ -32,6 +32,23 @@ type backlog struct {
 
 	// When the bus last stored a notice or a delivery of this mailer, and when the leaders last answered a search.
 	wrote, found time.Time
+	// flowed is when, in a storm, the queue last took a notice of this mailer, or was seen to hand one to any mailer.
+	flowed time.Time
+}
+
+// longestSlow is how long one step may make no progress while the queue works. After that it counts as stuck.
+const longestSlow = 5 * time.Minute
+
+// noteFlow records that the queue works. That matters only in a storm, in which some calls time out behind others.
+func (s *State) noteFlow() {
+	if s.isBusy() || 2*len(s.overdue) >= s.Limits.Events {
+		s.flowed = s.now
+	}
+}
+
+// slowUntil returns until when a step that has made no progress since some time counts as merely slow.
+func (s *State) slowUntil(since time.Time) time.Time {
+	return moment.Earlier(s.flowed.Add(s.Timing.Stuck), since.Add(longestSlow))
 }
 
 // Busy says that this mailer takes no events from the consumer for now, because the bus works and many notices are under way.
@@ -107,7 +124,7 @@ func (s *State) unpark(n *news) {
 // watchBacklog makes this mailer step in for all parked events if the consumer stands still. It does so after the last ones of a storm, too,
 // if other mailers have got those.
 func (s *State) watchBacklog() {
-	if at := s.moved.Add(s.Timing.stepIn()); s.now.Before(at) {
+	if at := moment.Later(s.moved.Add(s.Timing.stepIn()), s.slowUntil(s.moved)); s.now.Before(at) {
 		s.set(&s.stall, at, s.watchBacklog)
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -172,6 +173,40 @@ func TestSlowSearchesAreAwaited(t *testing.T) {
 	w.wantNoTurns()
 	w.expect(slow.hits <= 3*len(names), "%d searches", slow.hits)
 	w.expect(w.a.told.Len() == 0, "%d notifications are in the journal", w.a.told.Len())
+}
+
+// On a slow disk, the probe and some writes time out, while the queue goes on handing out notices.
+func TestTimeOutsAreNoLostMajorityWhileTheQueueFlows(t *testing.T) {
+	for name, rejected := range map[string]bool{"time-outs": false, "refusals": true} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			stuck, others := w.many(DefaultLimits.Events/2, "h%d/ssh"), w.many(12, "later%d/ssh")
+			w.fail(every[Probe])
+			w.answer(before, func(a Action) bool {
+				q, ok := a.(Queue)
+				return ok && strings.HasPrefix(q.Notice.Outage.Host, "h")
+			}, Result{Error: "no", Rejected: rejected})
+			w.down(stuck...)
+			for _, name := range others {
+				w.wait(8 * second)
+				w.down(name)
+			}
+			byTurn := slices.ContainsFunc(w.inbox, func(m mail) bool { return m.Turn })
+			w.expect(byTurn == rejected, "sent by turn: %t", byTurn)
+			w.wait(2 * minute)
+			w.expect(w.timesSaid(ann, "DOWN "+stuck[0]) == 1, "nobody is notified when nothing flows any more")
+		})
+	}
+}
+
+func TestShortStallOfABusyMailerIsNoGap(t *testing.T) {
+	w := newWorld(t, 1)
+	w.backlog()
+	for stall, isGap := range map[time.Duration]bool{longPause: false, longPause + second: true} {
+		now := w.a.now.Add(stall)
+		w.a.Step(Busy{}, now)
+		w.expect(w.a.gap.Equal(now) == isGap, "after %v, the mailer begins anew: %t", stall, !isGap)
+	}
 }
 
 func TestSlowDeliveriesNeedNoJournal(t *testing.T) {

@@ -126,7 +126,7 @@ type Result struct {
 	Waited  time.Duration // behind other effects, before it began
 
 	NoLeader bool   // of a Probe that isn't done: the log of outages has no leader
-	Rejected bool   // of a Store that isn't done: the stream has answered that it can't store it, for example because it is full
+	Rejected bool   // of a Queue or Store that isn't done: the stream has answered that it can't store it, for example because it is full
 	Full     bool   // of a Store that is rejected: it is full
 	Seq      uint64 // of a Store without a task: the record's new sequence
 

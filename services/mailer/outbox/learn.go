@@ -194,6 +194,9 @@ func (in Delivered) apply(s *State) {
 		return
 	}
 	r := s.rowOf(row{id: d.Notice, to: d.Recipient, story: s.storyOf(k, id, d.Time), step: step, remark: d.Remark, corrects: d.Corrects})
+	if !in.Read && !r.final() && !delivery.ByTurn(d) {
+		s.noteFlow()
+	}
 	date, here := s.dateDelivery(r, d.Time, in.Read), *d
 	here.Time = date.At(s.now)
 	if !date.Unknown(s.now) {

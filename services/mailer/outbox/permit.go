@@ -64,6 +64,7 @@ func (t Task) apply(s *State) {
 		s.do(GiveBack{t.ID, time.Millisecond}) // The shortest delay lets others go first.
 		return
 	}
+	s.noteFlow()
 	r := s.rowOfNotice(&t.Notice)
 	s.inQueue(r, roundOf(&t.Notice))
 	if r.state == owed || r.state == gone {

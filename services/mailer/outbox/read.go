@@ -174,18 +174,19 @@ func (s *State) caughtUp(t *topic, patience time.Duration) (ok bool, until time.
 
 // search is what a topic knows from its calls on the bus.
 type search struct {
-	calls   int             // under way
-	found   map[string]bool // notices that the leaders had nowhere at foundAt
-	foundAt time.Time
-	led     time.Time // when the leaders last answered about its notices
-	logged  bool      // its earlier events were read since its latest one is known
-	deep    bool      // all of its remarks were read
-	reading bool      // its events are being read for a turn
-	unread  bool      // it has waited for the logs to be read
-	failing time.Time // since when what is owed can't be stored
-	missing time.Time // since when the log lacks an event that a notice has to carry
-	waking  time.Time // since when a notice is owed that wakes somebody late
-	retry   time.Time // when to try again
+	calls    int             // under way
+	found    map[string]bool // notices that the leaders had nowhere at foundAt
+	foundAt  time.Time
+	led      time.Time // when the leaders last answered about its notices
+	logged   bool      // its earlier events were read since its latest one is known
+	deep     bool      // all of its remarks were read
+	reading  bool      // its events are being read for a turn
+	unread   bool      // it has waited for the logs to be read
+	failing  time.Time // since when what is owed can't be stored
+	rejected bool      // the queue has answered that it can't store the latest notice
+	missing  time.Time // since when the log lacks an event that a notice has to carry
+	waking   time.Time // since when a notice is owed that wakes somebody late
+	retry    time.Time // when to try again
 }
 
 // find asks the logs about a topic and some of its notices, and puts the answers into the table. With since, it reads the events from then

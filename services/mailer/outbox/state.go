@@ -87,7 +87,7 @@ func (s *State) Step(in Input, now time.Time) {
 	if set.Abs() > pause {
 		s.clockWasSet()
 	}
-	if stood > pause {
+	if stood > longPause || stood > pause && !s.isBusy() { // A busy process stalls often, and beginning anew would make it busier.
 		s.thawed = now
 		s.resume()
 	}

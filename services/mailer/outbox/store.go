@@ -268,10 +268,12 @@ func (s *State) mayLag(t *topic) bool {
 func (s *State) stored(r *row, got Result, record *events.Waiting) {
 	t := r.story.topic
 	s.touch(t)
+	t.rejected = got.Rejected
 	switch {
 	case got.Outcome == Done:
 		r.sure, t.failing, s.unstored = true, time.Time{}, time.Time{}
 		s.wrote = s.now
+		s.noteFlow()
 		s.resolve(QueueProblem)
 		if r.state == owed && !record.Due.IsZero() {
 			s.wait(r, record)

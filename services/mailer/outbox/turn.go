@@ -323,8 +323,8 @@ func (s *State) askIfOverdue(t *topic, n *news) time.Time {
 		return time.Time{}
 	}
 	at := moment.Later(s.stuckSince(n).Add(s.Timing.Stuck), failing.Add(s.Timing.Stuck-s.Timing.stepIn()))
-	if s.isBusy() { // A bus that has stored something lately is only slow, unless it keeps refusing this.
-		at = moment.Later(at, moment.Earlier(s.wrote, failing).Add(s.Timing.Stuck))
+	if !t.rejected {
+		at = moment.Later(at, s.slowUntil(failing))
 	}
 	if at = moment.Later(at, n.turnAsked.Add(told.Turn)); s.now.Before(at) {
 		return at
