@@ -201,7 +201,7 @@ func (a *Arbiter) proposeUncommitted(ctx context.Context) {
 	}
 	a.dropSettled()
 	if n := len(a.uncommitted.records); n > 0 {
-		a.log.Info().Int("decisions", n).Msg("people were notified without a majority before the restart; committing these events as soon as possible")
+		a.log.Info().Int("decisions", n).Msg("some events weren't committed before the restart; committing them as soon as possible")
 	}
 }
 
@@ -264,8 +264,15 @@ func (a *Arbiter) saveUncommitted(ctx context.Context) {
 	}
 }
 
-// saveUncommittedAtStop writes the file once more, after saveUncommitted has ended.
+// saveUncommittedAtStop writes the file once more, after saveUncommitted has ended. It adds the outages that wait in the backlog: those that
+// are over by the next start would leave no trace.
 func (a *Arbiter) saveUncommittedAtStop() {
+	for _, q := range a.backlog.Beginnings(a.state) {
+		if !a.uncommitted.add(events.Uncommitted{By: a.node, Since: q.Since, Outage: q.Outage}) {
+			a.log.Warn().Int("most", maxUncommitted).Msg("too many outages wait to store all; those that end before the next start may be missing from the history")
+			break
+		}
+	}
 	if a.data == "" || !a.uncommitted.dirty {
 		return
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
 
@@ -168,8 +169,8 @@ func TestRemembers(t *testing.T) {
 		all, err := readUncommitted(data, "n0", time.Now())
 		return err == nil && len(all) == 0
 	})
-	if !a.logged("people were notified without a majority before the restart") {
-		t.Error("the log doesn't say who was notified before the restart")
+	if !a.logged("some events weren't committed before the restart") {
+		t.Error("the log doesn't mention the events from before the restart")
 	}
 	a.stop()
 	if err := writeUncommitted(data, []events.Uncommitted{opened, away}); err != nil { // As if it had died before that.
@@ -180,6 +181,25 @@ func TestRemembers(t *testing.T) {
 		all, err := readUncommitted(data, "n0", time.Now())
 		return err == nil && len(all) == 0
 	})
+	wantEvents(t, b, check, events.Opened, events.Closed)
+}
+
+// An outage waits in the backlog when the arbiter stops, and is over when it starts again.
+func TestBacklogSurvivesAStop(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, bustest.New(t, 1), 2)
+	b, data := l.cluster.Bus(0), t.TempDir()
+	check := l.configure("www.example.com", 2)
+	a := startWith(t, Options{Bus: b, Node: "n0", Data: data})
+	a.writing.Add(round.Writers)
+	l.all(check, events.Fail)
+	testkit.Eventually(t, "it has decided", func() bool { return a.view(check).Pending != nil })
+	a.stop()
+	nothingIn(t, b, check)
+
+	l.all(check, events.OK)
+	startWith(t, Options{Bus: b, Node: "n0", Data: data})
+	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
 	wantEvents(t, b, check, events.Opened, events.Closed)
 }
 

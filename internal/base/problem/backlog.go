@@ -14,7 +14,7 @@ const (
 	// stalledAfter is how long a decision may wait before the outgoing heartbeat stops. A committed outage is UNHEARD after as long.
 	stalledAfter = 5 * time.Minute
 
-	backlogRemedy = "nothing is lost, so wait; if it happens often, give the nodes more CPU or faster disks"
+	backlogRemedy = "wait, and don't restart the nodes; if it happens often, give the nodes more CPU or faster disks"
 )
 
 // Behind is the problem that notifications are more than BehindAfter behind.

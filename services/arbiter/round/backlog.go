@@ -121,6 +121,13 @@ func pop(line *[]Queued) Queued {
 	return first
 }
 
+// Beginnings returns the proposals that wait to open an outage, the oldest first.
+func (b *Backlog) Beginnings(s *State) []Queued {
+	all := slices.DeleteFunc(slices.Concat(b.retries, b.own, b.others), func(q Queued) bool { return q.Kind != ProposeOpened || !q.isPending(s) })
+	slices.SortStableFunc(all, func(x, y Queued) int { return x.Since.Compare(y.Since) })
+	return all
+}
+
 // Wake returns when Next has to be called although no write has ended; the zero time: never.
 func (b *Backlog) Wake(now time.Time) time.Time {
 	if len(b.others) > 0 && b.others[0].due.After(now) {
