@@ -60,14 +60,15 @@ func (c runCmd) Run(a *app) error {
 	}
 	ctx, cancel := context.WithCancel(a.ctx)
 	defer cancel()
-	go tuneRuntime(ctx)
+	var backlog backlogWatch
+	go tuneRuntime(ctx, backlog.lasts)
 	if c.UntilEOF {
 		a.untilEOF(cancel)
 	}
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	parts := []proc.Builder{
-		scheduler.Part, arbiter.Part, mailer.Part, apiPart, dashboard.PartWith(testsForPage()), statuspage.Part,
+		scheduler.Part, arbiter.Part, backlog.beside(mailer.Part), apiPart, dashboard.PartWith(testsForPage()), statuspage.Part,
 		acme.Part, outgoing.Part, withPlugins(prober.PartBesideArbiter),
 	}
 	if c.Init {

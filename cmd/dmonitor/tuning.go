@@ -6,10 +6,14 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
@@ -18,6 +22,8 @@ const (
 	// gcPercent is how much the heap may grow before a garbage collection. A node with 2,000 checks takes 67 MiB at 50 (Go's default
 	// is 100), 65 at 35 and 64 at 25, each measured once, without a measurable difference in CPU time.
 	gcPercent = 35
+	// backlogPercent is that while notifications are behind. With 20,000 outages, collections take 45 % of the CPU time at 35.
+	backlogPercent = 100
 	// minGarbage is how much it may grow in any case. Otherwise a node with few checks would collect every second.
 	minGarbage = 4 << 20
 
@@ -45,8 +51,24 @@ func usesOne(one bool, share float64, live uint64, alone time.Duration) bool {
 	return live <= smallHeap && alone >= calmAfter && (share < calm || one && share <= busy)
 }
 
+// backlogWatch knows whether this process has reported a backlog.
+type backlogWatch struct{ problems atomic.Pointer[proc.Problems] }
+
+// beside returns a builder that also shows the watch the process's problems.
+func (w *backlogWatch) beside(build proc.Builder) proc.Builder {
+	return func(p *proc.Process) (proc.Part, error) {
+		w.problems.Store(p.Problems)
+		return build(p)
+	}
+}
+
+func (w *backlogWatch) lasts() bool {
+	all := w.problems.Load()
+	return all != nil && slices.ContainsFunc(all.List(), func(p events.Problem) bool { return p.Kind == problem.KindBacklog })
+}
+
 // tuneRuntime adapts Go's runtime to what the process has to do, until ctx ends. GOGC and GOMAXPROCS in the environment override it.
-func tuneRuntime(ctx context.Context) {
+func tuneRuntime(ctx context.Context, hasBacklog func() bool) {
 	collects, schedules := os.Getenv("GOGC") == "", os.Getenv("GOMAXPROCS") == "" && runtime.NumCPU() > 1
 	if collects {
 		debug.SetGCPercent(gcPercent)
@@ -67,7 +89,11 @@ func tuneRuntime(ctx context.Context) {
 			continue
 		}
 		heap := live[0].Value.Uint64()
-		if next := gcPercentFor(heap); collects && (next < percent || next > percent+percent/4) {
+		next := gcPercentFor(heap)
+		if hasBacklog() {
+			next = max(next, backlogPercent)
+		}
+		if collects && (next < percent || next > percent+percent/4) {
 			percent = next
 			debug.SetGCPercent(percent)
 		}
