@@ -69,14 +69,17 @@ func (a *app) do(b *bus.Bus, o events.Order, answer func(events.Result)) (bus.Do
 	return done, hintError{err, "the history can't be written: are more than half of the nodes in nodes.txt up?"}
 }
 
-// whatIsDown lists some of the checks that are down. It returns "" if there are none, or if they can't be read.
+// whatIsDown lists some of the checks that are down. It returns "" if there are none.
 func whatIsDown(ctx context.Context, b *bus.Bus) string {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	last, err := b.LastOutages(ctx)
+	if err != nil {
+		return "the other outages can't be read right now; see dmonitor status"
+	}
 	var down []events.Check
 	for c, o := range last {
-		if err == nil && o.Event == events.Opened {
+		if o.Event == events.Opened {
 			down = append(down, c)
 		}
 	}
