@@ -23,10 +23,10 @@ const (
 
 // removals paces the ends of one process's tasks. The zero value is ready.
 type removals struct {
-	mu         sync.Mutex // held between two rounds
-	size, left int
-	last       *Task
-	lastAt     time.Time
+	mu            sync.Mutex // held between two rounds
+	size, left    int
+	last          *Task
+	began, lastAt time.Time // when the present round began, and when last joined it
 }
 
 // roundAfter returns the size of the round after one that has taken so long.
@@ -57,16 +57,19 @@ func (r *removals) join(t *Task) {
 	if r.add(t) {
 		return
 	}
-	began := time.Now()
-	r.last.awaitRemoval()
-	r.size = roundAfter(r.size, time.Since(began))
-	r.left = r.size
+	full := time.Now()
+	isGone := r.last.awaitRemoval()
+	size := roundAfter(r.size, time.Since(full))
+	if !isGone || full.Sub(r.began) > quickRound { // A trickle doesn't show that the disk can do more.
+		size = min(size, r.size)
+	}
+	r.size, r.left, r.began = size, size, time.Now()
 	r.add(t)
 }
 
 func (r *removals) add(t *Task) bool {
 	if time.Since(r.lastAt) > roundsRest {
-		r.size, r.left = firstRound, firstRound
+		r.size, r.left, r.began = firstRound, firstRound, time.Now()
 	}
 	if r.left == 0 {
 		return false
@@ -76,23 +79,24 @@ func (r *removals) add(t *Task) bool {
 	return true
 }
 
-// awaitRemoval returns when the queue no longer has the notice, or refuses to say.
-func (t *Task) awaitRemoval() {
+// awaitRemoval waits until the queue no longer has the notice, and reports whether it has seen that.
+func (t *Task) awaitRemoval() bool {
 	ctx, stop := context.WithTimeout(t.consuming, longestRound)
 	defer stop()
 	for pause := catchUpTry; ctx.Err() == nil; pause = min(2*pause, readyTry) {
 		m, err := t.bus.lastFromLeader(ctx, events.StreamNotices, t.msg.Subject())
 		if m.seq != t.place && !isTimeout(err) {
-			return
+			return err == nil || errors.Is(err, ErrNotFound)
 		}
 		_ = sleep(ctx, pause)
 	}
+	return false
 }
 
 // remove takes the notice out of the queue when its round has come. The wait for that doesn't count against the deadline of ctx.
 func (t *Task) remove(ctx context.Context) error {
-	t.bus.removals.join(t)
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	if !t.bus.removals.tryJoin(t) {
+		t.bus.removals.join(t)
 		ctx = t.consuming
 	}
 	return t.acknowledge(ctx)

@@ -183,7 +183,7 @@ type search struct {
 	reading  bool      // its events are being read for a turn
 	unread   bool      // it has waited for the logs to be read
 	failing  time.Time // since when what is owed can't be stored
-	rejected bool      // the queue has answered that it can't store the latest notice
+	rejected bool      // the queue has answered that it can't store a notice, and has stored none since
 	missing  time.Time // since when the log lacks an event that a notice has to carry
 	waking   time.Time // since when a notice is owed that wakes somebody late
 	retry    time.Time // when to try again

@@ -268,7 +268,7 @@ func (s *State) mayLag(t *topic) bool {
 func (s *State) stored(r *row, got Result, record *events.Waiting) {
 	t := r.story.topic
 	s.touch(t)
-	t.rejected = got.Rejected
+	t.rejected = got.Rejected || t.rejected && got.Outcome != Done
 	switch {
 	case got.Outcome == Done:
 		r.sure, t.failing, s.unstored = true, time.Time{}, time.Time{}
