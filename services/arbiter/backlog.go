@@ -5,8 +5,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
+
+// stalledAfter is how long a decision may wait before the outgoing heartbeat stops. A committed outage is UNHEARD after as long.
+const stalledAfter = 5 * time.Minute
 
 // writeBacklog begins to write the proposals whose turn has come.
 func (a *Arbiter) writeBacklog(ctx context.Context) {
@@ -49,7 +53,11 @@ func (a *Arbiter) reportBacklog(waited time.Duration) {
 	case a.problems == nil:
 	case waited <= problem.BehindAfter:
 		a.problems.Resolve(key)
+	case waited < stalledAfter:
+		a.problems.Report(key, problem.New(problem.NotificationsBehind, events.Problem{Text: problem.BehindText, Remedy: problem.BacklogRemedy}))
 	default:
-		a.problems.Report(key, problem.DecisionsBehind(waited))
+		a.problems.Report(key, problem.New(problem.DecisionsStalled, events.Problem{
+			Urgent: true, Text: "Outages have waited for over five minutes to be stored, so the outgoing heartbeat has stopped", Remedy: problem.BacklogRemedy,
+		}))
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Usually a mailer queues the notices of an event as soon as its node has committed it, and the others step in after a while. Suppose 20,000
@@ -167,6 +168,7 @@ func (s *State) ageOf(x *story, decided time.Time) time.Duration {
 // reportIfBehind reports a problem if an event's notices are still unsent after a minute in which this mailer has been at work.
 func (s *State) reportIfBehind(x *story, e Event) {
 	if s.now.Sub(moment.Later(s.whenDecided(x, e), s.gap)) > problem.BehindAfter {
-		s.report(BacklogProblem, s.Timing.stepIn(), problem.Behind())
+		behind := problem.New(problem.NotificationsBehind, events.Problem{Text: problem.BehindText, Remedy: problem.BacklogRemedy})
+		s.report(BacklogProblem, s.Timing.stepIn(), behind)
 	}
 }
