@@ -34,7 +34,8 @@ func TestNonsenseInProblemsKeepsReadiness(t *testing.T) {
 			}
 			want := report(string(code), time.Now().Add(-time.Hour))
 			isUnheard := code == problem.OutageUnheard
-			if want.ready != (!urgent || isUnheard) || want.unheard != isUnheard {
+			needsToGoOn := code == problem.DecisionsStalled || code == problem.NodeKeepsDying // Kubernetes must let such a node work.
+			if want.ready != (!urgent || isUnheard || needsToGoOn) || want.unheard != isUnheard {
 				t.Errorf("%s, urgent: %t: %+v", code, urgent, want)
 			}
 			if got := report("blah", time.Time{}); got != want {

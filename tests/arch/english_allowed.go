@@ -26,6 +26,7 @@ var mayRead = map[string][]string{
 	"what ssh, Linux and other people's servers say": {
 		"cmd/dmonitor/setup/look.go", "cmd/dmonitor/setup/ssh.go realHost", "pkg/proc/child/stray_killer_linux.go markFromProc",
 		"internal/mail/smtp/microsoft.go says", "internal/mail/smtp/token/failure.go refusal", "services/mailer/channels/twilio_login.go onlyMayNotList",
+		"services/prober/plugin/oom.go countOOMKills",
 	},
 	"the output of a plugin, which has no fields": {
 		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
