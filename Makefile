@@ -191,7 +191,7 @@ test-far: ## three nodes on three continents, with loss and a month of history; 
 SIZES ?= 2000,20000
 
 .PHONY: test-storm
-test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZES=2000,20000; needs an idle machine (30 minutes)
+test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZES=2000,20000; needs an idle machine (45 minutes)
 	@.ci/need git=git
 	@rm -rf .cache/storm
 	$(GO) test -tags storm -count=1 -v -timeout 0 $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" -sizes "$(SIZES)"
