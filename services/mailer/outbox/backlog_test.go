@@ -259,7 +259,10 @@ func TestStormIsFewMessagesForEachOfManyPeople(t *testing.T) {
 	}
 	w := newWorld(t, 1, people...)
 	names := w.many(batch.MostHeld, "h%d/ssh")
-	w.down(names...)
+	for some := range slices.Chunk(names, 10) {
+		w.down(some...)
+		w.wait(second / 20)
+	}
 	w.wait(minute)
 	for _, p := range people {
 		n := w.wantEach(p.Address, names, "DOWN")
