@@ -45,7 +45,7 @@ func (p *Prober) abstain(dropped []admit.Drop) {
 	for _, d := range dropped {
 		why := "too many others wait"
 		if !d.Full {
-			why = "waited " + time.Since(d.Arrived).Round(100*time.Millisecond).String()
+			why = "waited over " + d.MaxWait.String() // The same words for all checks, so that status folds them into one line.
 		}
 		a := noAnswer(p.droppedOutput(d.Request, why))
 		p.publish(p.result(d.Request, &a))

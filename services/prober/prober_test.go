@@ -285,8 +285,8 @@ func TestLateJobIsDroppedCountedAndAnswered(t *testing.T) {
 	s.job("late", "web", events.MinInterval)
 	s.job("patient", "web", time.Hour)
 	r := s.result("late")
-	if r.Status != events.Unknown || !strings.HasPrefix(r.Output, Dropped+" (waited ") || !r.Due.Equal(noon) || r.Started.IsZero() ||
-		!strings.HasSuffix(r.Output, "; short of slots because of check_slow)") {
+	want := Dropped + " (waited over " + events.MinInterval.String() + "; short of slots because of check_slow)"
+	if r.Status != events.Unknown || r.Output != want || !r.Due.Equal(noon) || r.Started.IsZero() {
 		t.Errorf("result %+v", r)
 	}
 	if ratio := value(t, s.metrics, "dmonitor_overload_ratio", ""); ratio != 1 {
