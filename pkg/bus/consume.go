@@ -47,7 +47,7 @@ const maxBeside = maxAckPending / 4
 
 // consume handles the messages of a durable consumer one at a time until ctx ends, despite elections, reconnections
 // and the loss of the consumer. Slow messages are handled in parallel. consume returns when all are done.
-func (b *Bus) consume(ctx context.Context, from durable, slow func(jetstream.Msg) bool, handle handler) error {
+func (b *Bus) consume(ctx context.Context, from durable, slow func(jetstream.Msg, *jetstream.MsgMetadata) bool, handle handler) error {
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	free := make(chan struct{}, maxBeside)
@@ -58,7 +58,7 @@ func (b *Bus) consume(ctx context.Context, from durable, slow func(jetstream.Msg
 				defer own.keepExtending(msg, extendFor)()
 				handle(ctx, msg, meta, own)
 			}
-			if !slow(msg) {
+			if !slow(msg, meta) {
 				batch = 1
 				work()
 				return
