@@ -80,20 +80,8 @@ func (s *Status) findTroubles(time.Time) (found []Finding) {
 	return found
 }
 
-// isLone reports whether there is a single member of the bus, and nodes.txt lists no other one.
-func (v Nodes) isLone() bool {
-	members := 0
-	for _, n := range v.Nodes {
-		if n.Member || n.Address != "" {
-			members++
-		}
-	}
-	return members == 1
-}
-
-// mostAreUp reports whether more than half of the bus's members answer, and this node reaches them all.
-func (v Nodes) mostAreUp() bool {
-	up, away := 0, 0
+// countMembers counts the members of the bus that answer, and the others, including those that only nodes.txt lists.
+func (v Nodes) countMembers() (up, away int) {
 	for _, n := range v.Nodes {
 		switch {
 		case n.Member && n.Up:
@@ -102,6 +90,17 @@ func (v Nodes) mostAreUp() bool {
 			away++
 		}
 	}
+	return up, away
+}
+
+func (v Nodes) isLone() bool {
+	up, away := v.countMembers()
+	return up+away == 1
+}
+
+// mostAreUp reports whether more than half of the bus's members answer, and this node reaches them all.
+func (v Nodes) mostAreUp() bool {
+	up, away := v.countMembers()
 	return up > away && len(v.Links.Hidden) == 0
 }
 
