@@ -41,8 +41,12 @@ const (
 )
 
 // gcPercentFor returns the setting for a heap with so many bytes in use.
-func gcPercentFor(live uint64) int {
-	return int(min(max(gcPercent, 100*minGarbage/max(live, 1)), 400))
+func gcPercentFor(live uint64, hasBacklog bool) int {
+	var least uint64 = gcPercent
+	if hasBacklog {
+		least = backlogPercent
+	}
+	return int(min(max(least, 100*minGarbage/max(live, 1)), 400))
 }
 
 // usesOne reports whether a process should use one processor, if it takes this share of a core, has so many bytes in use, and started
@@ -89,10 +93,7 @@ func tuneRuntime(ctx context.Context, hasBacklog func() bool) {
 			continue
 		}
 		heap := live[0].Value.Uint64()
-		next := gcPercentFor(heap)
-		if hasBacklog() {
-			next = max(next, backlogPercent)
-		}
+		next := gcPercentFor(heap, hasBacklog())
 		if collects && (next < percent || next > percent+percent/4) {
 			percent = next
 			debug.SetGCPercent(percent)

@@ -45,6 +45,9 @@ func storm(t *testing.T, checks int) (each cost) {
 		c.other.broken.Store(true)
 	})
 	c.awaitOtherTeam(down)
+	if checks >= 2000 && !c.inboxes.vast {
+		t.Error("no mail has said how many outages are open")
+	}
 	waited := c.inboxes.otherTeamHeard(down).Sub(*c.other.firstFail.Load())
 	t.Logf("the other team got its mail %v after its check first failed", waited.Round(10*time.Millisecond))
 

@@ -83,6 +83,7 @@ type inboxes struct {
 	post  *rig.Post
 	mails int                           // that have been read
 	heard map[news]map[string]time.Time // when first, by check
+	vast  bool                          // a mail has said that too many outages are open to say more about them
 
 	// What is true by now.
 	recovered bool // the site is up again
@@ -125,6 +126,7 @@ func (in *inboxes) untrue(l rig.Letter) (why string) {
 }
 
 func (in *inboxes) note(l rig.Letter) {
+	in.vast = in.vast || strings.Contains(l.Text, "Over 1000 outages are open.")
 	for _, to := range l.To {
 		key := news{to, stateOf(l)}
 		if in.heard[key] == nil {
