@@ -212,7 +212,7 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	l := newLab(t, cl, 3)
 	check, all := court(t, l, "late.example.com", 2)
 	late := all[2]
-	late.writing.Add(round.Writers)
+	late.writing.Add(allWriters)
 	all[0].stop() // Otherwise the second one alone could be faster than the late one's decision.
 	all[1].stop()
 	l.all(check, events.Fail)
@@ -222,7 +222,7 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	defer resume()
 	late.calls <- func() {
 		<-goOn
-		late.writing.Add(-round.Writers)
+		late.writing.Add(-allWriters)
 		late.writeBacklog(t.Context()) // before it hears of the other events
 	}
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
@@ -15,7 +16,7 @@ const stalledAfter = 5 * time.Minute
 // writeBacklog begins to write the proposals whose turn has come.
 func (a *Arbiter) writeBacklog(ctx context.Context) {
 	for {
-		q, ok := a.backlog.Next(a.state, int(a.writing.Load()), a.now)
+		q, ok := a.backlog.Next(a.state, int(a.writing.Load()), store.Writers(a.bus), a.now)
 		if !ok {
 			return
 		}

@@ -7,6 +7,9 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 )
 
+// allWriters is more than an arbiter has. While so many count as busy, it writes nothing.
+const allWriters = 1000
+
 func TestBacklogShowsAfterAMinuteAndIsUrgentAfterFive(t *testing.T) {
 	problems := reportedProblems{}
 	a := &Arbiter{problems: problems}

@@ -15,7 +15,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
-	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
 
@@ -191,7 +190,7 @@ func TestBacklogSurvivesAStop(t *testing.T) {
 	b, data := l.cluster.Bus(0), t.TempDir()
 	check := l.configure("www.example.com", 2)
 	a := startWith(t, Options{Bus: b, Node: "n0", Data: data})
-	a.writing.Add(round.Writers)
+	a.writing.Add(allWriters)
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "it has decided", func() bool { return a.view(check).Pending != nil })
 	a.stop()

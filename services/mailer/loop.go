@@ -115,9 +115,8 @@ func (m *Mailer) decide(ctx context.Context) error {
 // setLimits sets how much may be under way, which changes when a lone node grows into a cluster. A lone node has one mailer, which needs no
 // records to put everything into one message.
 func (m *Mailer) setLimits(s *outbox.State) {
-	limits, writes := outbox.DefaultLimits, writesAtOnce
+	limits, writes := outbox.DefaultLimits, store.Writers(m.bus)
 	if m.bus.Alone() {
-		writes = writesAtOnceAlone
 		limits.Records = 10
 		limits.Busy = 4 * writes
 	}

@@ -11,13 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
-// Between continents a call takes half a second, however many are under way. But a lone node syncs each write by itself, so there more of
-// them would only wait for each other.
-const (
-	writesAtOnce      = 64
-	writesAtOnceAlone = 4
-	findsAtOnce       = 128
-)
+const findsAtOnce = 128
 
 // slots limit the calls on the bus that are under way. Each kind has its own, so that in a storm no renewal waits behind searches.
 type slots struct{ queue, postpone, claim, settle, find *slot }

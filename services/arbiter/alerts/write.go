@@ -14,16 +14,9 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-const (
-	// writers is how many jobs are done at the same time. An alert takes two, and between continents each takes half a second.
-	writers = 64
-	// loneWriters is that for a single node. It syncs each write by itself, and answers only after all that were waiting. So if a sync takes
-	// 200 ms, 64 writes would get no answer for 13 s, and time out together.
-	loneWriters = 4
-	// askWait bounds what a job reads first. Its write has no limit here: only the bus knows whether it waits behind others of this
-	// process, and it gives up when those aren't answered either.
-	askWait = 3 * time.Second
-)
+// askWait bounds what a job reads first. Its write has no limit here: only the bus knows whether it waits behind others of this
+// process, and it gives up when those aren't answered either.
+const askWait = 3 * time.Second
 
 // work does the book's jobs until ctx ends.
 func (k *Keeper) work(ctx context.Context) {
@@ -32,7 +25,7 @@ func (k *Keeper) work(ctx context.Context) {
 	var running atomic.Int64
 	for ctx.Err() == nil {
 		job, due := alert.Job{}, false
-		if running.Load() < k.writers() {
+		if int(running.Load()) < store.Writers(k.o.Bus) {
 			k.locked(func(now time.Time) { job, due = k.book.Next(now) })
 		}
 		if !due {
@@ -46,13 +39,6 @@ func (k *Keeper) work(ctx context.Context) {
 			signal(k.wake)
 		})
 	}
-}
-
-func (k *Keeper) writers() int64 {
-	if store.Lone(k.o.Bus) {
-		return loneWriters
-	}
-	return writers
 }
 
 // do writes a job. If another write was first, it reads that one from the leader.

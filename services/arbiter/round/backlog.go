@@ -9,10 +9,6 @@ import (
 )
 
 const (
-	// Writers is how many proposals are written at the same time.
-	Writers = 64
-	// loneWriters is that for a single node. It syncs each write by itself, and answers only after all that were waiting.
-	loneWriters = 4
 	// Beyond so many decisions in a second, it is a storm.
 	stormPerSecond = 20
 	// leadInStorm is how long an arbiter leaves an event to the one whose turn it is.
@@ -80,18 +76,15 @@ func (b *Backlog) goesFirst(s *State, c events.Check) bool {
 	return b.OnDuty[c.Hash()%uint64(len(b.OnDuty))] == s.by
 }
 
-// Next returns the proposal to write now, while so many are being written. It drops those that another arbiter has got into the log.
-func (b *Backlog) Next(s *State, writing int, now time.Time) (Queued, bool) {
+// Next returns the proposal to write now, while so many of the writers are busy. It drops those that another arbiter has got into the log.
+func (b *Backlog) Next(s *State, busy, writers int, now time.Time) (Queued, bool) {
 	b.dropSettled(s)
 	for _, line := range []*[]Queued{&b.retries, &b.own, &b.others} {
-		room := Writers
-		if s.alone {
-			room = loneWriters
-		}
+		room := writers
 		if line == &b.others {
 			room /= 2 // A removal may wait for the configuration's leader, and no outage must wait for that.
 		}
-		if len(*line) > 0 && writing < room && !(*line)[0].due.After(now) {
+		if len(*line) > 0 && busy < room && !(*line)[0].due.After(now) {
 			return pop(line), true
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
 
+const writers = 4
+
 // storm is an arbiter on whose node many checks have failed.
 type storm struct {
 	*round.State
@@ -56,7 +58,7 @@ func (s *storm) wait(d time.Duration) {
 // take returns the proposals that may be written now, by up to so many writers.
 func (s *storm) take(most int) (all []round.Queued) {
 	for len(all) < most {
-		q, ok := s.Next(s.State, 0, s.now)
+		q, ok := s.Next(s.State, 0, writers, s.now)
 		if !ok {
 			break
 		}
@@ -159,14 +161,11 @@ func TestArbitersShareAStorm(t *testing.T) {
 
 func TestWritersAreLimited(t *testing.T) {
 	t.Parallel()
-	for alone, writers := range map[bool]int{false: round.Writers, true: 4} {
-		s := newStorm("fra", 1)
-		round.Alone(s.State, alone)
-		if _, ok := s.Next(s.State, writers, s.now); ok {
-			t.Errorf("alone: %t: a proposal is written although all writers are busy", alone)
-		}
-		if _, ok := s.Next(s.State, writers-1, s.now); !ok {
-			t.Errorf("alone: %t: a single outage waits", alone)
-		}
+	s := newStorm("fra", 1)
+	if _, ok := s.Next(s.State, writers, writers, s.now); ok {
+		t.Error("a proposal is written although all writers are busy")
+	}
+	if _, ok := s.Next(s.State, writers-1, writers, s.now); !ok {
+		t.Error("a single outage waits")
 	}
 }
