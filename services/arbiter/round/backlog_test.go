@@ -98,7 +98,7 @@ func TestSlowLogGetsNoUncommittedEvents(t *testing.T) {
 
 func TestProposalThatKeepsFailingIsUncommitted(t *testing.T) {
 	t.Parallel()
-	s := newStorm("fra", 200)
+	s := newStorm("fra", 600)
 	for range 60 {
 		s.wait(time.Second)
 		s.commit(s.take(1)...)

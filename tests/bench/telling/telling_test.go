@@ -2,7 +2,7 @@
 // answering, a mail server and a webhook.
 //
 // One iteration is one outage, opened and closed. Run with -benchtime 100x for a hundred of them. To compare with the last release, build
-// 7f51d746 and add -beside with its path, and -clusters 8: two clusters of one program differ, because their leaders do. The clusters run
+// 8dd1abea and add -beside with its path, and -clusters 8: two clusters of one program differ, because their leaders do. The clusters run
 // one after the other, and the programs take turns. TestBuildFormats in tests/upgrade builds that release into .cache/releases.
 package telling
 
