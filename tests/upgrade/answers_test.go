@@ -17,12 +17,13 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// The questions that every format answers. In TestInterfacesOfRunningNodes, past.example was down, and taken.example is down.
+// The questions that every format answers. In TestInterfacesOfRunningNodes, past.example was down, taken.example is down, and quiet.example
+// never was. Today's cluster is older than the others, so no answer may depend on how long ago an outage has ended.
 var (
 	commandLines = []string{
 		"status --json", "nodes --json", "outages --json", "silences --json", "history past.example/tcp --json", "why past.example/tcp --json",
 		"why taken.example/tcp --json", "try past.example/tcp --json", "try taken.example/tcp --json", "validate --json",
-		"status", "version", "why nowhere.example/tcp", "ack past.example/tcp", "unsilence nowhere.example", "status --nonsense",
+		"status", "version", "why nowhere.example/tcp", "ack quiet.example/tcp", "unsilence nowhere.example", "status --nonsense",
 		"replay --json --agree 2", // Without that option, an old program finds that today's nodes word their reasons differently.
 	}
 	paths = []string{
@@ -36,7 +37,7 @@ var (
 	commandLines3 = []string{"audit --json", "incident list --json", "checks taken.example/tcp --json", "replay --json"}
 	paths3        = []string{"/outages", "/silences", "/oncall", "/reports", "/audit", "/incidents", "/api/incidents", "/api/v1/status", "/ping/nonsense"}
 	// Format 7 answers these, too.
-	commandLines7 = []string{"comment taken.example/tcp unplugged", "comment nowhere.example/tcp unplugged", "outages --json --after 1"}
+	commandLines7 = []string{"comment taken.example/tcp unplugged", "comment nowhere.example/tcp unplugged", "outages --json --after 0"}
 )
 
 // Nodes of a released format and nodes of today live through the same story, each in their own cluster. Then they get the same questions, on
