@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -285,4 +286,21 @@ func TestNoticesInHandSurviveTheirMailer(t *testing.T) {
 			w.wantEach(ann, names, "DOWN")
 		})
 	}
+}
+
+// A mailer gives back a task that it has lost in an election. So the queue hands the notice out again, while another mailer has it.
+func TestNoticeInTwoHandsIsSentOnce(t *testing.T) {
+	w := newWorld(t, 3)
+	names := w.many(3*DefaultLimits.Records, "h%d/ssh")
+	w.down(names...)
+	w.wait(2 * second)
+	w.expect(w.a.keptRows > 0, "nothing waits in hand")
+	for _, id := range slices.Sorted(maps.Keys(w.queue)) {
+		w.queue[id].Attempt = 2
+		w.untaken = append(w.untaken, w.queue[id])
+	}
+	w.wait(second)
+	w.expect(w.nodes[2].keptRows == 0, "the notices wait in two hands, and neither mailer knows of the other")
+	w.wait(2 * minute)
+	w.wantEach(ann, names, "DOWN")
 }

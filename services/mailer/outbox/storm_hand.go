@@ -59,8 +59,7 @@ func (s *State) keepInHand(key groupKey, p *parcel, until time.Time) bool {
 	if g := s.groups[key]; g != nil {
 		records += g.rows.Len()
 	}
-	needsRenewals := slices.ContainsFunc(p.rows, func(r *row) bool { return r.hand.claims() })
-	if k.parcel == nil && records < s.Limits.Records || needsRenewals || s.hands > mostInHand {
+	if k.parcel == nil && records < s.Limits.Records || slices.ContainsFunc(p.rows, needsRecord) || s.hands > mostInHand {
 		return false
 	}
 	most := batch.MostHeld
@@ -89,6 +88,14 @@ func (s *State) keepInHand(key groupKey, p *parcel, until time.Time) bool {
 	// If this mailer claims the storm's records, it does so a moment earlier, and takes these rows along.
 	s.set(&k.alarm, moment.Sooner(k.alarm.when(), until.Add(s.Timing.retry()/4)), func() { s.endPause(k) })
 	return true
+}
+
+// needsRecord reports whether a row can't wait in hand. A claim would need renewals.
+//
+// Suppose the queue has handed a task to a second mailer after an election, and then the first one gives it back. Then a third one gets it,
+// too. Only a record shows that to the second.
+func needsRecord(r *row) bool {
+	return r.hand.claims() || slices.ContainsFunc(r.hand.tasks, func(t Task) bool { return t.Attempt > 2 })
 }
 
 // takeKept ends the wait of a storm's rows, and returns their parcel.
