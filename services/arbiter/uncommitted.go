@@ -27,6 +27,8 @@ const (
 	// takes 13 kB.
 	maxUncommitted      = 5000
 	maxUncommittedBytes = 64 << 20
+	// fewUncommitted are quickly written.
+	fewUncommitted = 100
 	// keepFor is how long a record is valid: as long as mailers remember whom they have notified.
 	keepFor = 30 * 24 * time.Hour
 )
@@ -78,9 +80,11 @@ func (k *uncommitted) add(u events.Uncommitted) bool {
 	return true
 }
 
+// drop removes an event. While many are left, that is no reason to write the file: a start ignores the events that the log has overtaken.
 func (k *uncommitted) drop(m subject) {
 	delete(k.records, m)
-	k.changed, k.dirty = true, true
+	k.changed = k.changed || len(k.records) <= fewUncommitted
+	k.dirty = true
 }
 
 // list returns the records, the oldest first.
@@ -267,8 +271,8 @@ func (a *Arbiter) saveUncommitted(ctx context.Context) {
 // saveUncommittedAtStop writes the file once more, after saveUncommitted has ended. It adds the outages that wait in the backlog: those that
 // are over by the next start would leave no trace.
 func (a *Arbiter) saveUncommittedAtStop() {
-	for _, q := range a.backlog.Beginnings(a.state) {
-		if !a.uncommitted.add(events.Uncommitted{By: a.node, Since: q.Since, Outage: q.Outage}) {
+	for _, u := range round.Beginnings(a.state) {
+		if !a.uncommitted.add(u) {
 			a.log.Warn().Int("most", maxUncommitted).Msg("too many outages wait to store all; those that end before the next start may be missing from the history")
 			break
 		}

@@ -1,6 +1,7 @@
 package arbiter
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -200,6 +201,21 @@ func TestBacklogSurvivesAStop(t *testing.T) {
 	startWith(t, Options{Bus: b, Node: "n0", Data: data})
 	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
 	wantEvents(t, b, check, events.Opened, events.Closed)
+}
+
+func TestLongFileIsNotWrittenAfterEachCommit(t *testing.T) {
+	var k uncommitted
+	check := func(i int) events.Check { return events.Check{Host: fmt.Sprint("h", i), Test: "ssh"} }
+	for i := range fewUncommitted + 2 {
+		k.add(events.Uncommitted{Outage: &events.Outage{Check: check(i)}})
+	}
+	k.changed = false
+	for i, isWritten := range []bool{false, true} {
+		k.drop(subject{check: check(i)})
+		if k.changed != isWritten {
+			t.Errorf("with %d events left, the file is written: %t", len(k.records), k.changed)
+		}
+	}
 }
 
 // TestRemembersInTime: an event from before the restart waits until the log and the configuration have been read. Until then it

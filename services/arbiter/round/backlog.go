@@ -1,6 +1,7 @@
 package round
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -114,10 +115,16 @@ func pop(line *[]Queued) Queued {
 	return first
 }
 
-// Beginnings returns the proposals that wait to open an outage, the oldest first.
-func (b *Backlog) Beginnings(s *State) []Queued {
-	all := slices.DeleteFunc(slices.Concat(b.retries, b.own, b.others), func(q Queued) bool { return q.Kind != ProposeOpened || !q.isPending(s) })
-	slices.SortStableFunc(all, func(x, y Queued) int { return x.Since.Compare(y.Since) })
+// Beginnings returns the outages that are decided and not committed yet, the oldest first.
+func Beginnings(s *State) (all []events.Uncommitted) {
+	for _, c := range s.checks {
+		if p := c.pending; p != nil && p.outage.Event == events.Opened {
+			all = append(all, events.Uncommitted{By: s.by, Since: p.since, Outage: p.outage})
+		}
+	}
+	slices.SortFunc(all, func(x, y events.Uncommitted) int {
+		return cmp.Or(x.Since.Compare(y.Since), x.Outage.Check.Compare(y.Outage.Check))
+	})
 	return all
 }
 

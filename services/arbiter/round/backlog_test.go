@@ -169,3 +169,18 @@ func TestWritersAreLimited(t *testing.T) {
 		t.Error("a single outage waits")
 	}
 }
+
+func TestBeginningsIncludeThoseThatAreBeingWrittenOrRetried(t *testing.T) {
+	t.Parallel()
+	s := newStorm("fra", 4)
+	taken := s.take(3)
+	s.commit(taken[0])
+	s.fail(taken[1])
+	var hosts []string
+	for _, u := range round.Beginnings(s.State) {
+		hosts = append(hosts, u.Outage.Host)
+	}
+	if want := []string{"h0001", "h0002", "h0003"}; !slices.Equal(hosts, want) {
+		t.Errorf("got %v, want %v", hosts, want)
+	}
+}
