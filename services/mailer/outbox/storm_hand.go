@@ -59,7 +59,7 @@ func (s *State) keepInHand(key groupKey, p *parcel, until time.Time) bool {
 	if g := s.groups[key]; g != nil {
 		records += g.rows.Len()
 	}
-	if k.parcel == nil && records < s.Limits.Records || slices.ContainsFunc(p.rows, needsRecord) || s.hands > mostInHand {
+	if k.parcel == nil && records < s.Limits.Records || slices.ContainsFunc(p.rows, s.needsRecord) || s.hands > mostInHand {
 		return false
 	}
 	most := batch.MostHeld
@@ -94,8 +94,9 @@ func (s *State) keepInHand(key groupKey, p *parcel, until time.Time) bool {
 //
 // Suppose the queue has handed a task to a second mailer after an election, and then the first one gives it back. Then a third one gets it,
 // too. Only a record shows that to the second.
-func needsRecord(r *row) bool {
-	return r.hand.claims() || slices.ContainsFunc(r.hand.tasks, func(t Task) bool { return t.Attempt > 2 })
+func (s *State) needsRecord(r *row) bool {
+	mayHaveTwoHolders := s.others && slices.ContainsFunc(r.hand.tasks, func(t Task) bool { return t.Attempt > 2 })
+	return r.hand.claims() || mayHaveTwoHolders
 }
 
 // takeKept ends the wait of a storm's rows, and returns their parcel.
