@@ -33,7 +33,7 @@ func TestCallWithoutMajority(t *testing.T) {
 	c.Stop(2)
 	stop := sayAll(t, c.Bus(0), undecided(longAgo(events.Opened, "r1")), "n0", "n1")
 	defer stop()
-	testkit.Eventually(t, "she is notified", func() bool { return log.Count("notified call/ann without a majority") > 0 })
+	testkit.Eventually(t, "she is notified", func() bool { return log.Count("notified call/ann before that could be stored") > 0 })
 	stop()
 	c.Start(1)
 	c.Start(2)
