@@ -15,7 +15,7 @@ const stalledAfter = 5 * time.Minute
 
 // writeBacklog begins to write the proposals whose turn has come.
 func (a *Arbiter) writeBacklog(ctx context.Context) {
-	for {
+	for !a.backlog.IsEmpty() {
 		q, ok := a.backlog.Next(a.state, int(a.writing.Load()), store.Writers(a.bus), a.now)
 		if !ok {
 			return

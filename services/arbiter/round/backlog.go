@@ -77,6 +77,9 @@ func (b *Backlog) goesFirst(s *State, c events.Check) bool {
 	return b.OnDuty[c.Hash()%uint64(len(b.OnDuty))] == s.by
 }
 
+// IsEmpty reports whether no proposal waits.
+func (b *Backlog) IsEmpty() bool { return len(b.retries)+len(b.own)+len(b.others) == 0 }
+
 // Next returns the proposal to write now, while so many of the writers are busy. It drops those that another arbiter has got into the log.
 func (b *Backlog) Next(s *State, busy, writers int, now time.Time) (Queued, bool) {
 	b.dropSettled(s)
