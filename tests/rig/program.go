@@ -68,6 +68,17 @@ func Program(t testing.TB, path, commit string) string {
 	return ReleasedBinary(t, strings.TrimSpace(string(id)))
 }
 
+// CopyOf writes a program anew. How its file was written decides how the kernel keeps it in memory, so that must be the same for all
+// programs that a benchmark compares.
+func CopyOf(t testing.TB, program string) string {
+	t.Helper()
+	data, err := os.ReadFile(program)
+	must(t, err)
+	path := filepath.Join(t.TempDir(), "dmonitor")
+	must(t, os.WriteFile(path, data, 0o755))
+	return path
+}
+
 // building lets one test build at a time, so that the others find the result.
 var building sync.Mutex
 

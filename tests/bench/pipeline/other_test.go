@@ -24,8 +24,8 @@ func BenchmarkOther(b *testing.B) {
 	const theirs = "the other dmonitor"
 	k := kinds(startTargets(b), "http")[0]
 	both := []contender{
-		startCluster(b, rig.Binary(b)).contender(ours, isAny, asIncluded),
-		startCluster(b, cmp.Or(*other, rig.Binary(b))).contender(theirs, isAny, asIncluded),
+		startCluster(b, rig.CopyOf(b, rig.Binary(b))).contender(ours, isAny, asIncluded),
+		startCluster(b, rig.CopyOf(b, cmp.Or(*other, rig.Binary(b)))).contender(theirs, isAny, asIncluded),
 	}
 	for _, c := range both {
 		c.start(b, k) // The checks end with the cluster.

@@ -48,7 +48,7 @@ func BenchmarkTelling(b *testing.B) {
 	names := append([]string{"this tree"}, strings.FieldsFunc(*beside, func(r rune) bool { return r == ',' })...)
 	var programs []string
 	for _, path := range append([]string{rig.Binary(b)}, names[1:]...) {
-		programs = append(programs, copyOf(b, path))
+		programs = append(programs, rig.CopyOf(b, path))
 	}
 	all := make([][]outage, len(programs))
 	for range *clusters {
@@ -73,16 +73,6 @@ func BenchmarkTelling(b *testing.B) {
 		ratio := func(took func(outage) time.Duration) float64 { return median(all[0], took) / median(all[i+1], took) }
 		fmt.Printf("in the median, a mail takes %.2f times as long as with %s, and a webhook %.2f times\n", ratio(outage.agreed), name, ratio(outage.hooked))
 	}
-}
-
-// copyOf writes a program anew. How its file was written decides how the kernel keeps it in memory, so that must be the same for all.
-func copyOf(b *testing.B, program string) string {
-	data, err := os.ReadFile(program)
-	path := filepath.Join(b.TempDir(), "dmonitor")
-	if err := cmp.Or(err, os.WriteFile(path, data, 0o755)); err != nil {
-		b.Fatal(err)
-	}
-	return path
 }
 
 // cluster is three nodes of one program, with their host and their recipients' servers.
