@@ -62,3 +62,15 @@ func TestStandby(t *testing.T) {
 		t.Error("nodes of older releases don't say whether they have an arbiter")
 	}
 }
+
+// Remote probers have no arbiter. In a storm, the others would leave their share of the events to them.
+func TestNodesWithoutAnArbiterAreNeverOnDuty(t *testing.T) {
+	var up []events.Presence
+	for i := range 9 {
+		name := fmt.Sprint("n", i)
+		up = append(up, events.Presence{Node: name, Site: name, Arbiter: i == 4})
+	}
+	if got := OnDuty(up); !slices.Equal(got, []string{"n4"}) {
+		t.Errorf("on duty: %v", got)
+	}
+}
