@@ -341,9 +341,6 @@ func FuzzTalk(f *testing.F) {
 	}
 	f.Add(byte(1), []byte("* OK\nc1 \xff\n"))
 	f.Fuzz(func(t *testing.T, which byte, said []byte) {
-		if bytes.ContainsRune(said, '\ufffd') {
-			return // It can be printed. This test is about bytes that can't.
-		}
 		k := talks[int(which)%len(talks)]
 		c := newCall(plugin{name: "check_x"}, func(string) string { return "" }, nil)
 		g := newGreeter(c, k.proto, 25, "")

@@ -11,8 +11,8 @@ import (
 // MaxQuoted is how many bytes of a server's words a line has.
 const MaxQuoted = 60
 
-// Clean makes a text safe for a part of a line. It escapes characters that are not printable, and the bar, which would start
-// perfdata. It cuts what is longer than limit bytes.
+// Clean makes a text safe for a part of a line. It escapes characters that are not printable, the one that a decoder puts in the place
+// of invalid bytes, and the bar, which would start perfdata. It cuts what is longer than limit bytes.
 func Clean(s string, limit int) string {
 	var b strings.Builder
 	b.Grow(max(min(len(s), limit), 0))
@@ -22,7 +22,7 @@ func Clean(s string, limit int) string {
 		switch {
 		case r == utf8.RuneError && n == 1:
 			piece = fmt.Sprintf(`\x%02x`, s[0])
-		case r == '|' || !unicode.IsPrint(r):
+		case r == '|' || r == utf8.RuneError || !unicode.IsPrint(r):
 			piece = escape(r)
 		}
 		if b.Len()+len(piece) > limit {
