@@ -81,8 +81,12 @@ func (b *Bus) NoticesSince(ctx context.Context) (waiting uint64, oldest time.Tim
 // UntakenNotices returns the number of queued notices that no mailer has taken yet. A notice that a mailer has put back doesn't
 // count.
 func (b *Bus) UntakenNotices(ctx context.Context) (uint64, error) {
+	ctx, end := b.lines.of(events.StreamNotices, counts).Begin(ctx, askWait)
 	c, err := b.findConsumer(ctx, events.StreamNotices, events.ConsumerSend)
-	if isTimeout(err) && b.lines.answers(events.StreamNotices, acks) {
+	end(err == nil)
+	// One mailer may send all notices of a storm. Then the others have only their counts to tell a slow queue from one that is down.
+	hasAnswered := b.lines.answers(events.StreamNotices, acks) || b.lines.answers(events.StreamNotices, counts)
+	if isTimeout(err) && hasAnswered {
 		err = b.membership.excuse(err)
 	}
 	if err != nil {

@@ -33,6 +33,7 @@ const (
 	deletes
 	reads // from the leader
 	acks
+	counts // of the notices that nobody has taken
 )
 
 func (all *callLines) of(stream string, does callKind) *progress.Line {

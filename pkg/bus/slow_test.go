@@ -78,3 +78,19 @@ func TestLateAnswerIsNoLostMajorityWhileWritesAreStored(t *testing.T) {
 	}
 	expect(true)
 }
+
+func TestQueueThatHasCountedLatelyIsOnlySlow(t *testing.T) {
+	t.Parallel()
+	b := openReady(t, t.TempDir())
+	late, stop := context.WithTimeout(t.Context(), 0)
+	defer stop()
+	if _, err := b.UntakenNotices(late); err == nil || errors.Is(err, problem.ErrSlow) {
+		t.Errorf("before any answer: %v, want a failure", err)
+	}
+	if _, err := b.UntakenNotices(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := b.UntakenNotices(late); !errors.Is(err, problem.ErrSlow) {
+		t.Errorf("after an answer: %v, want that the queue is slow", err)
+	}
+}

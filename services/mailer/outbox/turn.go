@@ -340,7 +340,7 @@ func (s *State) askForTurns(n *news) time.Time {
 		return s.now.Add(told.Turn)
 	}
 	if n.turnAsked.IsZero() {
-		s.do(note(Warning, n.story, "%s: the notifications can't be queued, so people are notified without the queue", n.name()))
+		s.do(note(Warning, n.story, "%s: the notifications can't be queued, so people are notified without the queue", n.name()).because(s.refusal.text))
 	}
 	n.turnAsked = s.now
 	s.report(QueueProblem, 2*time.Minute, problem.New(problem.QueueFails, events.Problem{
