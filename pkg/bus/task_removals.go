@@ -13,7 +13,8 @@ import (
 // slow disk, one mail with 500 notices would stop it for minutes. So tasks end in rounds: each begins when the last one's notices are gone.
 
 const (
-	firstRound, leastRound, mostRound = 8, 2, 1024 // notices
+	// The first round is the smallest, because all mailers may begin at once, and none knows yet how slow the disks are.
+	leastRound, mostRound = 2, 1024 // notices
 
 	quickRound   = 4 * time.Second // if a round takes less, the next one is twice as large
 	slowRound    = 8 * time.Second // if it takes more, half as large
@@ -69,7 +70,7 @@ func (r *removals) join(t *Task) {
 
 func (r *removals) add(t *Task) bool {
 	if time.Since(r.lastAt) > roundsRest {
-		r.size, r.left, r.began = firstRound, firstRound, time.Now()
+		r.size, r.left, r.began = leastRound, leastRound, time.Now()
 	}
 	if r.left == 0 {
 		return false

@@ -45,5 +45,5 @@ func TestTasksEndInRounds(t *testing.T) {
 		info, err := queue.Info(within(t))
 		return err == nil && info.State.Msgs == 0
 	})
-	eventually(t, "the queue was asked between the rounds", func() bool { return questions.Load() >= 2 })
+	eventually(t, "the queue was asked between the rounds", func() bool { return questions.Load() >= 4 }) // after 2, 4, 8 and 16
 }
