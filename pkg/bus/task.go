@@ -169,14 +169,21 @@ func (h *slots) reserve(ctx context.Context, most int) int {
 	case <-ctx.Done():
 		return 0
 	}
-	for n := 1; n < most; n++ {
-		select {
-		case h.free <- struct{}{}:
-		default:
-			return n
-		}
+	n := 1
+	for n < most && h.tryReserve() {
+		n++
 	}
-	return most
+	return n
+}
+
+// tryReserve reserves a slot, and reports whether one was free.
+func (h *slots) tryReserve() bool {
+	select {
+	case h.free <- struct{}{}:
+		return true
+	default:
+		return false
+	}
 }
 
 // pullNotices requests a notice for each free slot, and handles them as they arrive. It is no error if fewer arrive within
@@ -195,8 +202,15 @@ func (b *Bus) pullNotices(ctx context.Context, h *slots, handle func(context.Con
 	if err != nil {
 		return err
 	}
-	defer h.busy.Go(func() { pull.finish(ctx) })
-	for n > 0 {
+	useSlot := func(msg jetstream.Msg, own *ownership) {
+		h.busy.Go(func() {
+			defer func() { <-h.free }()
+			defer own.keepExtending(msg, extendNoticeFor)()
+			b.handTask(ctx, msg, own, &h.turn, handle)
+		})
+	}
+	defer h.busy.Go(func() { pull.finish(ctx, h, useSlot) })
+	for ; n > 0; n-- {
 		msg, err := pull.next(ctx)
 		if errors.Is(err, errPullOver) {
 			return nil
@@ -204,22 +218,17 @@ func (b *Bus) pullNotices(ctx context.Context, h *slots, handle func(context.Con
 		if err != nil {
 			return err
 		}
-		meta, err := msg.Metadata()
-		if err != nil {
-			return err
-		}
-		n-- // This slot is busy from now on.
-		h.busy.Go(func() {
-			defer func() { <-h.free }()
-			own := newOwnership(pull.asked)
-			defer own.keepExtending(msg, extendNoticeFor)()
-			b.handTask(ctx, msg, meta, own, &h.turn, handle)
-		})
+		useSlot(msg, newOwnership(pull.asked))
 	}
 	return nil
 }
 
-func (b *Bus) handTask(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, own *ownership, turn *turn, handle func(context.Context, *Task)) {
+func (b *Bus) handTask(ctx context.Context, msg jetstream.Msg, own *ownership, turn *turn, handle func(context.Context, *Task)) {
+	meta, err := msg.Metadata()
+	if err != nil {
+		b.log.Debug().Err(err).Msgf("the message on %s is not from the queue", msg.Subject())
+		return
+	}
 	n, err := events.Decode[events.Notice](msg.Subject(), msg.Data())
 	switch {
 	case fromNewerVersion(err):

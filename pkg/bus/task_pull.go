@@ -76,16 +76,24 @@ func (p *noticePull) next(ctx context.Context) (jetstream.Msg, error) {
 	}
 }
 
-// finish puts back the notices that still arrive, because their slots belong to the next pull. They come again at once.
-func (p *noticePull) finish(ctx context.Context) {
+// finish takes the notices that arrive after the pull's end. On slow disks all of them do, and they would again if they were put back. The
+// pull's own slots belong to the next pull by now, so a notice is put back if no other slot is free.
+func (p *noticePull) finish(ctx context.Context, h *slots, useSlot func(jetstream.Msg, *ownership)) {
 	defer func() { _ = p.sub.Unsubscribe() }() // It fails only if the connection is closed.
-	ctx, stop := context.WithTimeout(ctx, pullWait)
+	ctx, stop := context.WithDeadline(ctx, p.asked.Add(ownedFor))
 	defer stop()
-	own := newOwnership(p.asked) // If this process has stood still, another one may be sending them.
 	for p.owed > 0 && ctx.Err() == nil {
-		if msg, err := p.next(ctx); err == nil && own.valid(time.Now()) {
-			_ = msg.Nak() // If this is lost, the notice comes after ackWait.
+		msg, err := p.next(ctx)
+		own := newOwnership(p.asked)
+		if err != nil || !own.extend(time.Now()) { // If this process has stood still, another one may be sending it.
+			continue
 		}
+		if !h.tryReserve() {
+			_ = msg.Nak() // If this is lost, the notice comes after ackWait.
+			continue
+		}
+		_ = msg.InProgress() // The first regular extension might come too late.
+		useSlot(msg, own)
 	}
 }
 
