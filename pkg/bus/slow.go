@@ -33,7 +33,7 @@ const (
 	deletes
 	reads // from the leader
 	acks
-	counts // of the notices that nobody has taken
+	counts // of the notices that nobody has taken; this line only records the last answer
 )
 
 func (all *callLines) of(stream string, does callKind) *progress.Line {

@@ -43,8 +43,8 @@ func TestWritesWaitBehindEachOther(t *testing.T) {
 
 func TestRoundsOfRemovalsFollowTheDisk(t *testing.T) {
 	t.Parallel()
-	for each, want := range map[time.Duration]int{time.Millisecond: mostRound, 250 * time.Millisecond: 16, 2 * time.Second: 4, time.Minute: leastRound} {
-		size := 8
+	for each, want := range map[time.Duration]int{time.Millisecond: mostRound, 250 * time.Millisecond: 16, time.Second: 4, 2 * time.Second: 2, time.Minute: leastRound} {
+		size := leastRound
 		for range 20 {
 			size = roundAfter(size, time.Duration(size)*each)
 		}

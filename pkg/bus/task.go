@@ -202,9 +202,13 @@ func (b *Bus) pullNotices(ctx context.Context, h *slots, handle func(context.Con
 	if err != nil {
 		return err
 	}
-	useSlot := func(msg jetstream.Msg, own *ownership) {
+	useSlot := func(msg jetstream.Msg) {
 		h.busy.Go(func() {
 			defer func() { <-h.free }()
+			own := newOwnership(pull.asked)
+			if time.Since(pull.asked) > pullWait && own.extend(time.Now()) { // The first regular extension might come too late.
+				_ = msg.InProgress()
+			}
 			defer own.keepExtending(msg, extendNoticeFor)()
 			b.handTask(ctx, msg, own, &h.turn, handle)
 		})
@@ -218,7 +222,7 @@ func (b *Bus) pullNotices(ctx context.Context, h *slots, handle func(context.Con
 		if err != nil {
 			return err
 		}
-		useSlot(msg, newOwnership(pull.asked))
+		useSlot(msg)
 	}
 	return nil
 }

@@ -76,24 +76,23 @@ func (p *noticePull) next(ctx context.Context) (jetstream.Msg, error) {
 	}
 }
 
-// finish takes the notices that arrive after the pull's end. On slow disks all of them do, and they would again if they were put back. The
-// pull's own slots belong to the next pull by now, so a notice is put back if no other slot is free.
-func (p *noticePull) finish(ctx context.Context, h *slots, useSlot func(jetstream.Msg, *ownership)) {
+// finish takes the notices that arrive after the pull's end. On slow disks every notice arrives late. If it were put back, it would be late
+// again. But the pull's slots belong to the next pull by now, so a notice is put back if no other slot is free.
+func (p *noticePull) finish(ctx context.Context, h *slots, useSlot func(jetstream.Msg)) {
 	defer func() { _ = p.sub.Unsubscribe() }() // It fails only if the connection is closed.
 	ctx, stop := context.WithDeadline(ctx, p.asked.Add(ownedFor))
 	defer stop()
+	own := newOwnership(p.asked)
 	for p.owed > 0 && ctx.Err() == nil {
 		msg, err := p.next(ctx)
-		own := newOwnership(p.asked)
-		if err != nil || !own.extend(time.Now()) { // If this process has stood still, another one may be sending it.
-			continue
-		}
-		if !h.tryReserve() {
+		switch {
+		case err != nil:
+		case !own.valid(time.Now()): // This process has stood still, and another one may be sending the notice.
+		case h.tryReserve():
+			useSlot(msg)
+		default:
 			_ = msg.Nak() // If this is lost, the notice comes after ackWait.
-			continue
 		}
-		_ = msg.InProgress() // The first regular extension might come too late.
-		useSlot(msg, own)
 	}
 }
 

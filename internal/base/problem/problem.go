@@ -63,7 +63,7 @@ func GroupOf(p events.Problem) Group {
 // ErrNoLeader is how the bus itself finds that it has lost its majority.
 var ErrNoLeader = errors.New("the log of outages has no leader")
 
-// ErrSlow marks the error of a question that the bus hasn't answered in time, although it stores this process's writes. That is no lost majority.
+// ErrSlow marks the error of a question that the bus hasn't answered in time, although it has answered this process lately. That is no lost majority.
 var ErrSlow = errors.New("the history is stored slowly, because a disk or a node is busy")
 
 // UnlessSlow returns an error, or nil if it is ErrSlow.

@@ -15,7 +15,8 @@ import (
 
 // There is one fallback for all that the bus can't do. An arbiter announces an event that it can't commit. A mailer announces a committed
 // event whose notices are neither sent, waiting nor held for Timing.Stuck, while the bus gives no permit. The pause of a storm doesn't
-// count as waiting. Then the mailers that hear each other take turns, as package told decides. A turn is a permit on the usual way out.
+// count as waiting, nor do the 30 s after the queue's last answer. Then the mailers that hear each other take turns, as package told decides.
+// A turn is a permit on the usual way out.
 // This is for events only: otherwise a node that is cut off would send every retry and escalation again.
 
 const (
