@@ -125,7 +125,7 @@ func TestExpectedLines(t *testing.T) {
 		"Filestore [S-R3F-7emV4a2E] Recovering stream state from index errored: prior state file":                 true,
 		"Filestore [OUTAGES] Recovering stream state from index errored: permission denied":                       false,
 		"Filestore [OUTAGES] Stream state encountered internal inconsistency on write":                            false,
-		"RAFT [a9Bawvap - _meta_] Falling behind in health check, commit 8 != applied 7":                          true,
+		"RAFT [a9Bawvap - _meta_] Falling behind in health check, processed 7 < leader index 8":                   true,
 		"RAFT [a9Bawvap - _meta_] Health check OK, no longer falling behind":                                      true,
 		"JetStream is not current with the meta leader":                                                           true,
 		"JetStream stream '$G > RESULTS' is not current: group node unhealthy":                                    true,

@@ -147,7 +147,7 @@ var expected = regexp.MustCompile("^(" + strings.Join([]string{
 	"Failed to install snapshot for .*: store is closed",
 	".* subscrib.*: system account not setup$", // A log elects this member while it stops.
 	// On a busy machine. If a copy of a log stays behind, dmonitor reports that after a minute.
-	"(Falling behind in health check, commit|Health check OK, no longer falling behind$|JetStream .*is not current)",
+	"(Falling behind in health check, |Health check OK, no longer falling behind$|JetStream .*is not current)",
 	`(Internal subscription on "\S+" took too long|.* Readloop processing time): \d(\.\d+)?s$`, // below 10 s
 	"Plaintext passwords detected", // userAnybody has none
 	"TLS certificate chain and hostname of solicited routes will not be verified",       // package key verifies the chain
