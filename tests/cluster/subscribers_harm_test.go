@@ -68,15 +68,13 @@ func wantFailingAccount(t *testing.T, s *rig.Shop) {
 		})
 	}
 	var out string
-	rig.Until(t, "status shows a problem that can wait", func() bool {
+	// Each node tries the account once, and stores its own name with the failure. For a moment, the nodes may have read different names.
+	rig.Until(t, "status shows one problem that can wait", func() bool {
 		var code int
 		out, code = s.Nodes[1].Run("status")
-		return code == 0 && strings.Contains(out, accountFails)
+		return code == 0 && strings.Count(out, accountFails) == 1
 	})
 	t.Log(out)
-	if times := strings.Count(out, accountFails); times != 1 {
-		t.Errorf("status shows the problem %d times", times)
-	}
 }
 
 // floodForm enters new addresses from many visitors, over more connections than the listener has room for. It returns once the node has taken
