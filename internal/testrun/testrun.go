@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -14,7 +15,21 @@ import (
 const (
 	envPatience     = "TEST_PATIENCE" // Programs inherit it, and dmonitor refuses unknown variables with its own prefix.
 	defaultPatience = 20 * time.Second
+	fakePatience    = 4 * time.Minute // It costs nothing, and is longer than most of the product's own delays.
 )
+
+var fakeTime atomic.Bool
+
+// UseFakeTime records that a test runs in fake time, until it ends. It panics in a parallel test. Only package faketime calls it.
+func UseFakeTime(t testing.TB) {
+	t.Helper()
+	t.Setenv(envPatience, fakePatience.String())
+	fakeTime.Store(true)
+	t.Cleanup(func() { fakeTime.Store(false) })
+}
+
+// InFakeTime reports whether the test that is running has fake time. Then nothing may wait for a socket.
+func InFakeTime() bool { return fakeTime.Load() }
 
 // Patience returns how long a test waits for what must come. Only a test that fails takes longer because of it. A busy machine
 // needs more than the default, so the gate and the heavy targets set TEST_PATIENCE.

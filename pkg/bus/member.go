@@ -82,7 +82,7 @@ func (b *Bus) openMember(ctx context.Context) error {
 	m.srv, err = embed.Start(ctx, embed.Options{
 		Name: b.o.Node, Nodes: b.o.Nodes, Listen: b.o.Listen, ClientListen: b.o.ClientListen, Advertise: b.o.Advertise,
 		Data: b.o.Data, MaxPayload: events.MaxMessage + spareBytes, Insecure: b.o.Insecure, Key: b.o.Key, KeyPath: b.o.KeyPath,
-		Refuses: revoked, Log: b.o.Log,
+		NoPort: b.o.NoPort, Refuses: revoked, Log: b.o.Log,
 	})
 	if err != nil {
 		return err

@@ -50,6 +50,8 @@ type Options struct {
 	Listen string
 	// ClientListen is the address for NATS clients (DMONITOR_CLIENT_LISTEN); empty: "127.0.0.1:4222"; port 0: any.
 	ClientListen string
+	// NoPort makes a standalone member listen nowhere, so that only this process reaches it. A member of a cluster ignores it.
+	NoPort bool
 	// Advertise is the address of this member for the other members; empty: the one that they see. It is needed only if the
 	// others have another address of this member in Nodes.
 	Advertise string

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -352,21 +353,22 @@ func troubleIs(b *bus.Bus, k events.TroubleKey, event events.TroubleEvent, want 
 
 // If another process with a node's name says goodbye, the node is still up.
 func TestGoodbyeOfAnotherProcess(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	a := startArbiter(t, b, "n0")
-	say := func(instance string, leaving bool) {
-		t.Helper()
-		if err := b.Publish(&events.Presence{Node: "fra", Site: "eu", Instance: instance, Leaving: leaving}); err != nil {
-			t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		a := startArbiter(t, b, "n0")
+		say := func(instance string, leaving bool) {
+			t.Helper()
+			if err := b.Publish(&events.Presence{Node: "fra", Site: "eu", Instance: instance, Leaving: leaving}); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	testkit.Eventually(t, "the node is there", func() bool { say("1", false); return a.logged("node fra is up") })
-	say("2", true)
-	testkit.Eventually(t, "the other process has announced its end", func() bool { return a.logged("another process with the name fra has stopped") })
-	if a.logged("fra is down") {
-		t.Error("the node is taken for gone")
-	}
-	say("1", true)
-	testkit.Eventually(t, "its own goodbye", func() bool { return a.logged("node fra is down: it was stopped") })
+		testkit.Eventually(t, "the node is there", func() bool { say("1", false); return a.logged("node fra is up") })
+		say("2", true)
+		testkit.Eventually(t, "the other process has announced its end", func() bool { return a.logged("another process with the name fra has stopped") })
+		if a.logged("fra is down") {
+			t.Error("the node is taken for gone")
+		}
+		say("1", true)
+		testkit.Eventually(t, "its own goodbye", func() bool { return a.logged("node fra is down: it was stopped") })
+	})
 }

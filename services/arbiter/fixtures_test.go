@@ -36,11 +36,14 @@ func startArbiter(t *testing.T, b *bus.Bus, node string) *runningArbiter {
 	return startWith(t, Options{Bus: b, Node: node})
 }
 
-// startWith starts an arbiter with short graces, after prepare has changed it.
+// startWith starts an arbiter after prepare has changed it. On the real clock, it has short graces.
 func startWith(t *testing.T, o Options, prepare ...func(*Arbiter)) *runningArbiter {
 	t.Helper()
 	logs, node := &testkit.Log{}, o.Node
-	o.Log, o.Rules = zerolog.New(logs), trouble.RulesFor(time.Second)
+	o.Log = zerolog.New(logs)
+	if !testrun.InFakeTime() {
+		o.Rules = trouble.RulesFor(time.Second)
+	}
 	a, err := New(o)
 	if err != nil {
 		t.Fatal(err)

@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
@@ -32,8 +32,7 @@ type hearingLab struct {
 }
 
 func newHearingLab(t *testing.T) *hearingLab {
-	t.Parallel()
-	l := &hearingLab{t: t, bus: bustest.New(t, 1).Bus(0), clock: time.Now()}
+	l := &hearingLab{t: t, bus: faketime.Member(t).Bus(0), clock: time.Now()}
 	l.outage = events.Outage{Outage: "0a1b", Event: events.Opened, Check: events.Check{Host: "www", Test: "ssh"}, Opened: l.clock, Format: events.Format}
 	l.start()
 	return l
@@ -79,71 +78,80 @@ func (l *hearingLab) stream(name string) jetstream.Stream {
 }
 
 func TestHearingFollowsTheLogs(t *testing.T) {
-	l := newHearingLab(t)
-	l.after(unheard.Patience, "nothing was sent", 1)
-	l.deliver(events.Sent)
-	l.after(time.Minute, "the SMS is accepted", 0)
-	l.deliver(events.Failed)
-	l.after(time.Minute, "the carrier has refused it", 1)
-	l.must(l.bus.PutSilence(t.Context(), events.Silence{ID: "s1", Pattern: "www", From: l.clock, Until: l.clock.Add(time.Hour), By: "ann"}))
-	l.after(time.Minute, "it is silenced", 0)
-	l.after(time.Hour, "the silence is over", 1)
-	l.must(l.bus.PutRemark(t.Context(), events.Remark{
-		ID: events.RemarkID(l.outage.Outage, events.Acknowledged, 1), Outage: l.outage.Outage, Check: l.outage.Check, Kind: events.Acknowledged, Step: 1, Time: l.clock,
-	}))
-	l.after(time.Minute, "it is acknowledged", 0)
+	faketime.Test(t, func(t *testing.T) {
+		l := newHearingLab(t)
+		l.after(unheard.Patience, "nothing was sent", 1)
+		l.deliver(events.Sent)
+		l.after(time.Minute, "the SMS is accepted", 0)
+		l.deliver(events.Failed)
+		l.after(time.Minute, "the carrier has refused it", 1)
+		l.must(l.bus.PutSilence(t.Context(), events.Silence{ID: "s1", Pattern: "www", From: l.clock, Until: l.clock.Add(time.Hour), By: "ann"}))
+		l.after(time.Minute, "it is silenced", 0)
+		l.after(time.Hour, "the silence is over", 1)
+		l.must(l.bus.PutRemark(t.Context(), events.Remark{
+			ID: events.RemarkID(l.outage.Outage, events.Acknowledged, 1), Outage: l.outage.Outage, Check: l.outage.Check, Kind: events.Acknowledged, Step: 1, Time: l.clock,
+		}))
+		l.after(time.Minute, "it is acknowledged", 0)
+	})
 }
 
 // A node that starts when the delivery has expired still knows that the outage is heard. The record goes with the outage.
 func TestHeardOutlastsItsDelivery(t *testing.T) {
-	l := newHearingLab(t)
-	l.deliver(events.Sent)
-	l.after(2*time.Hour, "it is heard", 0)
-	l.must(l.stream(events.StreamDeliveries).Purge(t.Context()))
-	l.start()
-	l.after(time.Hour, "the delivery has expired", 0)
-	if n := l.stream(events.StreamRecords).CachedInfo().State.Msgs; n != 1 {
-		t.Errorf("%d records while the outage lasts", n)
-	}
-	l.outage.Event, l.outage.Time = events.Closed, l.clock
-	l.committed(bus.Committed{Outage: l.outage, Seq: 2})
-	l.after(time.Minute, "it is over", 0)
-	if n := l.stream(events.StreamRecords).CachedInfo().State.Msgs; n != 0 {
-		t.Errorf("%d records are left", n)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		l := newHearingLab(t)
+		l.deliver(events.Sent)
+		l.after(2*time.Hour, "it is heard", 0)
+		l.must(l.stream(events.StreamDeliveries).Purge(t.Context()))
+		l.start()
+		l.after(time.Hour, "the delivery has expired", 0)
+		if n := l.stream(events.StreamRecords).CachedInfo().State.Msgs; n != 1 {
+			t.Errorf("%d records while the outage lasts", n)
+		}
+		l.outage.Event, l.outage.Time = events.Closed, l.clock
+		l.committed(bus.Committed{Outage: l.outage, Seq: 2})
+		l.after(time.Minute, "it is over", 0)
+		if n := l.stream(events.StreamRecords).CachedInfo().State.Msgs; n != 0 {
+			t.Errorf("%d records are left", n)
+		}
+	})
 }
 
 // A node that was cut off for hours may read an acknowledgement before it knows the outage.
 func TestOutageBecomesKnownLate(t *testing.T) {
-	l := newHearingLab(t)
-	late := l.outage
-	late.Outage = "2c3d"
-	l.must(l.bus.PutRemark(t.Context(), events.Remark{
-		ID: events.RemarkID(late.Outage, events.Acknowledged, 1), Outage: late.Outage, Check: late.Check, Kind: events.Acknowledged, Step: 1, Time: l.clock,
-	}))
-	l.clock = l.clock.Add(3 * time.Hour)
-	l.after(unheard.Patience, "the earlier outage seems to last", 1)
-	l.committed(bus.Committed{Outage: late, Seq: 3})
-	l.after(time.Hour, "the later one is acknowledged", 0)
+	faketime.Test(t, func(t *testing.T) {
+		l := newHearingLab(t)
+		late := l.outage
+		late.Outage = "2c3d"
+		l.must(l.bus.PutRemark(t.Context(), events.Remark{
+			ID: events.RemarkID(late.Outage, events.Acknowledged, 1), Outage: late.Outage, Check: late.Check, Kind: events.Acknowledged, Step: 1, Time: l.clock,
+		}))
+		l.clock = l.clock.Add(3 * time.Hour)
+		l.after(unheard.Patience, "the earlier outage seems to last", 1)
+		l.committed(bus.Committed{Outage: late, Seq: 3})
+		l.after(time.Hour, "the later one is acknowledged", 0)
+	})
 }
 
 func TestReadableLogsAreNoComplaint(t *testing.T) {
-	l := newHearingLab(t)
-	log := &testkit.Log{}
-	l.log = zerolog.New(log)
-	l.after(time.Minute, "it has just begun", 0)
-	if log.Count("can't read") > 0 {
-		t.Errorf("the log has:\n%s", log)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		l := newHearingLab(t)
+		log := &testkit.Log{}
+		l.log = zerolog.New(log)
+		l.after(time.Minute, "it has just begun", 0)
+		if log.Count("can't read") > 0 {
+			t.Errorf("the log has:\n%s", log)
+		}
+	})
 }
 
 // Each judgement sets the metric.
 func TestRunningArbiterKeepsJudgingWhatIsUnheard(t *testing.T) {
-	t.Parallel()
-	registry := prometheus.NewRegistry()
-	a := startWith(t, Options{Bus: bustest.New(t, 1).Bus(0), Node: "n0", Metrics: registry}, func(a *Arbiter) { a.hearing.gauge.Set(1) })
-	judged := func() bool { return gauge(t, registry, "dmonitor_outages_unheard") == 0 }
-	testkit.Eventually(t, "it has judged", judged)
-	a.hearing.gauge.Set(1)
-	testkit.Eventually(t, "it has judged again", judged)
+	faketime.Test(t, func(t *testing.T) {
+		registry := prometheus.NewRegistry()
+		a := startWith(t, Options{Bus: faketime.Member(t).Bus(0), Node: "n0", Metrics: registry}, func(a *Arbiter) { a.hearing.gauge.Set(1) })
+		judged := func() bool { return gauge(t, registry, "dmonitor_outages_unheard") == 0 }
+		testkit.Eventually(t, "it has judged", judged)
+		a.hearing.gauge.Set(1)
+		testkit.Eventually(t, "it has judged again", judged)
+	})
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -33,42 +33,43 @@ func count(t *testing.T, r *prometheus.Registry, name, label string) float64 {
 // TestRoundsAreCounted: one round is dismissed, one opens an outage and one closes it. The time until an outage is declared is
 // counted once per outage, however many arbiters there are.
 func TestRoundsAreCounted(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 2)
-	b := l.cluster.Bus(0)
-	check := l.configure("www.example.com", 2)
-	var registries []*prometheus.Registry
-	for _, node := range []string{"n0", "n1"} {
-		r := prometheus.NewRegistry()
-		registries = append(registries, r)
-		startWith(t, Options{Bus: b, Node: node, Metrics: r})
-	}
-	both := func(name, label string) (n float64) {
-		for _, r := range registries {
-			n += count(t, r, name, label)
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 2)
+		b := l.cluster.Bus(0)
+		check := l.configure("www.example.com", 2)
+		var registries []*prometheus.Registry
+		for _, node := range []string{"n0", "n1"} {
+			r := prometheus.NewRegistry()
+			registries = append(registries, r)
+			startWith(t, Options{Bus: b, Node: node, Metrics: r})
 		}
-		return n
-	}
-	testkit.Eventually(t, "the nodes are there", func() bool { return both("dmonitor_nodes_present", "") == 4 })
-	testkit.Eventually(t, "the majority is there", func() bool { return both("dmonitor_majority", "") == 2 })
-	if n := both("dmonitor_troubles_open", "node"); n != 0 {
-		t.Errorf("%g nodes are missed", n)
-	}
-	l.probers[0].see(check, events.Fail)
-	testkit.Eventually(t, "dismissed by both", func() bool { return both("dmonitor_rounds_ended_total", "dismissed") >= 2 })
-	l.all(check, events.Fail)
-	testkit.Eventually(t, "opened", lastIs(b, check, events.Opened))
-	l.all(check, events.OK)
-	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
-	testkit.Eventually(t, "both are counted", func() bool {
-		return both("dmonitor_rounds_ended_total", "opened") > 0 && both("dmonitor_rounds_ended_total", "closed") > 0
+		both := func(name, label string) (n float64) {
+			for _, r := range registries {
+				n += count(t, r, name, label)
+			}
+			return n
+		}
+		testkit.Eventually(t, "the nodes are there", func() bool { return both("dmonitor_nodes_present", "") == 4 })
+		testkit.Eventually(t, "the majority is there", func() bool { return both("dmonitor_majority", "") == 2 })
+		if n := both("dmonitor_troubles_open", "node"); n != 0 {
+			t.Errorf("%g nodes are missed", n)
+		}
+		l.probers[0].see(check, events.Fail)
+		testkit.Eventually(t, "dismissed by both", func() bool { return both("dmonitor_rounds_ended_total", "dismissed") >= 2 })
+		l.all(check, events.Fail)
+		testkit.Eventually(t, "opened", lastIs(b, check, events.Opened))
+		l.all(check, events.OK)
+		testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
+		testkit.Eventually(t, "both are counted", func() bool {
+			return both("dmonitor_rounds_ended_total", "opened") > 0 && both("dmonitor_rounds_ended_total", "closed") > 0
+		})
+		if n := both("dmonitor_outage_confirm_seconds", ""); n != 1 {
+			t.Errorf("the time to declare it was taken %g times, want 1", n)
+		}
+		if n := both("dmonitor_rounds_started_total", ""); n < 4 {
+			t.Errorf("%g rounds were started", n)
+		}
 	})
-	if n := both("dmonitor_outage_confirm_seconds", ""); n != 1 {
-		t.Errorf("the time to declare it was taken %g times, want 1", n)
-	}
-	if n := both("dmonitor_rounds_started_total", ""); n < 4 {
-		t.Errorf("%g rounds were started", n)
-	}
 }
 
 // TestConfirmTime: the time starts with the first node that reported DOWN. Recoveries aren't counted.
@@ -99,22 +100,23 @@ func TestConfirmTime(t *testing.T) {
 
 // With thousands of checks that stay up, these are counted once a minute. The nodes are counted every second all the same.
 func TestNodesAreCountedEverySecond(t *testing.T) {
-	t.Parallel()
-	metrics := prometheus.NewRegistry()
-	a := startWith(t, Options{Bus: bustest.New(t, 1).Bus(0), Node: "n0", Metrics: metrics})
-	testkit.Eventually(t, "the arbiter has read everything", func() (ready bool) {
-		return a.do(t.Context(), func() { ready = a.known && a.logRead && a.informed }) == nil && ready
+	faketime.Test(t, func(t *testing.T) {
+		metrics := prometheus.NewRegistry()
+		a := startWith(t, Options{Bus: faketime.Member(t).Bus(0), Node: "n0", Metrics: metrics})
+		testkit.Eventually(t, "the arbiter has read everything", func() (ready bool) {
+			return a.do(t.Context(), func() { ready = a.known && a.logRead && a.informed }) == nil && ready
+		})
+		_, catalog := surveyed(checksPerSecond/5, time.Now())
+		if err := a.do(t.Context(), func() {
+			a.apply(t.Context(), round.CatalogChanged{Checks: catalog.Definitions()}, time.Now())
+			a.everySecond(t.Context())
+			a.there.record(&events.Presence{Node: "fra", Site: "fra"}, time.Now())
+			a.everySecond(t.Context())
+		}); err != nil {
+			t.Fatal(err)
+		}
+		if n := count(t, metrics, "dmonitor_nodes_present", ""); n != 1 {
+			t.Errorf("%g nodes, want 1", n)
+		}
 	})
-	_, catalog := surveyed(checksPerSecond/5, time.Now())
-	if err := a.do(t.Context(), func() {
-		a.apply(t.Context(), round.CatalogChanged{Checks: catalog.Definitions()}, time.Now())
-		a.everySecond(t.Context())
-		a.there.record(&events.Presence{Node: "fra", Site: "fra"}, time.Now())
-		a.everySecond(t.Context())
-	}); err != nil {
-		t.Fatal(err)
-	}
-	if n := count(t, metrics, "dmonitor_nodes_present", ""); n != 1 {
-		t.Errorf("%g nodes, want 1", n)
-	}
 }

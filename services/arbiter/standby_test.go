@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -36,59 +36,62 @@ func (a *runningArbiter) onDuty(others bool) {
 
 // An arbiter that takes over doesn't report that blind checks can be judged again, before it knows what the nodes report.
 func TestTakingOverEndsNoTrouble(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 2)
-	b := l.cluster.Bus(0)
-	check := l.configure("www.example.com", 2)
-	startArbiter(t, b, "n0")
-	a := startArbiter(t, b, "n1")
-	testkit.Eventually(t, "both nodes have reported", func() bool { return len(a.view(check).Words) == 2 })
-	a.onDuty(true)
-	if !a.logged("takes over when one of them is down") {
-		t.Fatal("it doesn't stand by")
-	}
-	l.all(check, events.Unknown)
-	began := func() (all []events.TroubleEvent) {
-		err := b.TroublesOf(t.Context(), events.TroubleKey{Kind: events.TroubleBlind}, time.Time{}, func(c bus.CommittedTrouble) error {
-			all = append(all, c.Event)
-			return nil
-		})
-		if err != nil {
-			t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 2)
+		b := l.cluster.Bus(0)
+		check := l.configure("www.example.com", 2)
+		startArbiter(t, b, "n0")
+		a := startArbiter(t, b, "n1")
+		testkit.Eventually(t, "both nodes have reported", func() bool { return len(a.view(check).Words) == 2 })
+		a.onDuty(true)
+		if !a.logged("takes over when one of them is down") {
+			t.Fatal("it doesn't stand by")
 		}
-		return all
-	}
-	testkit.Eventually(t, "operators are notified that the check is blind", func() bool { return len(began()) == 1 })
-	a.onDuty(false)
-	testkit.Eventually(t, "it knows that the check is blind", func() bool { return a.view(check).Blind })
-	if all := began(); len(all) != 1 {
-		t.Errorf("the log of troubles has %v, want only the beginning", all)
-	}
+		l.all(check, events.Unknown)
+		began := func() (all []events.TroubleEvent) {
+			err := b.TroublesOf(t.Context(), events.TroubleKey{Kind: events.TroubleBlind}, time.Time{}, func(c bus.CommittedTrouble) error {
+				all = append(all, c.Event)
+				return nil
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return all
+		}
+		testkit.Eventually(t, "operators are notified that the check is blind", func() bool { return len(began()) == 1 })
+		a.onDuty(false)
+		testkit.Eventually(t, "it knows that the check is blind", func() bool { return a.view(check).Blind })
+		if all := began(); len(all) != 1 {
+			t.Errorf("the log of troubles has %v, want only the beginning", all)
+		}
+	})
 }
 
 // An arbiter that takes over opens and closes the outages that nobody has judged meanwhile.
 func TestTakingOverJudges(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 2)
-	b := l.cluster.Bus(0)
-	check := l.configure("www.example.com", 2)
-	a := startArbiter(t, b, "n1")
-	testkit.Eventually(t, "both nodes have reported", func() bool { return len(a.view(check).Words) == 2 })
-	for _, step := range []struct {
-		status events.Status
-		want   events.Event
-	}{{events.Fail, events.Opened}, {events.OK, events.Closed}} {
-		a.onDuty(true)
-		l.all(check, step.status)
-		a.onDuty(false)
-		testkit.Eventually(t, string(step.want), lastIs(b, check, step.want))
-	}
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 2)
+		b := l.cluster.Bus(0)
+		check := l.configure("www.example.com", 2)
+		a := startArbiter(t, b, "n1")
+		testkit.Eventually(t, "both nodes have reported", func() bool { return len(a.view(check).Words) == 2 })
+		for _, step := range []struct {
+			status events.Status
+			want   events.Event
+		}{{events.Fail, events.Opened}, {events.OK, events.Closed}} {
+			a.onDuty(true)
+			l.all(check, step.status)
+			a.onDuty(false)
+			testkit.Eventually(t, string(step.want), lastIs(b, check, step.want))
+		}
+	})
 }
 
 // The arbiter's pulse beats with the messages of the nodes that it handles.
 func TestPulseBeats(t *testing.T) {
-	t.Parallel()
-	l, pulse := newLab(t, bustest.New(t, 1), 1), &proc.Pulse{}
-	startWith(t, Options{Bus: l.cluster.Bus(0), Node: "n0", Pulse: pulse})
-	testkit.Eventually(t, "it beats", func() bool { return pulse.Beats(time.Minute) })
+	faketime.Test(t, func(t *testing.T) {
+		l, pulse := newLab(t, faketime.Member(t), 1), &proc.Pulse{}
+		startWith(t, Options{Bus: l.cluster.Bus(0), Node: "n0", Pulse: pulse})
+		testkit.Eventually(t, "it beats", func() bool { return pulse.Beats(time.Minute) })
+	})
 }

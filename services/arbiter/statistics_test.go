@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -81,57 +82,58 @@ func seconds(d events.Millis) float64 { return d.Duration().Seconds() }
 // A restart in the middle of an hour loses nothing. Time down during a silence is counted separately. After the last hour, the
 // day is written.
 func TestStatisticsOfOneNode(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 1)
-	b, data, check := l.cluster.Bus(0), t.TempDir(), l.configure("www.example.com", 1)
-	day := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -2)
-	ten, eleven := day.Add(22*time.Hour), day.Add(23*time.Hour)
-	clock := clockAt(ten.Add(30 * time.Minute))
-	now := func(hour time.Time) events.Summary { return hoursOf(t, b, check, events.Hour)[hour] }
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 1)
+		b, data, check := l.cluster.Bus(0), t.TempDir(), l.configure("www.example.com", 1)
+		day := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -2)
+		ten, eleven := day.Add(22*time.Hour), day.Add(23*time.Hour)
+		clock := clockAt(ten.Add(30 * time.Minute))
+		now := func(hour time.Time) events.Summary { return hoursOf(t, b, check, events.Hour)[hour] }
 
-	a := startWith(t, Options{Bus: b, Node: "n0", Data: data}, clock.by)
-	testkit.Eventually(t, "the hour has begun", func() bool { // A pause of the process adds seconds, but no results.
-		s := now(ten)
-		return seconds(s.Up) >= 2 && len(s.Nodes) == 1 && s.Nodes[0].Up >= 10
-	})
-	testkit.Eventually(t, "a power cut doesn't cost all of it", func() bool { return savedHours(t, data) == 1 })
-	a.stop()
-	if len(hoursOf(t, b, check, events.Hour)) > 0 {
-		t.Error("without an arbiter nobody knows the hour that is under way")
-	}
-	clock.set(ten.Add(50 * time.Minute))
-	startWith(t, Options{Bus: b, Node: "n0", Data: data}, clock.by)
-	testkit.Eventually(t, "the hour is known again", func() bool {
-		s, known := hoursOf(t, b, check, events.Hour)[ten]
-		if known && seconds(s.Up) < 2 {
-			t.Fatalf("after a restart the hour begins anew: %+v", s)
+		a := startWith(t, Options{Bus: b, Node: "n0", Data: data}, clock.by)
+		testkit.Eventually(t, "the hour has begun", func() bool { // A pause of the process adds seconds, but no results.
+			s := now(ten)
+			return seconds(s.Up) >= 2 && len(s.Nodes) == 1 && s.Nodes[0].Up >= 10
+		})
+		testkit.Eventually(t, "a power cut doesn't cost all of it", func() bool { return savedHours(t, data) == 1 })
+		a.stop()
+		if len(hoursOf(t, b, check, events.Hour)) > 0 {
+			t.Error("without an arbiter nobody knows the hour that is under way")
 		}
-		return known
+		clock.set(ten.Add(50 * time.Minute))
+		startWith(t, Options{Bus: b, Node: "n0", Data: data}, clock.by)
+		testkit.Eventually(t, "the hour is known again", func() bool {
+			s, known := hoursOf(t, b, check, events.Hour)[ten]
+			if known && seconds(s.Up) < 2 {
+				t.Fatalf("after a restart the hour begins anew: %+v", s)
+			}
+			return known
+		})
+		testkit.Eventually(t, "the hour goes on", func() bool { return seconds(now(ten).Up) >= 4 })
+		clock.set(eleven)
+		testkit.Eventually(t, "the hour is written", func() bool { return stored(b, events.Hour, ten) })
+		first := now(ten)
+		if up := seconds(first.Up); up < 4 || up > 60 || first.Down > 0 || first.Nodes[0].Node != "p0" || first.Nodes[0].Up < 10 {
+			t.Errorf("an hour with a restart in it: %+v", first)
+		}
+
+		l.all(check, events.Fail)
+		testkit.Eventually(t, "it counts as down", func() bool { return seconds(now(eleven).Down) >= 1 })
+		ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
+		defer stop()
+		if err := b.PutSilence(ctx, events.Silence{ID: "s", Pattern: "www.*", From: clock.now(), Until: clock.now().Add(time.Hour), By: "bob"}); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "it counts as silenced", func() bool { return seconds(now(eleven).Silenced) >= 1 })
+
+		clock.set(day.AddDate(0, 0, 1))
+		testkit.Eventually(t, "the day is written", func() bool { return stored(b, events.Day, day) })
+		second, whole := now(eleven), hoursOf(t, b, check, events.Day)[day]
+		if whole.Up != first.Up+second.Up || whole.Down != second.Down || whole.Silenced != second.Silenced || whole.Nodes[0].Up != first.Nodes[0].Up+second.Nodes[0].Up {
+			t.Errorf("the day is %+v\nits hours are %+v\nand %+v", whole, first, second)
+		}
+		testkit.Eventually(t, "the written hour is deleted from the disk", func() bool { return savedHours(t, data) == 1 })
 	})
-	testkit.Eventually(t, "the hour goes on", func() bool { return seconds(now(ten).Up) >= 4 })
-	clock.set(eleven)
-	testkit.Eventually(t, "the hour is written", func() bool { return stored(b, events.Hour, ten) })
-	first := now(ten)
-	if up := seconds(first.Up); up < 4 || up > 60 || first.Down > 0 || first.Nodes[0].Node != "p0" || first.Nodes[0].Up < 10 {
-		t.Errorf("an hour with a restart in it: %+v", first)
-	}
-
-	l.all(check, events.Fail)
-	testkit.Eventually(t, "it counts as down", func() bool { return seconds(now(eleven).Down) >= 1 })
-	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
-	defer stop()
-	if err := b.PutSilence(ctx, events.Silence{ID: "s", Pattern: "www.*", From: clock.now(), Until: clock.now().Add(time.Hour), By: "bob"}); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "it counts as silenced", func() bool { return seconds(now(eleven).Silenced) >= 1 })
-
-	clock.set(day.AddDate(0, 0, 1))
-	testkit.Eventually(t, "the day is written", func() bool { return stored(b, events.Day, day) })
-	second, whole := now(eleven), hoursOf(t, b, check, events.Day)[day]
-	if whole.Up != first.Up+second.Up || whole.Down != second.Down || whole.Silenced != second.Silenced || whole.Nodes[0].Up != first.Nodes[0].Up+second.Nodes[0].Up {
-		t.Errorf("the day is %+v\nits hours are %+v\nand %+v", whole, first, second)
-	}
-	testkit.Eventually(t, "the written hour is deleted from the disk", func() bool { return savedHours(t, data) == 1 })
 }
 
 // Two of three nodes stop before an hour has ended, so there is no majority. The hour is written when there is one again, with the

@@ -9,8 +9,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
@@ -41,49 +41,50 @@ func report(s *round.State, c events.Check, node string, status events.Status, n
 
 // After a restart, an arbiter lacks the results that the log doesn't keep. One that has them answers first.
 func TestArbiterWithAllResultsAnswersFirst(t *testing.T) {
-	t.Parallel()
-	b := newLab(t, bustest.New(t, 1), 2).cluster.Bus(0)
-	c, now, all := events.Check{Host: "www.example.com", Test: "ssh"}, time.Now(), events.StatesRequest{List: true}
-	d := events.Definition{Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Hour), Agree: 1, Edited: now}
-	if err := b.PutContribution(t.Context(), events.Contribution{Node: "p0", Checks: []events.Definition{d}, Time: now}); err != nil {
-		t.Fatal(err)
-	}
-	startArbiter(t, b, "n1")
-	var published uint64
-	testkit.Eventually(t, "the first arbiter has a result", func() bool {
-		published++
-		if err := b.Publish(&events.Result{ID: "r", Node: "p0", Site: "p0", Check: c, Status: events.OK, Output: "OK", Started: now}); err != nil {
+	faketime.Test(t, func(t *testing.T) {
+		b := newLab(t, faketime.Member(t), 2).cluster.Bus(0)
+		c, now, all := events.Check{Host: "www.example.com", Test: "ssh"}, time.Now(), events.StatesRequest{List: true}
+		d := events.Definition{Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Hour), Agree: 1, Edited: now}
+		if err := b.PutContribution(t.Context(), events.Contribution{Node: "p0", Checks: []events.Definition{d}, Time: now}); err != nil {
 			t.Fatal(err)
 		}
-		s, err := b.AskStates(t.Context(), all)
-		return err == nil && len(s.Listed) == 1 && s.Listed[0].State == events.StateOK
-	})
-	var results jetstream.Stream
-	testkit.Eventually(t, "the log has all results, so that none arrives after the purge", func() bool {
-		var err error
-		results, err = b.JetStream().Stream(t.Context(), events.StreamResults)
-		return err == nil && results.CachedInfo().State.LastSeq == published
-	})
-	if err := results.Purge(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	second := startArbiter(t, b, "n0")
-	testkit.Eventually(t, "the second arbiter answers, too", func() bool {
-		var s events.States
-		err := second.answerStates(t.Context(), all, func(part *events.States, _ bool) error { s.Add(part); return nil })
-		return err == nil && len(s.Listed) == 1 && s.Listed[0].State == events.StatePending && len(s.Present) == 2
-	})
-	for range 20 {
-		var s *events.States
-		var err error
-		testkit.Eventually(t, "an answer", func() bool { // On a busy machine, even its first part may take more than a second.
-			s, err = b.AskStates(t.Context(), all)
-			return !errors.Is(err, bus.ErrNoStates)
+		startArbiter(t, b, "n1")
+		var published uint64
+		testkit.Eventually(t, "the first arbiter has a result", func() bool {
+			published++
+			if err := b.Publish(&events.Result{ID: "r", Node: "p0", Site: "p0", Check: c, Status: events.OK, Output: "OK", Started: now}); err != nil {
+				t.Fatal(err)
+			}
+			s, err := b.AskStates(t.Context(), all)
+			return err == nil && len(s.Listed) == 1 && s.Listed[0].State == events.StateOK
 		})
-		if err != nil || s.Node != "n1" {
-			t.Fatalf("%+v answers first, %v", s, err)
+		var results jetstream.Stream
+		testkit.Eventually(t, "the log has all results, so that none arrives after the purge", func() bool {
+			var err error
+			results, err = b.JetStream().Stream(t.Context(), events.StreamResults)
+			return err == nil && results.CachedInfo().State.LastSeq == published
+		})
+		if err := results.Purge(t.Context()); err != nil {
+			t.Fatal(err)
 		}
-	}
+		second := startArbiter(t, b, "n0")
+		testkit.Eventually(t, "the second arbiter answers, too", func() bool {
+			var s events.States
+			err := second.answerStates(t.Context(), all, func(part *events.States, _ bool) error { s.Add(part); return nil })
+			return err == nil && len(s.Listed) == 1 && s.Listed[0].State == events.StatePending && len(s.Present) == 2
+		})
+		for range 20 {
+			var s *events.States
+			var err error
+			testkit.Eventually(t, "an answer", func() bool { // On a busy machine, even its first part may take more than a second.
+				s, err = b.AskStates(t.Context(), all)
+				return !errors.Is(err, bus.ErrNoStates)
+			})
+			if err != nil || s.Node != "n1" {
+				t.Fatalf("%+v answers first, %v", s, err)
+			}
+		}
+	})
 }
 
 // BenchmarkSurvey is the time for which an arbiter with 100,000 checks judges nothing, because somebody has run `dmonitor status`.

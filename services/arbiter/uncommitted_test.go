@@ -12,8 +12,8 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
@@ -143,64 +143,66 @@ func TestUncommittedBounds(t *testing.T) {
 // the host is up and the majority is back. The events of which people were notified are committed with their ids, and then
 // their ends.
 func TestRemembers(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 2)
-	b, data := l.cluster.Bus(0), t.TempDir()
-	check := l.configure("www.example.com", 2)
-	removed := events.Check{Host: "removed.example.com", Test: "ssh"}
-	decided := time.Now().Add(-time.Minute)
-	opened, away := uncommittedOutage(check, decided), uncommittedMajority(decided)
-	if err := writeUncommitted(data, []events.Uncommitted{opened, away, uncommittedOutage(removed, decided)}); err != nil {
-		t.Fatal(err)
-	}
-	a := startWith(t, Options{Bus: b, Node: "n0", Data: data})
-	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
-	if first := wantEvents(t, b, check, events.Opened, events.Closed)[0]; first.ID != opened.Outage.ID || !first.Opened.Equal(opened.Outage.Opened) {
-		t.Errorf("committed was %+v", first.Outage)
-	}
-	majority := events.TroubleKey{Kind: events.TroubleMajority}
-	testkit.Eventually(t, "the absence has ended", troubleIs(b, majority, events.Ended, true))
-	last, err := b.LastTroubles(t.Context())
-	if err != nil || last[majority].Trouble.Trouble != away.Trouble.Trouble {
-		t.Errorf("on record is %+v (%v)", last[majority], err)
-	}
-	nothingIn(t, b, removed)
-	testkit.Eventually(t, "nothing is stored any more", func() bool {
-		all, err := readUncommitted(data, "n0", time.Now())
-		return err == nil && len(all) == 0
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 2)
+		b, data := l.cluster.Bus(0), t.TempDir()
+		check := l.configure("www.example.com", 2)
+		removed := events.Check{Host: "removed.example.com", Test: "ssh"}
+		decided := time.Now().Add(-time.Minute)
+		opened, away := uncommittedOutage(check, decided), uncommittedMajority(decided)
+		if err := writeUncommitted(data, []events.Uncommitted{opened, away, uncommittedOutage(removed, decided)}); err != nil {
+			t.Fatal(err)
+		}
+		a := startWith(t, Options{Bus: b, Node: "n0", Data: data})
+		testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
+		if first := wantEvents(t, b, check, events.Opened, events.Closed)[0]; first.ID != opened.Outage.ID || !first.Opened.Equal(opened.Outage.Opened) {
+			t.Errorf("committed was %+v", first.Outage)
+		}
+		majority := events.TroubleKey{Kind: events.TroubleMajority}
+		testkit.Eventually(t, "the absence has ended", troubleIs(b, majority, events.Ended, true))
+		last, err := b.LastTroubles(t.Context())
+		if err != nil || last[majority].Trouble.Trouble != away.Trouble.Trouble {
+			t.Errorf("on record is %+v (%v)", last[majority], err)
+		}
+		nothingIn(t, b, removed)
+		testkit.Eventually(t, "nothing is stored any more", func() bool {
+			all, err := readUncommitted(data, "n0", time.Now())
+			return err == nil && len(all) == 0
+		})
+		if !a.logged("some events weren't committed before the restart") {
+			t.Error("the log doesn't mention the events from before the restart")
+		}
+		a.stop()
+		if err := writeUncommitted(data, []events.Uncommitted{opened, away}); err != nil { // As if it had died before that.
+			t.Fatal(err)
+		}
+		startWith(t, Options{Bus: b, Node: "n0", Data: data})
+		testkit.Eventually(t, "nothing is stored any more", func() bool {
+			all, err := readUncommitted(data, "n0", time.Now())
+			return err == nil && len(all) == 0
+		})
+		wantEvents(t, b, check, events.Opened, events.Closed)
 	})
-	if !a.logged("some events weren't committed before the restart") {
-		t.Error("the log doesn't mention the events from before the restart")
-	}
-	a.stop()
-	if err := writeUncommitted(data, []events.Uncommitted{opened, away}); err != nil { // As if it had died before that.
-		t.Fatal(err)
-	}
-	startWith(t, Options{Bus: b, Node: "n0", Data: data})
-	testkit.Eventually(t, "nothing is stored any more", func() bool {
-		all, err := readUncommitted(data, "n0", time.Now())
-		return err == nil && len(all) == 0
-	})
-	wantEvents(t, b, check, events.Opened, events.Closed)
 }
 
 // An outage waits in the backlog when the arbiter stops, and is over when it starts again.
 func TestBacklogSurvivesAStop(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 2)
-	b, data := l.cluster.Bus(0), t.TempDir()
-	check := l.configure("www.example.com", 2)
-	a := startWith(t, Options{Bus: b, Node: "n0", Data: data})
-	a.writing.Add(allWriters)
-	l.all(check, events.Fail)
-	testkit.Eventually(t, "it has decided", func() bool { return a.view(check).Pending != nil })
-	a.stop()
-	nothingIn(t, b, check)
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 2)
+		b, data := l.cluster.Bus(0), t.TempDir()
+		check := l.configure("www.example.com", 2)
+		a := startWith(t, Options{Bus: b, Node: "n0", Data: data})
+		a.writing.Add(allWriters)
+		l.all(check, events.Fail)
+		testkit.Eventually(t, "it has decided", func() bool { return a.view(check).Pending != nil })
+		a.stop()
+		nothingIn(t, b, check)
 
-	l.all(check, events.OK)
-	startWith(t, Options{Bus: b, Node: "n0", Data: data})
-	testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
-	wantEvents(t, b, check, events.Opened, events.Closed)
+		l.all(check, events.OK)
+		startWith(t, Options{Bus: b, Node: "n0", Data: data})
+		testkit.Eventually(t, "closed", lastIs(b, check, events.Closed))
+		wantEvents(t, b, check, events.Opened, events.Closed)
+	})
 }
 
 func TestLongFileIsNotWrittenAfterEachCommit(t *testing.T) {
@@ -221,41 +223,43 @@ func TestLongFileIsNotWrittenAfterEachCommit(t *testing.T) {
 // TestRemembersInTime: an event from before the restart waits until the log and the configuration have been read. Until then it
 // isn't dropped, and it is written when the arbiter stops.
 func TestRemembersInTime(t *testing.T) {
-	data, decided := t.TempDir(), time.Now().Add(-time.Minute)
-	b := bustest.New(t, 1).Bus(0)
-	a, err := New(Options{Bus: b, Node: "n0", Data: data, Rules: trouble.DefaultRules()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.began = time.Now()
-	a.uncommitted.add(uncommittedMajority(decided))
-	ctx := t.Context()
-	steps := []func(){
-		func() { a.handleInput(ctx, input{in: nil, at: time.Now()}) },
-		func() {
-			a.known = true
-			a.proposeUncommitted(ctx)
-		},
-	}
-	for _, order := range [][]int{{0, 1}, {1, 0}} {
-		a.known, a.logRead, a.remembered = false, false, false
-		for i, step := range order {
-			a.save()
-			if a.remembered || len(a.uncommitted.records) != 1 || trouble.Published(a.troubles) != nil {
-				t.Fatalf("%v: remembered before step %d", order, i)
+	faketime.Test(t, func(t *testing.T) {
+		data, decided := t.TempDir(), time.Now().Add(-time.Minute)
+		b := faketime.Member(t).Bus(0)
+		a, err := New(Options{Bus: b, Node: "n0", Data: data, Rules: trouble.DefaultRules()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.began = time.Now()
+		a.uncommitted.add(uncommittedMajority(decided))
+		ctx := t.Context()
+		steps := []func(){
+			func() { a.handleInput(ctx, input{in: nil, at: time.Now()}) },
+			func() {
+				a.known = true
+				a.proposeUncommitted(ctx)
+			},
+		}
+		for _, order := range [][]int{{0, 1}, {1, 0}} {
+			a.known, a.logRead, a.remembered = false, false, false
+			for i, step := range order {
+				a.save()
+				if a.remembered || len(a.uncommitted.records) != 1 || trouble.Published(a.troubles) != nil {
+					t.Fatalf("%v: remembered before step %d", order, i)
+				}
+				steps[step]()
 			}
-			steps[step]()
+			if !a.remembered || trouble.Published(a.troubles) == nil {
+				t.Errorf("%v: not remembered", order)
+			}
+			a.troubles = trouble.New("n0", trouble.DefaultRules())
 		}
-		if !a.remembered || trouble.Published(a.troubles) == nil {
-			t.Errorf("%v: not remembered", order)
+		a.saveUncommittedAtStop()
+		all, err := readUncommitted(data, "n0", time.Now())
+		if err != nil || !slices.ContainsFunc(all, func(u events.Uncommitted) bool { return u.Trouble != nil }) {
+			t.Errorf("stored are %+v (%v)", all, err)
 		}
-		a.troubles = trouble.New("n0", trouble.DefaultRules())
-	}
-	a.saveUncommittedAtStop()
-	all, err := readUncommitted(data, "n0", time.Now())
-	if err != nil || !slices.ContainsFunc(all, func(u events.Uncommitted) bool { return u.Trouble != nil }) {
-		t.Errorf("stored are %+v (%v)", all, err)
-	}
+	})
 }
 
 // The reader refuses the whole file if it has one byte too many.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -21,54 +21,59 @@ import (
 )
 
 func TestNewRefuses(t *testing.T) {
-	if _, err := New(Options{Node: "fra"}); err == nil {
-		t.Error("an arbiter without a bus was made")
-	}
-	b := bustest.New(t, 1).Bus(0)
-	if _, err := New(Options{Bus: b, Node: "not a name"}); err == nil {
-		t.Error("an arbiter was made that could not sign")
-	}
+	faketime.Test(t, func(t *testing.T) {
+		if _, err := New(Options{Node: "fra"}); err == nil {
+			t.Error("an arbiter without a bus was made")
+		}
+		b := faketime.Member(t).Bus(0)
+		if _, err := New(Options{Bus: b, Node: "not a name"}); err == nil {
+			t.Error("an arbiter was made that could not sign")
+		}
+	})
 }
 
 // TestLoneNode: a single node logs at the start that it can't declare outages, and the remedy.
 func TestLoneNode(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 1)
-	check := l.configure("www.example.com", 2)
-	a := startArbiter(t, l.cluster.Bus(0), l.cluster.Name(0))
-	l.all(check, events.Fail)
-	testkit.Eventually(t, "the remedy is logged", func() bool {
-		return a.logged("blind: 1 of 2 needed nodes; add a node, or set DMONITOR_AGREE=1 to trust a single node")
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 1)
+		check := l.configure("www.example.com", 2)
+		a := startArbiter(t, l.cluster.Bus(0), l.cluster.Name(0))
+		l.all(check, events.Fail)
+		testkit.Eventually(t, "the remedy is logged", func() bool {
+			return a.logged("blind: 1 of 2 needed nodes; add a node, or set DMONITOR_AGREE=1 to trust a single node")
+		})
+		testkit.Eventually(t, "the check is blind", func() bool { return a.view(check).Blind })
+		testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("dismissed: only p0 reports DOWN") })
+		nothingIn(t, l.cluster.Bus(0), check)
 	})
-	testkit.Eventually(t, "the check is blind", func() bool { return a.view(check).Blind })
-	testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("dismissed: only p0 reports DOWN") })
-	nothingIn(t, l.cluster.Bus(0), check)
 }
 
 // TestTrustOnePairOfEyes: with agree 1, a single node declares outages.
 func TestTrustOnePairOfEyes(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 1)
-	check := l.configure("www.example.com", 1)
-	startArbiter(t, l.cluster.Bus(0), l.cluster.Name(0))
-	l.all(check, events.Fail)
-	testkit.Eventually(t, "opened", lastIs(l.cluster.Bus(0), check, events.Opened))
-	l.all(check, events.OK)
-	testkit.Eventually(t, "closed", lastIs(l.cluster.Bus(0), check, events.Closed))
-	wantEvents(t, l.cluster.Bus(0), check, events.Opened, events.Closed)
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 1)
+		check := l.configure("www.example.com", 1)
+		startArbiter(t, l.cluster.Bus(0), l.cluster.Name(0))
+		l.all(check, events.Fail)
+		testkit.Eventually(t, "opened", lastIs(l.cluster.Bus(0), check, events.Opened))
+		l.all(check, events.OK)
+		testkit.Eventually(t, "closed", lastIs(l.cluster.Bus(0), check, events.Closed))
+		wantEvents(t, l.cluster.Bus(0), check, events.Opened, events.Closed)
+	})
 }
 
 // TestLateRecovery: a node was off for an hour, and a check that was down before is up now. The event says since when it may
 // have been up, and the metrics show the arbiter's state.
 func TestLateRecovery(t *testing.T) {
-	t.Parallel()
-	t.Run("the arbiter starts first", func(t *testing.T) { lateRecovery(t, false) })
-	t.Run("checks run while the arbiter waits for the log", func(t *testing.T) { lateRecovery(t, true) })
+	for name, checksFirst := range map[string]bool{"the arbiter starts first": false, "checks run while the arbiter waits for the log": true} {
+		t.Run(name, func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) { lateRecovery(t, checksFirst) })
+		})
+	}
 }
 
 func lateRecovery(t *testing.T, checksFirst bool) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 1)
+	l := newLab(t, faketime.Member(t), 1)
 	b, data, registry := l.cluster.Bus(0), t.TempDir(), prometheus.NewRegistry()
 	check := l.configure("www.example.com", 1)
 	a := startWith(t, Options{Bus: b, Node: "n0", Data: data, Metrics: registry})
@@ -88,7 +93,7 @@ func lateRecovery(t *testing.T, checksFirst bool) {
 		t.Fatalf("the gap is %+v (%v), want one that begins when it stopped", gap, err)
 	}
 	// The outage is less than an hour old, but the check last ran longer ago than usual.
-	testkit.Eventually(t, "no node has run a check for long", func() bool { return time.Since(stopped) > 6*time.Second })
+	time.Sleep(7 * time.Second)
 	if err := markAlive(data, time.Now().Add(-time.Hour)); err != nil {
 		t.Fatal(err)
 	}
@@ -278,13 +283,14 @@ func TestRestartWithAFastClockIsNoGap(t *testing.T) {
 }
 
 func TestStoppingIsNoErrorOfTheConfiguration(t *testing.T) {
-	t.Parallel()
-	l := newLab(t, bustest.New(t, 1), 1)
-	check := l.configure("www.example.com", 1)
-	a := startArbiter(t, l.cluster.Bus(0), "n0")
-	testkit.Eventually(t, "it has the configuration", func() bool { return a.view(check).Configured })
-	a.stop()
-	if a.logged("can't follow the configuration") {
-		t.Error("it logs an error")
-	}
+	faketime.Test(t, func(t *testing.T) {
+		l := newLab(t, faketime.Member(t), 1)
+		check := l.configure("www.example.com", 1)
+		a := startArbiter(t, l.cluster.Bus(0), "n0")
+		testkit.Eventually(t, "it has the configuration", func() bool { return a.view(check).Configured })
+		a.stop()
+		if a.logged("can't follow the configuration") {
+			t.Error("it logs an error")
+		}
+	})
 }

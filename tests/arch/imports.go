@@ -26,7 +26,7 @@ var floors = [][]string{
 
 // onFloor returns the layer of a folder in floors, or of a package in such a folder that may import more.
 func onFloor(dir string, more ...string) layer {
-	may := append([]string{"pkg", "internal/shape"}, more...)
+	may := append([]string{"pkg", "internal/shape", "internal/faketime"}, more...)
 	for _, floor := range floors {
 		for _, folder := range floor {
 			if below(dir, folder) {
@@ -68,6 +68,7 @@ var house = []layer{
 	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
 	onFloor("internal/desk"),
 	{"internal/shape", []string{"pkg/testkit"}}, // It is for the tests of every floor.
+	{"internal/faketime", []string{"pkg/bus"}},  // Likewise.
 
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
@@ -159,7 +160,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
-	"pkg/testkit", "internal/shape", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
+	"pkg/testkit", "internal/shape", "internal/faketime", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
 	"internal/desk/desktest", "services/mailer/channels/slacktest", everyTest,
 }
 

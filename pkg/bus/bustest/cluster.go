@@ -89,7 +89,7 @@ func start(t testing.TB, folders []string, sources []key.Source) *Cluster {
 	for i := range n {
 		c.members = append(c.members, &member{opts: bus.Options{
 			Node: fmt.Sprintf("n%d", i), Data: folders[i],
-			Listen: "127.0.0.1:0", ClientListen: "127.0.0.1:0",
+			Listen: "127.0.0.1:0", ClientListen: "127.0.0.1:0", NoPort: testrun.InFakeTime(),
 			// Members exchange their addresses. They must not find a way around the links, so each announces a false one.
 			Advertise: "127.0.0.1:1",
 		}})

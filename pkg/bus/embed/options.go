@@ -31,6 +31,7 @@ type Options struct {
 	Nodes        []string // host:port of all members, this one included; none or one: standalone
 	Listen       string   // address for the other members; empty: DefaultListen; not opened when standalone
 	ClientListen string   // address for NATS clients; empty: DefaultClientListen; port 0: any free one
+	NoPort       bool     // don't open ClientListen when standalone
 	Advertise    string   // host:port that others get as this member's address; empty: the one that they see
 	Data         string   // folder; made if missing
 	MaxPayload   int      // bytes of the largest message

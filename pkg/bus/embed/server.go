@@ -225,6 +225,7 @@ func (o Options) config(client, cluster listener) (*server.Options, error) {
 		PingInterval: pingInterval, MaxPingsOut: maxPings, WriteDeadline: writeWait,
 	}
 	if !o.clustered() {
+		conf.DontListen = o.NoPort
 		return conf, nil
 	}
 	// A clustered server must listen for clients: with DontListen it never opens the port of the cluster.
