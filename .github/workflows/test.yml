@@ -1,0 +1,49 @@
+# The part of the gate (.ci/run) that needs no root: see "Commits and the gate" in CONTRIBUTING.md.
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  lint:
+    runs-on: ubuntu-24.04
+    # make builds the linter first, which then has 15 minutes (.golangci.yml).
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+          # The Makefile names the linter's version. It also gives this job its own cache: only one job can save under a key.
+          cache-dependency-path: |
+            go.sum
+            tests/go.sum
+            Makefile
+      - run: make lint
+
+  test:
+    runs-on: ubuntu-24.04
+    # make runs "go test" twice. Go names a hanging test after 12 minutes (HANGS in the Makefile), so the job must wait longer.
+    timeout-minutes: 45
+    env:
+      # A shared runner can be slow, so tests wait as long as they do in the gate.
+      TEST_PATIENCE: 4m
+    steps:
+      # "make test" needs neither the history nor tags. Targets that build an earlier commit, such as test-upgrade, need fetch-depth: 0.
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+          cache-dependency-path: |
+            go.sum
+            tests/go.sum
+      - run: make test
