@@ -3,7 +3,6 @@ package bus
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -22,9 +21,9 @@ const (
 	roundsRest   = 2 * time.Minute // after so long without a removal, the first round comes again
 )
 
-// removals paces the ends of one process's tasks. The zero value is ready.
+// removals paces the ends of one process's tasks.
 type removals struct {
-	mu            sync.Mutex // held between two rounds
+	lock          chan struct{} // has room for one; held between two rounds. While goroutines wait for a mutex, fake time stands still.
 	size, left    int
 	last          *Task
 	began, lastAt time.Time // when the present round began, and when last joined it
@@ -44,17 +43,19 @@ func roundAfter(size int, took time.Duration) int {
 
 // tryJoin adds a task to the present round, and reports whether that had room.
 func (r *removals) tryJoin(t *Task) bool {
-	if !r.mu.TryLock() {
+	select {
+	case r.lock <- struct{}{}:
+		defer func() { <-r.lock }()
+		return r.add(t)
+	default:
 		return false
 	}
-	defer r.mu.Unlock()
-	return r.add(t)
 }
 
 // join adds a task to a round. It doesn't wait if the task's consumer has stopped.
 func (r *removals) join(t *Task) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	r.lock <- struct{}{}
+	defer func() { <-r.lock }()
 	if r.add(t) {
 		return
 	}

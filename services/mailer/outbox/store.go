@@ -156,7 +156,7 @@ func (s *State) confirm(t *topic, wants []want, ids []string) (next time.Time) {
 			return until
 		}
 	}
-	found := t.foundAt.After(s.gap) && s.now.Sub(t.foundAt) < s.Timing.Courtesy
+	found := !t.foundAt.Before(s.gap) && s.now.Sub(t.foundAt) < s.Timing.Courtesy
 	if found && len(wants) > 0 && !slices.ContainsFunc(wants, func(w want) bool { return !t.found[w.id] }) {
 		if !t.failing.IsZero() && slices.ContainsFunc(wants, func(w want) bool { return w.wakes }) {
 			t.failing = time.Time{} // The bus answers again: now it is worth running the check.
