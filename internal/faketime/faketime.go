@@ -8,11 +8,14 @@
 package faketime
 
 import (
+	"net"
+	"net/http"
 	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
@@ -25,6 +28,7 @@ func Test(t *testing.T, test func(*testing.T)) {
 	t.Helper()
 	testrun.Long(t, "starts a bus")
 	testrun.UseFakeTime(t)
+	useMemnet(t)
 	emptyPools()
 	defer emptyPools()
 	begin := time.Now().UTC().Truncate(24 * time.Hour).Add(33 * time.Hour)
@@ -34,6 +38,15 @@ func Test(t *testing.T, test func(*testing.T)) {
 		<-time.After(time.Until(begin))
 		test(t)
 	})
+}
+
+// useMemnet gives the network in memory to the default resolver, and to HTTP clients that use or clone the default transport.
+func useMemnet(t *testing.T) {
+	_, _ = net.DefaultResolver.LookupHost(t.Context(), "localhost") // The first lookup makes channels for the whole process.
+	resolver, transport := net.DefaultResolver, http.DefaultTransport
+	t.Cleanup(func() { net.DefaultResolver, http.DefaultTransport = resolver, transport })
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: memnet.Dial}
+	http.DefaultTransport = &http.Transport{DialContext: memnet.Dial}
 }
 
 // emptyPools empties every sync.Pool. One garbage collection only sets their contents aside.

@@ -39,7 +39,7 @@ func commitMonth(t *testing.T, b *bus.Bus, outages int) (checks []events.Definit
 }
 
 // TestABacktestOnThePastNotifiesNobody: a new recipient would have got a month of outages. She gets nothing, and real outages are notified
-// while the backtest runs. Each of those has its own recipient, so that it waits for no other.
+// while the backtest runs. Each of those has its own recipient, so that it waits for no other. In fake time, a backtest would take none.
 func TestABacktestOnThePastNotifiesNobody(t *testing.T) {
 	t.Parallel()
 	const mostLive = 50

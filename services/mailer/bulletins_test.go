@@ -12,9 +12,9 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -24,7 +24,7 @@ func runWith(t *testing.T, b *bus.Bus, node string, in *smtptest.Inbox, h *hook,
 	t.Helper()
 	o := Options{Node: node, From: "dmonitor@example.com", Page: "https://monitor.example.com", Log: zerolog.New(&testkit.Log{})}
 	h.to(t, nil)(&o)
-	m := newMailer(b, o, transportTo(t, "smtp://localhost", in.Addr), quick())
+	m := newMailer(b, o, transportTo(t, "smtp://localhost", in.Addr), defaultTiming)
 	m.bulletins = sources(m)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -41,67 +41,68 @@ func runWith(t *testing.T, b *bus.Bus, node string, in *smtptest.Inbox, h *hook,
 // TestBulletinReachesEachOnce: two mailers write the same bulletins again and again, and one fails at first. Everybody gets each once: by
 // mail, through a channel, for a rota, and in their hours.
 func TestBulletinReachesEachOnce(t *testing.T) {
-	t.Parallel()
-	b, in, h := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), newHook(t)
-	now := time.Now()
-	opens := now.Add(3 * time.Second)
-	err := b.PutContribution(t.Context(), events.Contribution{
-		Node: "osaka-1", Time: now,
-		Recipients: []events.Recipient{
-			{Address: "desk@example.com", When: []events.Window{{From: opens, Until: now.Add(time.Hour)}}, After: events.Millis(time.Hour)},
-			{Address: "gone@example.com", When: []events.Window{{From: now.Add(-2 * time.Hour), Until: now.Add(-time.Hour)}}},
-			{Address: "ops@example.com"},
-			{Address: "rota/ops"},
-			{Address: "webhook/tickets"},
-		},
-		Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{{Window: events.Window{From: now.Add(-time.Hour), Until: now.Add(time.Hour)}, People: []string{"ann@example.com", "ops@example.com"}}}}},
+	faketime.Test(t, func(t *testing.T) {
+		b, in, h := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), newHook(t)
+		now := time.Now()
+		opens := now.Add(3 * time.Second)
+		err := b.PutContribution(t.Context(), events.Contribution{
+			Node: "osaka-1", Time: now,
+			Recipients: []events.Recipient{
+				{Address: "desk@example.com", When: []events.Window{{From: opens, Until: now.Add(time.Hour)}}, After: events.Millis(time.Hour)},
+				{Address: "gone@example.com", When: []events.Window{{From: now.Add(-2 * time.Hour), Until: now.Add(-time.Hour)}}},
+				{Address: "ops@example.com"},
+				{Address: "rota/ops"},
+				{Address: "webhook/tickets"},
+			},
+			Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{{Window: events.Window{From: now.Add(-time.Hour), Until: now.Add(time.Hour)}, People: []string{"ann@example.com", "ops@example.com"}}}}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		digest := events.Bulletin{Key: "digest-1", Kind: events.BulletinDigest, Title: "Warnings: 1 new", Text: "New:\n\n  www/https  expires\n", Time: now}
+		var calls atomic.Int32
+		sources := func(m *Mailer) map[string]bulletinSource {
+			return map[string]bulletinSource{"digests": func(_ context.Context, now time.Time, c events.Catalog) (time.Time, error) {
+				if calls.Add(1) < 3 {
+					return time.Time{}, errors.New("the log can't be read")
+				}
+				var errs []error
+				for _, r := range c.Recipients {
+					errs = append(errs, m.putBulletin(digest, r.Address))
+				}
+				return now.Add(100 * time.Millisecond), errors.Join(errs...)
+			}}
+		}
+		for _, node := range []string{"fra", "nyc"} {
+			runWith(t, b, node, in, h, sources)
+		}
+		var got []string
+		for _, m := range in.Wait(t, 3) {
+			mail := smtptest.Parse(t, m.Data)
+			got = append(got, m.To[0]+" "+mail.Get(t, "Subject"))
+			if early := time.Until(opens); m.To[0] == "desk@example.com" && early > 0 {
+				t.Errorf("desk@example.com got it %v before its hours", early)
+			}
+			if !strings.Contains(mail.Text, "\n  www/https  expires\n") {
+				t.Errorf("the text is\n%s", mail.Text)
+			}
+		}
+		if said := h.wait(t, 1); said[0] != "DIGEST" || h.all()[0].Kind != "digest" || !strings.Contains(h.all()[0].Text, "www/https") {
+			t.Errorf("the channel got %+v", h.all()[0])
+		}
+		n := calls.Load()
+		testkit.Eventually(t, "later calls, which queue nothing", func() bool { return calls.Load() > n+6 })
+		testkit.Eventually(t, "everything is sent", func() bool { n, err := b.PendingNotices(t.Context()); return err == nil && n == 0 })
+		want := []string{"ann@example.com Warnings: 1 new", "desk@example.com Warnings: 1 new", "ops@example.com Warnings: 1 new"}
+		if slices.Sort(got); !slices.Equal(got, want) || len(in.All()) != 3 || len(h.all()) != 1 {
+			t.Errorf("got %q, and %d mails and %d messages in all", got, len(in.All()), len(h.all()))
+		}
+		var keys []string
+		err = b.Deliveries(t.Context(), time.Time{}, func(d events.Delivery) error { keys = append(keys, d.Bulletin); return nil })
+		if err != nil || !slices.Equal(keys, []string{"digest-1", "digest-1", "digest-1", "digest-1"}) {
+			t.Errorf("%v; deliveries of %q", err, keys)
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	digest := events.Bulletin{Key: "digest-1", Kind: events.BulletinDigest, Title: "Warnings: 1 new", Text: "New:\n\n  www/https  expires\n", Time: now}
-	var calls atomic.Int32
-	sources := func(m *Mailer) map[string]bulletinSource {
-		return map[string]bulletinSource{"digests": func(_ context.Context, now time.Time, c events.Catalog) (time.Time, error) {
-			if calls.Add(1) < 3 {
-				return time.Time{}, errors.New("the log can't be read")
-			}
-			var errs []error
-			for _, r := range c.Recipients {
-				errs = append(errs, m.putBulletin(digest, r.Address))
-			}
-			return now.Add(100 * time.Millisecond), errors.Join(errs...)
-		}}
-	}
-	for _, node := range []string{"fra", "nyc"} {
-		runWith(t, b, node, in, h, sources)
-	}
-	var got []string
-	for _, m := range in.Wait(t, 3) {
-		mail := smtptest.Parse(t, m.Data)
-		got = append(got, m.To[0]+" "+mail.Get(t, "Subject"))
-		if early := time.Until(opens); m.To[0] == "desk@example.com" && early > 0 {
-			t.Errorf("desk@example.com got it %v before its hours", early)
-		}
-		if !strings.Contains(mail.Text, "\n  www/https  expires\n") {
-			t.Errorf("the text is\n%s", mail.Text)
-		}
-	}
-	if said := h.wait(t, 1); said[0] != "DIGEST" || h.all()[0].Kind != "digest" || !strings.Contains(h.all()[0].Text, "www/https") {
-		t.Errorf("the channel got %+v", h.all()[0])
-	}
-	n := calls.Load()
-	testkit.Eventually(t, "later calls, which queue nothing", func() bool { return calls.Load() > n+6 })
-	testkit.Eventually(t, "everything is sent", func() bool { n, err := b.PendingNotices(t.Context()); return err == nil && n == 0 })
-	want := []string{"ann@example.com Warnings: 1 new", "desk@example.com Warnings: 1 new", "ops@example.com Warnings: 1 new"}
-	if slices.Sort(got); !slices.Equal(got, want) || len(in.All()) != 3 || len(h.all()) != 1 {
-		t.Errorf("got %q, and %d mails and %d messages in all", got, len(in.All()), len(h.all()))
-	}
-	var keys []string
-	err = b.Deliveries(t.Context(), time.Time{}, func(d events.Delivery) error { keys = append(keys, d.Bulletin); return nil })
-	if err != nil || !slices.Equal(keys, []string{"digest-1", "digest-1", "digest-1", "digest-1"}) {
-		t.Errorf("%v; deliveries of %q", err, keys)
-	}
 }
 
 // TestBulletinsInAStorm: thousands of new warnings don't make each mailer read all of them again and again.

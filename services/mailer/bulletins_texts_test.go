@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/digest"
@@ -26,7 +26,7 @@ func storeResult(t *testing.T, b *bus.Bus, status events.Status, output string) 
 // warnedOfDisk returns a mailer that knows a warning of ssh, whose latest result is "disk 97%".
 func warnedOfDisk(t *testing.T) (*Mailer, events.Finding) {
 	t.Helper()
-	m, _ := idle(t, bustest.New(t, 1).Bus(0), "")
+	m, _ := idle(t, faketime.Member(t).Bus(0), "")
 	m.timing.mention = testrun.Patience()
 	f := warnFinding(ssh.Host, time.Now().Add(-time.Hour))
 	f.Check = ssh
@@ -36,37 +36,40 @@ func warnedOfDisk(t *testing.T) (*Mailer, events.Finding) {
 }
 
 func TestWarningHasTheTextOfItsLatestResult(t *testing.T) {
-	t.Parallel()
-	m, f := warnedOfDisk(t)
-	if got := m.latestWarnings(t.Context(), []digest.Finding{{Finding: f}}); got[ssh] != "disk 97%" {
-		t.Errorf("the latest texts are %v", got)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		m, f := warnedOfDisk(t)
+		if got := m.latestWarnings(t.Context(), []digest.Finding{{Finding: f}}); got[ssh] != "disk 97%" {
+			t.Errorf("the latest texts are %v", got)
+		}
+	})
 }
 
 func TestFailureIsNotQuotedAsTheWarningBeforeIt(t *testing.T) {
-	t.Parallel()
-	m, _ := warnedOfDisk(t)
-	storeResult(t, m.bus, events.Fail, "disk full")
-	opened := time.Now().Add(time.Minute)
-	if got := m.warningBefore(outageOf(ssh, "r1", events.Opened, opened, opened)); got.Output != "disk 97%" {
-		t.Errorf("the warning was %q", got.Output)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		m, _ := warnedOfDisk(t)
+		storeResult(t, m.bus, events.Fail, "disk full")
+		opened := time.Now().Add(time.Minute)
+		if got := m.warningBefore(outageOf(ssh, "r1", events.Opened, opened, opened)); got.Output != "disk 97%" {
+			t.Errorf("the warning was %q", got.Output)
+		}
+	})
 }
 
 func TestRepeatedFailuresAreTheWarningBeforeAnOutage(t *testing.T) {
-	t.Parallel()
-	m, f := warnedOfDisk(t)
-	opened := time.Now().Add(time.Minute)
-	outage := outageOf(ssh, "r1", events.Opened, opened, opened)
-	f.Kind = events.FindingFlaky
-	f.Output = "failed 12 of its last 36 runs"
-	m.warned.put(f)
-	if got := m.warningBefore(outage); got.Output != f.Output {
-		t.Errorf("the warning was %q", got.Output)
-	}
-	f.Ended = time.Now()
-	m.warned.put(f)
-	if got := m.warningBefore(outage); got.Output != "disk 97%" {
-		t.Errorf("after their end, the warning was %q", got.Output)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		m, f := warnedOfDisk(t)
+		opened := time.Now().Add(time.Minute)
+		outage := outageOf(ssh, "r1", events.Opened, opened, opened)
+		f.Kind = events.FindingFlaky
+		f.Output = "failed 12 of its last 36 runs"
+		m.warned.put(f)
+		if got := m.warningBefore(outage); got.Output != f.Output {
+			t.Errorf("the warning was %q", got.Output)
+		}
+		f.Ended = time.Now()
+		m.warned.put(f)
+		if got := m.warningBefore(outage); got.Output != "disk 97%" {
+			t.Errorf("after their end, the warning was %q", got.Output)
+		}
+	})
 }

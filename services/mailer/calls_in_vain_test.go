@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -11,7 +12,6 @@ import (
 
 // TestFailedCallSaysWhetherItRangInVain: the stored delivery has the field, and also the words that older mailers read.
 func TestFailedCallSaysWhetherItRangInVain(t *testing.T) {
-	t.Parallel()
 	const wrongNumber = 21211
 	for name, c := range map[string]struct {
 		status       string
@@ -25,22 +25,24 @@ func TestFailedCallSaysWhetherItRangInVain(t *testing.T) {
 		"Twilio's error has our words": {refusal: wrongNumber, field: "no", words: "nobody answered the call"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := newNight(t, "call/ann")
-			n.patience.Reply = 0
-			n.With(func(s *twiliotest.State) {
-				s.Outcome = c.status
-				s.Refusal = c.refusal
-				s.Reason = c.words
+			faketime.Test(t, func(t *testing.T) {
+				n := newNight(t, "call/ann")
+				n.patience.Reply = 0
+				n.With(func(s *twiliotest.State) {
+					s.Outcome = c.status
+					s.Refusal = c.refusal
+					s.Reason = c.words
+				})
+				n.start("mailer-1")
+				o, _ := n.down("www.example.com", 0)
+				d := n.recorded(o, events.Opened)
+				if d.Outcome != events.Failed || d.InVain != c.field || !strings.Contains(d.Answer, c.words) {
+					t.Errorf("recorded %+v; want %q and %q", d, c.field, c.words)
+				}
+				if want := c.field != "no"; delivery.Missed(&d) != want {
+					t.Errorf("the call counts as missed: %v; want %v", !want, want)
+				}
 			})
-			n.start("mailer-1")
-			o, _ := n.down("www.example.com", 0)
-			d := n.recorded(o, events.Opened)
-			if d.Outcome != events.Failed || d.InVain != c.field || !strings.Contains(d.Answer, c.words) {
-				t.Errorf("recorded %+v; want %q and %q", d, c.field, c.words)
-			}
-			if want := c.field != "no"; delivery.Missed(&d) != want {
-				t.Errorf("the call counts as missed: %v; want %v", !want, want)
-			}
 		})
 	}
 }

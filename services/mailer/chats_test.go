@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"path"
 	"slices"
 	"strconv"
@@ -14,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -22,7 +23,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-const chatPause = 500 * time.Millisecond
+var chatPause = defaultTiming.chats
 
 // chatRoom is a bus with one recipient, and a server that replies as Telegram does.
 type chatRoom struct {
@@ -36,8 +37,8 @@ type chatRoom struct {
 // newChatRoom passes each request to refuse first, unless that is nil.
 func newChatRoom(t *testing.T, recipient string, refuse func(w http.ResponseWriter, body string) bool) *chatRoom {
 	t.Helper()
-	c := &chatRoom{t: t, b: bustest.New(t, 1).Bus(0)}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	c := &chatRoom{t: t, b: faketime.Member(t).Bus(0)}
+	server := memnet.Server(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		if refuse != nil && refuse(w, string(body)) {
 			return
@@ -54,10 +55,8 @@ func newChatRoom(t *testing.T, recipient string, refuse func(w http.ResponseWrit
 }
 
 func (c *chatRoom) start(node string) (m *Mailer, stop func()) {
-	in := quick()
-	in.chats = chatPause
 	ring := bustest.NewRing(c.t)
-	m, stop = startMailer(c.t, in, c.b, node, transportTo(c.t, "smtp://localhost", testkit.FreeAddr(c.t)), io.Discard, func(o *Options) {
+	m, stop = startMailer(c.t, defaultTiming, c.b, node, transportTo(c.t, "smtp://localhost", testkit.FreeAddr(c.t)), io.Discard, func(o *Options) {
 		o.Page = "https://monitor.example.com"
 		o.Key = func() *key.Ring { return ring }
 		o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
@@ -108,190 +107,202 @@ func (c *chatRoom) await(words ...string) {
 
 // TestChatShowsWhoHasIt: each change shows once, whichever mailers run, and a new mailer repeats nothing.
 func TestChatShowsWhoHasIt(t *testing.T) {
-	t.Parallel()
 	for name, o := range map[string]events.Outage{"check": hostDown(1, time.Now()), "alert": alertOf(ssh)} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := newChatRoom(t, "telegram/ops", nil)
-			_, stop := c.start("first")
-			c.open(o)
-			c.do(events.OrderRemind, o.Check)
-			c.await("editMessageText", "ACKNOWLEDGED", "Since", "annika", "until", "inline_keyboard", "/ack/", "?sent=")
-			stop()
-			for _, node := range []string{"fra", "nyc", "osa"} {
-				c.start(node)
-			}
-			c.do(events.OrderUnacknowledge, o.Check)
-			c.await("editMessageText", "🔴 DOWN", "inline_keyboard")
-			c.await("sendMessage", "annika undid", "disable_notification")
-			time.Sleep(chatPause)
-			if got := c.with("Message"); len(got) != 4 {
-				t.Errorf("want the outage, two edits and a line: %q", got)
-			}
+			faketime.Test(t, func(t *testing.T) {
+				c := newChatRoom(t, "telegram/ops", nil)
+				_, stop := c.start("first")
+				c.open(o)
+				c.do(events.OrderRemind, o.Check)
+				c.await("editMessageText", "ACKNOWLEDGED", "Since", "annika", "until", "inline_keyboard", "/ack/", "?sent=")
+				stop()
+				for _, node := range []string{"fra", "nyc", "osa"} {
+					c.start(node)
+				}
+				c.do(events.OrderUnacknowledge, o.Check)
+				c.await("editMessageText", "🔴 DOWN", "inline_keyboard")
+				c.await("sendMessage", "annika undid", "disable_notification")
+				time.Sleep(chatPause)
+				if got := c.with("Message"); len(got) != 4 {
+					t.Errorf("want the outage, two edits and a line: %q", got)
+				}
+			})
 		})
 	}
 }
 
 func TestChatGetsOneLineForThirty(t *testing.T) {
-	t.Parallel()
-	c := newChatRoom(t, "telegram/ops", nil)
-	for _, node := range []string{"fra", "nyc", "osa"} {
-		c.start(node)
-	}
-	var all []events.Outage
-	for i := range 30 {
-		all = append(all, hostDown(i, time.Now()))
-	}
-	c.open(all...)
-	var orders sync.WaitGroup
-	for _, o := range all {
-		orders.Go(func() { c.do(events.OrderAcknowledge, o.Check) })
-	}
-	orders.Wait()
-	c.await("annika acknowledged 30 outages")
-	time.Sleep(chatPause)
-	if len(c.with("sendMessage", "annika")) != 1 || len(c.with("editMessageText")) > 3 {
-		t.Errorf("got %q", c.with("annika"))
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := newChatRoom(t, "telegram/ops", nil)
+		for _, node := range []string{"fra", "nyc", "osa"} {
+			c.start(node)
+		}
+		var all []events.Outage
+		for i := range 30 {
+			all = append(all, hostDown(i, time.Now()))
+		}
+		c.open(all...)
+		var orders sync.WaitGroup
+		for _, o := range all {
+			orders.Go(func() { c.do(events.OrderAcknowledge, o.Check) })
+		}
+		orders.Wait()
+		c.await("annika acknowledged 30 outages")
+		time.Sleep(chatPause)
+		if len(c.with("sendMessage", "annika")) != 1 || len(c.with("editMessageText")) > 3 {
+			t.Errorf("got %q", c.with("annika"))
+		}
+	})
 }
 
 // Ann acknowledges a storm one by one, too slowly for one batch.
 func TestChatIsNotFloodedOneByOne(t *testing.T) {
-	t.Parallel()
-	c := newChatRoom(t, "telegram/ops", func(w http.ResponseWriter, body string) bool {
-		isEdit := strings.Contains(body, "ACKNOWLEDGED")
-		if isEdit {
-			w.WriteHeader(http.StatusForbidden)
+	faketime.Test(t, func(t *testing.T) {
+		c := newChatRoom(t, "telegram/ops", func(w http.ResponseWriter, body string) bool {
+			isEdit := strings.Contains(body, "ACKNOWLEDGED")
+			if isEdit {
+				w.WriteHeader(http.StatusForbidden)
+			}
+			return isEdit
+		})
+		c.start("fra")
+		var all []events.Outage
+		for i := range 12 {
+			all = append(all, hostDown(i, time.Now()))
 		}
-		return isEdit
+		c.open(all...)
+		for _, o := range all {
+			c.do(events.OrderAcknowledge, o.Check)
+			time.Sleep(chatPause * 6 / 5)
+		}
+		c.await("annika acknowledged", " outages: ")
+		if lines := c.with("annika"); len(lines) > len(all)*2/3 {
+			t.Errorf("got %q", lines)
+		}
 	})
-	c.start("fra")
-	var all []events.Outage
-	for i := range 12 {
-		all = append(all, hostDown(i, time.Now()))
-	}
-	c.open(all...)
-	for _, o := range all {
-		c.do(events.OrderAcknowledge, o.Check)
-		time.Sleep(chatPause * 6 / 5)
-	}
-	c.await("annika acknowledged", " outages: ")
-	if lines := c.with("annika"); len(lines) > len(all)*2/3 {
-		t.Errorf("got %q", lines)
-	}
 }
 
 // In a crash loop, the outage has usually ended when somebody acknowledges it. Its message still says UP.
 func TestChatShowsWhoHasACrashLoop(t *testing.T) {
-	t.Parallel()
-	c := newChatRoom(t, "telegram/ops", nil)
-	c.start("fra")
-	opened := time.Now()
-	seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
-	commit(t, c.b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
-	c.await("sendMessage", "UP ssh")
-	c.do(events.OrderAcknowledge, ssh)
-	c.await("sendMessage", "annika acknowledged ssh")
-	if got := c.with("ACKNOWLEDGED"); len(got) > 0 {
-		t.Errorf("got %q", got)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := newChatRoom(t, "telegram/ops", nil)
+		c.start("fra")
+		opened := time.Now()
+		seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
+		commit(t, c.b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
+		c.await("sendMessage", "UP ssh")
+		c.do(events.OrderAcknowledge, ssh)
+		c.await("sendMessage", "annika acknowledged ssh")
+		if got := c.with("ACKNOWLEDGED"); len(got) > 0 {
+			t.Errorf("got %q", got)
+		}
+	})
 }
 
 // TestChatEditOvertakesTheEnd: the UP doesn't wait for an edit that hangs, and is the last word all the same.
 func TestChatEditOvertakesTheEnd(t *testing.T) {
-	t.Parallel()
-	var hangs atomic.Bool
-	released := make(chan struct{})
-	release := sync.OnceFunc(func() { close(released) })
-	defer release()
-	c := newChatRoom(t, "telegram/ops", func(_ http.ResponseWriter, body string) bool {
-		if strings.Contains(body, "ACKNOWLEDGED") {
-			hangs.Store(true)
-			<-released
+	faketime.Test(t, func(t *testing.T) {
+		var hangs atomic.Bool
+		released := make(chan struct{})
+		release := sync.OnceFunc(func() { close(released) })
+		defer release()
+		c := newChatRoom(t, "telegram/ops", func(_ http.ResponseWriter, body string) bool {
+			if strings.Contains(body, "ACKNOWLEDGED") {
+				hangs.Store(true)
+				<-released
+			}
+			return false
+		})
+		c.start("fra")
+		opened := time.Now()
+		seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
+		c.do(events.OrderAcknowledge, ssh)
+		testkit.Eventually(t, "the edit hangs", hangs.Load)
+		commit(t, c.b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
+		c.await("sendMessage", "UP ssh")
+		release()
+		testkit.Eventually(t, "the message is corrected", func() bool { return len(c.with("editMessageText")) == 3 })
+		if last := c.with("editMessageText")[2]; !strings.Contains(last, "UP ssh") || strings.Contains(last, "inline_keyboard") {
+			t.Errorf("the last word: %s", last)
 		}
-		return false
 	})
-	c.start("fra")
-	opened := time.Now()
-	seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
-	c.do(events.OrderAcknowledge, ssh)
-	testkit.Eventually(t, "the edit hangs", hangs.Load)
-	commit(t, c.b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
-	c.await("sendMessage", "UP ssh")
-	release()
-	testkit.Eventually(t, "the message is corrected", func() bool { return len(c.with("editMessageText")) == 3 })
-	if last := c.with("editMessageText")[2]; !strings.Contains(last, "UP ssh") || strings.Contains(last, "inline_keyboard") {
-		t.Errorf("the last word: %s", last)
-	}
 }
 
 // TestChatRefusesCourtesy: a line replaces an edit that fails, and waits for a rate limit. The chat doesn't count as failing.
 func TestChatRefusesCourtesy(t *testing.T) {
-	t.Parallel()
-	var limited atomic.Bool
-	c := newChatRoom(t, "telegram/ops", func(w http.ResponseWriter, body string) bool {
-		switch {
-		case strings.Contains(body, "ACKNOWLEDGED"):
-			w.WriteHeader(http.StatusForbidden)
-		case strings.Contains(body, "annika") && !limited.Swap(true):
-			w.Header().Set("Retry-After", "1")
-			w.WriteHeader(http.StatusTooManyRequests)
-		default:
-			return false
+	faketime.Test(t, func(t *testing.T) {
+		var limited atomic.Bool
+		c := newChatRoom(t, "telegram/ops", func(w http.ResponseWriter, body string) bool {
+			switch {
+			case strings.Contains(body, "ACKNOWLEDGED"):
+				w.WriteHeader(http.StatusForbidden)
+			case strings.Contains(body, "annika") && !limited.Swap(true):
+				w.Header().Set("Retry-After", "1")
+				w.WriteHeader(http.StatusTooManyRequests)
+			default:
+				return false
+			}
+			return true
+		})
+		m, _ := c.start("fra")
+		c.open(alertOf(ssh))
+		c.do(events.OrderAcknowledge, ssh)
+		c.await("annika acknowledged Disk is full on www.example.com")
+		if found := m.channels.problems(m.now().Add(time.Hour)); len(found) > 0 {
+			t.Errorf("problems: %v", found)
 		}
-		return true
 	})
-	m, _ := c.start("fra")
-	c.open(alertOf(ssh))
-	c.do(events.OrderAcknowledge, ssh)
-	c.await("annika acknowledged Disk is full on www.example.com")
-	if found := m.channels.problems(m.now().Add(time.Hour)); len(found) > 0 {
-		t.Errorf("problems: %v", found)
-	}
 }
 
 func TestChatlessClusterPaysNothing(t *testing.T) {
-	t.Parallel()
-	c := newChatRoom(t, "webhook/tickets", nil)
-	c.start("fra")
-	c.open(alertOf(ssh))
-	c.do(events.OrderAcknowledge, ssh)
-	time.Sleep(2 * chatPause)
-	if _, seq, err := store.Shown(c.b).Get(t.Context()); err != nil || seq != 0 || len(c.with()) != 1 {
-		t.Errorf("%v: record %d, requests %q", err, seq, c.with())
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := newChatRoom(t, "webhook/tickets", nil)
+		c.start("fra")
+		c.open(alertOf(ssh))
+		c.do(events.OrderAcknowledge, ssh)
+		time.Sleep(2 * chatPause)
+		if _, seq, err := store.Shown(c.b).Get(t.Context()); err != nil || seq != 0 || len(c.with()) != 1 {
+			t.Errorf("%v: record %d, requests %q", err, seq, c.with())
+		}
+	})
 }
 
 func TestChatEditKeepsTheTimeOfItsLink(t *testing.T) {
-	t.Parallel()
-	c := newChatRoom(t, "telegram/ops", nil)
-	c.start("fra")
-	from := time.Now().UnixMilli()
-	c.open(alertOf(ssh))
-	until := time.Now().UnixMilli()
-	c.do(events.OrderAcknowledge, ssh)
-	c.await("editMessageText")
-	_, proof, _ := strings.Cut(c.with("editMessageText")[0], "?sent=")
-	digits, _, _ := strings.Cut(proof, ".")
-	if made, err := strconv.ParseInt(digits, 36, 64); err != nil || made < from || made > until {
-		t.Errorf("got %d (%v), want %d to %d", made, err, from, until)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := newChatRoom(t, "telegram/ops", nil)
+		c.start("fra")
+		from := time.Now().UnixMilli()
+		c.open(alertOf(ssh))
+		until := time.Now().UnixMilli()
+		c.do(events.OrderAcknowledge, ssh)
+		c.await("editMessageText")
+		_, proof, _ := strings.Cut(c.with("editMessageText")[0], "?sent=")
+		digits, _, _ := strings.Cut(proof, ".")
+		if made, err := strconv.ParseInt(digits, 36, 64); err != nil || made < from || made > until {
+			t.Errorf("got %d (%v), want %d to %d", made, err, from, until)
+		}
+	})
 }
 
 // A removal acknowledges the outage, at a time from the arbiter's clock. That may be ahead.
 func TestChatShowsNobodyForARemovedOutage(t *testing.T) {
-	t.Parallel()
-	c := newChatRoom(t, "telegram/ops", nil)
-	c.start("fra")
-	opened := time.Now()
-	seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
-	end := outageOf(ssh, "r1", events.Removed, opened, opened.Add(time.Hour))
-	end.Votes = nil
-	end.Round = ""
-	end.Reason = "it was removed"
-	commit(t, c.b, end, seq)
-	time.Sleep(4 * chatPause)
-	if got := c.with("dmonitor acknowledged"); len(got) > 0 {
-		t.Errorf("got %q", got)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := newChatRoom(t, "telegram/ops", nil)
+		c.start("fra")
+		opened := time.Now()
+		seq := c.open(outageOf(ssh, "r1", events.Opened, opened, opened))
+		end := outageOf(ssh, "r1", events.Removed, opened, opened.Add(time.Hour))
+		end.Votes = nil
+		end.Round = ""
+		end.Reason = "it was removed"
+		commit(t, c.b, end, seq)
+		time.Sleep(time.Minute)
+		commit(t, c.b, hostDown(1, time.Now()), 0) // It shows that the mailer still updates the chat.
+		c.await("h001.example.com")
+		c.do(events.OrderAcknowledge, hostDown(1, time.Now()).Check)
+		c.await("annika")
+		if got := c.with("dmonitor acknowledged"); len(got) > 0 {
+			t.Errorf("got %q", got)
+		}
+	})
 }

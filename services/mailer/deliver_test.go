@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
@@ -20,7 +20,6 @@ import (
 // TestTextIsRejected: whatever a mail server dislikes in a mail, people are notified at once, with as much text as it accepts.
 // This holds with and without a majority, and for one outage as for many.
 func TestTextIsRejected(t *testing.T) {
-	t.Parallel()
 	for name, c := range map[string]struct {
 		dislikes string   // in the mail
 		attempts int      // that the server sees
@@ -33,40 +32,37 @@ func TestTextIsRejected(t *testing.T) {
 	} {
 		for _, majority := range []bool{true, false} {
 			t.Run(name+map[bool]string{true: "", false: ", without a majority"}[majority], func(t *testing.T) {
-				t.Parallel()
-				in := (&smtptest.Inbox{OnContent: func(_ string, data []byte) error {
-					if bytes.Contains(data, []byte(c.dislikes)) {
-						return smtptest.Says(550, "5.7.1 one of the links is on a list")
+				faketime.Test(t, func(t *testing.T) {
+					in := (&smtptest.Inbox{OnContent: func(_ string, data []byte) error {
+						if bytes.Contains(data, []byte(c.dislikes)) {
+							return smtptest.Says(550, "5.7.1 one of the links is on a list")
+						}
+						return nil
+					}}).Serve(t)
+					b := faketime.Member(t).Bus(0)
+					addRecipients(t, b, "ops@example.com")
+					start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+					if now := time.Now(); majority {
+						commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+					} else {
+						defer sayAll(t, b, undecided(longAgo(events.Opened, "r1")), "mailer-1")()
 					}
-					return nil
-				}}).Serve(t)
-				b := bustest.New(t, 1).Bus(0)
-				addRecipients(t, b, "ops@example.com")
-				times := quick()
-				if !majority {
-					times.Stuck = time.Second // A mailer that has just started waits so long before it takes a turn.
-				}
-				startIn(t, times, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-				if now := time.Now(); majority {
-					commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
-				} else {
-					defer sayAll(t, b, undecided(longAgo(events.Opened, "r1")), "mailer-1")()
-				}
-				got := in.Wait(t, 1)
-				text := string(got[0].Data)
-				for _, want := range c.says {
-					if !strings.Contains(text, want) {
-						t.Errorf("no %q in\n%s", want, text)
+					got := in.Wait(t, 1)
+					text := string(got[0].Data)
+					for _, want := range c.says {
+						if !strings.Contains(text, want) {
+							t.Errorf("no %q in\n%s", want, text)
+						}
 					}
-				}
-				for _, no := range c.hides {
-					if strings.Contains(text, no) {
-						t.Errorf("%q is in\n%s", no, text)
+					for _, no := range c.hides {
+						if strings.Contains(text, no) {
+							t.Errorf("%q is in\n%s", no, text)
+						}
 					}
-				}
-				if len(got) != 1 || in.Datas() != c.attempts {
-					t.Errorf("%d mails taken of %d, want 1 of %d", len(got), in.Datas(), c.attempts)
-				}
+					if len(got) != 1 || in.Datas() != c.attempts {
+						t.Errorf("%d mails taken of %d, want 1 of %d", len(got), in.Datas(), c.attempts)
+					}
+				})
 			})
 		}
 	}

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/edits"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -25,7 +25,7 @@ type editing struct {
 
 func newEditing(t *testing.T) *editing {
 	t.Helper()
-	return &editing{t, bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()}
+	return &editing{t, faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()}
 }
 
 func (e *editing) start(node string) *editWatch {
@@ -93,153 +93,161 @@ const annsMail, bobsMail, evesMail = "ann@example.com", "bob@example.com", "eve@
 
 // Three mailers see a slip that is corrected, and then an edit that stands. Later one more mailer starts.
 func TestAnEditIsAnnouncedOnceWhenItHasStood(t *testing.T) {
-	t.Parallel()
-	e := newEditing(t)
-	e.now = e.now.Add(-time.Hour)
-	e.write(annsMail, e.now)
-	all := []*editWatch{e.start("fra"), e.start("nyc"), e.start("sgp")}
-	e.after(0, all...)
-	for _, person := range []string{evesMail, annsMail, bobsMail} {
-		e.write(person, time.Now(), all...)
+	faketime.Test(t, func(t *testing.T) {
+		e := newEditing(t)
+		e.now = e.now.Add(-time.Hour)
+		e.write(annsMail, e.now)
+		all := []*editWatch{e.start("fra"), e.start("nyc"), e.start("sgp")}
 		e.after(0, all...)
-		e.after(edits.Stands-time.Second, all...)
-		e.wantNews()
-	}
-	e.after(time.Second, all...)
-	late := e.start("ams")
-	e.after(0, late)
-	e.after(edits.Stands, late)
-	e.wantNews(annsMail, bobsMail)
-	e.wantMails(late, annsMail, bobsMail)
+		for _, person := range []string{evesMail, annsMail, bobsMail} {
+			e.write(person, time.Now(), all...)
+			e.after(0, all...)
+			e.after(edits.Stands-time.Second, all...)
+			e.wantNews()
+		}
+		e.after(time.Second, all...)
+		late := e.start("ams")
+		e.after(0, late)
+		e.after(edits.Stands, late)
+		e.wantNews(annsMail, bobsMail)
+		e.wantMails(late, annsMail, bobsMail)
+	})
 }
 
 // The mailer that stores the news dies before it queues them.
 func TestNewsOfAnEditSurviveTheirWriter(t *testing.T) {
-	t.Parallel()
-	e := newEditing(t)
-	e.now = e.now.Add(-time.Hour)
-	e.write(annsMail, e.now)
-	dies, lives := e.start("fra"), e.start("nyc")
-	e.after(0, dies, lives)
-	e.write(bobsMail, time.Now(), dies, lives)
-	e.after(0, dies, lives)
-	if _, err := dies.update(t.Context(), true, e.now.Add(edits.Stands)); err != nil {
-		t.Fatal(err)
-	}
-	e.after(edits.Stands, lives)
-	e.wantMails(lives, annsMail, bobsMail)
+	faketime.Test(t, func(t *testing.T) {
+		e := newEditing(t)
+		e.now = e.now.Add(-time.Hour)
+		e.write(annsMail, e.now)
+		dies, lives := e.start("fra"), e.start("nyc")
+		e.after(0, dies, lives)
+		e.write(bobsMail, time.Now(), dies, lives)
+		e.after(0, dies, lives)
+		if _, err := dies.update(t.Context(), true, e.now.Add(edits.Stands)); err != nil {
+			t.Fatal(err)
+		}
+		e.after(edits.Stands, lives)
+		e.wantMails(lives, annsMail, bobsMail)
+	})
 }
 
 // A node joins with a rota. That is news only if somebody writes the file while the node runs.
 func TestAStartIsNoEdit(t *testing.T) {
-	t.Parallel()
-	for age, want := range map[time.Duration][]string{time.Hour: nil, 0: {annsMail}} {
-		e := newEditing(t)
-		all := []*editWatch{e.start("nyc"), e.start("fra")}
-		e.after(0, all...)
-		e.write(annsMail, time.Now().Add(time.Millisecond-age), all...)
-		e.after(0, all...)
-		e.after(edits.Stands, all...)
-		e.wantNews(want...)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		for age, want := range map[time.Duration][]string{time.Hour: nil, 0: {annsMail}} {
+			e := newEditing(t)
+			all := []*editWatch{e.start("nyc"), e.start("fra")}
+			e.after(0, all...)
+			e.write(annsMail, time.Now().Add(time.Millisecond-age), all...)
+			e.after(0, all...)
+			e.after(edits.Stands, all...)
+			e.wantNews(want...)
+		}
+	})
 }
 
 // Somebody adds a rota while a node of the cluster is stopped, or restarts the node at once. The file's date may be any.
 func TestARotaThatComesWithARestartIsNews(t *testing.T) {
-	t.Parallel()
-	e := newEditing(t)
-	old := e.now.Add(-time.Hour)
-	e.write(annsMail, old)
-	before := e.start("fra")
-	e.after(0, before)
-	e.after(edits.Stands, before)
-	c := events.Contribution{Node: "fra", Time: time.Now()}
-	for name, person := range map[string]string{"ops": annsMail, "backup": evesMail} {
-		c.Recipients = append(c.Recipients, events.Recipient{Address: "rota/" + name, Edited: old})
-		c.Rotas = append(c.Rotas, events.Rota{Name: name, Edited: old, Turns: []events.Turn{{Days: 7, First: "2020-01-06", At: "09:00", People: []string{person}}}})
-	}
-	if err := e.bus.PutContribution(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
-	restarted := e.start("fra")
-	testkit.Eventually(t, "the mailer has the rota", func() bool { return slices.Contains(restarted.m.recipients(), evesMail) })
-	e.after(0, restarted)
-	e.after(edits.Stands, restarted)
-	e.wantNews(evesMail)
+	faketime.Test(t, func(t *testing.T) {
+		e := newEditing(t)
+		old := e.now.Add(-time.Hour)
+		e.write(annsMail, old)
+		before := e.start("fra")
+		e.after(0, before)
+		e.after(edits.Stands, before)
+		c := events.Contribution{Node: "fra", Time: time.Now()}
+		for name, person := range map[string]string{"ops": annsMail, "backup": evesMail} {
+			c.Recipients = append(c.Recipients, events.Recipient{Address: "rota/" + name, Edited: old})
+			c.Rotas = append(c.Rotas, events.Rota{Name: name, Edited: old, Turns: []events.Turn{{Days: 7, First: "2020-01-06", At: "09:00", People: []string{person}}}})
+		}
+		if err := e.bus.PutContribution(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+		restarted := e.start("fra")
+		testkit.Eventually(t, "the mailer has the rota", func() bool { return slices.Contains(restarted.m.recipients(), evesMail) })
+		e.after(0, restarted)
+		e.after(edits.Stands, restarted)
+		e.wantNews(evesMail)
+	})
 }
 
 // A node starts with the cluster's first rota. That is news only if the cluster knows that the node had none before.
 func TestTheFirstRotaComesWithAStart(t *testing.T) {
-	t.Parallel()
 	for name, c := range map[string]struct{ ranBefore, want []string }{
 		"the node restarts":                 {[]string{"fra"}, []string{annsMail}},
 		"the cluster is new, or upgraded":   {nil, nil},
 		"the node is new, or upgraded last": {[]string{"nyc"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			e := newEditing(t)
-			for _, node := range c.ranBefore {
-				before := e.start(node)
-				e.after(0, before)
-				e.after(edits.Stands, before)
-			}
-			e.write(annsMail, time.Now().Add(-time.Hour))
-			w := e.start("fra")
-			testkit.Eventually(t, "the mailer has the rota", func() bool { return slices.Contains(w.m.recipients(), annsMail) })
-			e.after(0, w)
-			e.after(edits.Stands, w)
-			e.wantNews(c.want...)
+			faketime.Test(t, func(t *testing.T) {
+				e := newEditing(t)
+				for _, node := range c.ranBefore {
+					before := e.start(node)
+					e.after(0, before)
+					e.after(edits.Stands, before)
+				}
+				e.write(annsMail, time.Now().Add(-time.Hour))
+				w := e.start("fra")
+				testkit.Eventually(t, "the mailer has the rota", func() bool { return slices.Contains(w.m.recipients(), annsMail) })
+				e.after(0, w)
+				e.after(edits.Stands, w)
+				e.wantNews(c.want...)
+			})
 		})
 	}
 }
 
 // A mailer whose configuration is behind announces nothing.
 func TestAnOldCatalogIsNoEdit(t *testing.T) {
-	t.Parallel()
-	e := newEditing(t)
-	e.write(annsMail, e.now)
-	w := e.start("nyc")
-	e.after(0, w)
-	w.m.catalog.Store(&events.Catalog{})
-	e.after(0, w)
-	e.after(edits.Stands, w)
-	e.wantNews()
+	faketime.Test(t, func(t *testing.T) {
+		e := newEditing(t)
+		e.write(annsMail, e.now)
+		w := e.start("nyc")
+		e.after(0, w)
+		w.m.catalog.Store(&events.Catalog{})
+		e.after(0, w)
+		e.after(edits.Stands, w)
+		e.wantNews()
+	})
 }
 
 // The node's files are newer than the backup. After the restore, the next edit counts again.
 func TestARestoreIsNoEdit(t *testing.T) {
-	t.Parallel()
-	e := newEditing(t)
-	e.write(annsMail, e.now)
-	if err := bus.RawOf(e.bus).Store(t.Context(), events.RecordSubject("rotas", "known"), []byte("restored")); err != nil {
-		t.Fatal(err)
-	}
-	w := e.start("fra")
-	e.after(0, w)
-	for _, person := range []string{bobsMail, evesMail} {
-		e.wantNews()
-		e.write(person, time.Now(), w)
+	faketime.Test(t, func(t *testing.T) {
+		e := newEditing(t)
+		e.write(annsMail, e.now)
+		if err := bus.RawOf(e.bus).Store(t.Context(), events.RecordSubject("rotas", "known"), []byte("restored")); err != nil {
+			t.Fatal(err)
+		}
+		w := e.start("fra")
 		e.after(0, w)
-		e.after(edits.Stands, w)
-	}
-	e.wantNews(bobsMail, evesMail)
+		for _, person := range []string{bobsMail, evesMail} {
+			e.wantNews()
+			e.write(person, time.Now(), w)
+			e.after(0, w)
+			e.after(edits.Stands, w)
+		}
+		e.wantNews(bobsMail, evesMail)
+	})
 }
 
 // While the files stay the same, the bus is asked nothing. A cluster without rotas stores once that it has none, and not at each start.
 func TestEditsCostAnIdleNodeNothing(t *testing.T) {
-	t.Parallel()
-	e := newEditing(t)
-	w := e.start("fra")
-	e.after(0, w)
-	e.after(edits.Stands, w)
-	_, once, _ := store.Edits(e.bus).Get(t.Context())
-	w = e.start("fra")
-	e.after(0, w)
-	e.after(edits.Stands, w)
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	next, _ := w.run(ended, e.now, events.Catalog{})
-	if _, seq, err := store.Edits(e.bus).Get(t.Context()); once == 0 || seq != once || err != nil || !next.IsZero() {
-		t.Errorf("record %d, next look at %v: %v", seq, next, err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		e := newEditing(t)
+		w := e.start("fra")
+		e.after(0, w)
+		e.after(edits.Stands, w)
+		_, once, _ := store.Edits(e.bus).Get(t.Context())
+		w = e.start("fra")
+		e.after(0, w)
+		e.after(edits.Stands, w)
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		next, _ := w.run(ended, e.now, events.Catalog{})
+		if _, seq, err := store.Edits(e.bus).Get(t.Context()); once == 0 || seq != once || err != nil || !next.IsZero() {
+			t.Errorf("record %d, next look at %v: %v", seq, next, err)
+		}
+	})
 }

@@ -13,9 +13,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -51,7 +52,6 @@ func ids(t *testing.T, mails []smtptest.Received) (out []string) {
 // TestServerFails: whatever a mail server does for a while, the notice is sent in the end: once, or twice with one Message-ID
 // if it is unclear whether the server has accepted it. The delivery is recorded. This test uses the real queue.
 func TestServerFails(t *testing.T) {
-	t.Parallel()
 	var tries [8]atomic.Int32
 	stranger, _ := smtptest.Identity(t, "mail.example.com")
 	// A fault determines how the first connection fails. From the second one on, or when the fault has ended, the server works.
@@ -62,7 +62,7 @@ func TestServerFails(t *testing.T) {
 		log   string // the reason
 	}{
 		{"refuses connections", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
-			onDial(o, &tries[0], func() (net.Conn, error) { return net.Dial("tcp", "127.0.0.1:1") })
+			onDial(o, &tries[0], func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", "127.0.0.1:1") })
 		}, 1, "connect: dial tcp 127.0.0.1:1"},
 		{"not now, several times", func(_ *testing.T, in *smtptest.Inbox, _ *smtp.Options) {
 			in.OnRcpt = func(string) error {
@@ -76,7 +76,7 @@ func TestServerFails(t *testing.T) {
 		{"stalls", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			silent := smtptest.Script(t, func(_ func(string), hear func() string, _ net.Conn) { hear() })
 			onDial(o, &tries[3], func() (net.Conn, error) {
-				conn, err := net.Dial("tcp", silent)
+				conn, err := memnet.Dial(t.Context(), "tcp", silent)
 				return &hurried{Conn: conn, now: true}, err
 			})
 		}, 1, "greeting: read tcp"},
@@ -86,14 +86,14 @@ func TestServerFails(t *testing.T) {
 			onDial(o, &tries[4], func() (_ net.Conn, err error) {
 				conn.mu.Lock()
 				defer conn.mu.Unlock()
-				conn.Conn, err = net.Dial("tcp", stalled.Addr)
+				conn.Conn, err = memnet.Dial(t.Context(), "tcp", stalled.Addr)
 				return conn, err
 			})
 		}, 1, "end of DATA: "},
 		{"shows a stranger's certificate", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			bad := (&smtptest.Inbox{Cert: stranger}).Serve(t)
 			o.URL = "smtp://mail.example.com"
-			onDial(o, &tries[5], func() (net.Conn, error) { return net.Dial("tcp", bad.Addr) })
+			onDial(o, &tries[5], func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", bad.Addr) })
 		}, 1, "TLS: tls: failed to verify certificate"},
 		{"drops the connection at the content", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			rude := smtptest.Script(t, func(say func(string), hear func() string, _ net.Conn) {
@@ -105,32 +105,33 @@ func TestServerFails(t *testing.T) {
 					say("250 fine")
 				}
 			})
-			onDial(o, &tries[6], func() (net.Conn, error) { return net.Dial("tcp", rude) })
+			onDial(o, &tries[6], func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", rude) })
 		}, 1, "DATA: EOF"},
 	} {
 		t.Run(fmt.Sprint(i, " ", c.name), func(t *testing.T) {
-			t.Parallel()
-			b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-			registry, log := prometheus.NewRegistry(), &testkit.Log{}
-			tr := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) { c.fault(t, in, o) })
-			addRecipients(t, b, "ops@example.com")
-			start(t, b, "mailer-1", tr, log, func(o *Options) { o.Metrics = registry })
-			now := time.Now()
-			commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
-			testkit.Eventually(t, "it is on record as sent, and out of the queue", func() bool {
-				all := deliveries(t, b)
-				return len(all) == 1 && all[0].Outcome == events.Sent && all[0].Attempts > 1 && pending(t, b) == 0
+			faketime.Test(t, func(t *testing.T) {
+				b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+				registry, log := prometheus.NewRegistry(), &testkit.Log{}
+				tr := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) { c.fault(t, in, o) })
+				addRecipients(t, b, "ops@example.com")
+				start(t, b, "mailer-1", tr, log, func(o *Options) { o.Metrics = registry })
+				now := time.Now()
+				commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+				testkit.Eventually(t, "it is on record as sent, and out of the queue", func() bool {
+					all := deliveries(t, b)
+					return len(all) == 1 && all[0].Outcome == events.Sent && all[0].Attempts > 1 && pending(t, b) == 0
+				})
+				got := ids(t, in.All())
+				if len(got) != c.mails || got[0] != got[len(got)-1] {
+					t.Errorf("mails %q, want %d with one id", got, c.mails)
+				}
+				if log.Count(c.log) == 0 {
+					t.Errorf("the log doesn't say %q:\n%s", c.log, log)
+				}
+				if sent, failed := metric(t, registry, "dmonitor_notices_sent_total"), metric(t, registry, "dmonitor_notices_failed_total"); sent != 1 || failed != 0 {
+					t.Errorf("counted %g sent, %g failed", sent, failed)
+				}
 			})
-			got := ids(t, in.All())
-			if len(got) != c.mails || got[0] != got[len(got)-1] {
-				t.Errorf("mails %q, want %d with one id", got, c.mails)
-			}
-			if log.Count(c.log) == 0 {
-				t.Errorf("the log doesn't say %q:\n%s", c.log, log)
-			}
-			if sent, failed := metric(t, registry, "dmonitor_notices_sent_total"), metric(t, registry, "dmonitor_notices_failed_total"); sent != 1 || failed != 0 {
-				t.Errorf("counted %g sent, %g failed", sent, failed)
-			}
 		})
 	}
 }
@@ -172,61 +173,63 @@ func onDial(o *smtp.Options, tries *atomic.Int32, first func() (net.Conn, error)
 // TestDownForADay: a notice that could not be sent for GiveUp is given up, recorded, logged and counted. Younger ones are sent
 // when the server is back, and none is lost. A day is six seconds here.
 func TestDownForADay(t *testing.T) {
-	t.Parallel()
-	var up atomic.Bool
-	in := (&smtptest.Inbox{OnRcpt: func(string) error {
-		if !up.Load() {
-			return smtptest.Says(421, "closed for today")
-		}
-		return nil
-	}}).Serve(t)
-	b, registry, log := bustest.New(t, 1).Bus(0), prometheus.NewRegistry(), &testkit.Log{}
-	addRecipients(t, b, "ops@example.com")
-	day := quick()
-	day.GiveUp = 6 * time.Second
-	startIn(t, day, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) { o.Metrics = registry })
-
-	of := func(test string) events.Check { return events.Check{Host: "www.example.com", Test: test} }
-	now := time.Now()
-	commit(t, b, outageOf(of("ssh"), "r1", events.Opened, now, now), 0)
-	testkit.Eventually(t, "the first is given up", func() bool {
-		all := deliveries(t, b)
-		return len(all) == 1 && all[0].Outcome == events.Failed && strings.HasPrefix(all[0].Answer, "given up after 0s: RCPT TO: 421 closed for today")
-	})
-	now = time.Now()
-	commit(t, b, outageOf(of("http"), "r1", events.Opened, now, now), 0)
-	testkit.Eventually(t, "the second was tried", func() bool {
-		for line := range strings.Lines(log.String()) {
-			if strings.Contains(line, "www.example.com/http") && strings.Contains(line, "not notified yet") {
-				return true
+	faketime.Test(t, func(t *testing.T) {
+		var up atomic.Bool
+		in := (&smtptest.Inbox{OnRcpt: func(string) error {
+			if !up.Load() {
+				return smtptest.Says(421, "closed for today")
 			}
+			return nil
+		}}).Serve(t)
+		b, registry, log := faketime.Member(t).Bus(0), prometheus.NewRegistry(), &testkit.Log{}
+		addRecipients(t, b, "ops@example.com")
+		day := defaultTiming
+		day.GiveUp = 6 * time.Second
+		startIn(t, day, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) { o.Metrics = registry })
+
+		of := func(test string) events.Check { return events.Check{Host: "www.example.com", Test: test} }
+		now := time.Now()
+		commit(t, b, outageOf(of("ssh"), "r1", events.Opened, now, now), 0)
+		testkit.Eventually(t, "the first is given up", func() bool {
+			all := deliveries(t, b)
+			return len(all) == 1 && all[0].Outcome == events.Failed && strings.HasPrefix(all[0].Answer, "given up after 0s: RCPT TO: 421 closed for today")
+		})
+		now = time.Now()
+		commit(t, b, outageOf(of("http"), "r1", events.Opened, now, now), 0)
+		testkit.Eventually(t, "the second was tried", func() bool {
+			for line := range strings.Lines(log.String()) {
+				if strings.Contains(line, "www.example.com/http") && strings.Contains(line, "not notified yet") {
+					return true
+				}
+			}
+			return false
+		})
+		up.Store(true)
+		testkit.Eventually(t, "the second is sent", func() bool { return len(deliveries(t, b)) == 2 && pending(t, b) == 0 })
+		if got := in.All(); len(got) != 1 || !strings.Contains(smtptest.Parse(t, got[0].Data).Get(t, "Subject"), "http") {
+			t.Errorf("%d mails", len(got))
 		}
-		return false
+		if failed, sent := metric(t, registry, "dmonitor_notices_failed_total"), metric(t, registry, "dmonitor_notices_sent_total"); failed != 1 || sent != 1 {
+			t.Errorf("counted %g failed, %g sent", failed, sent)
+		}
+		if log.Count("can't be notified: given up") != 1 {
+			t.Errorf("log:\n%s", log)
+		}
 	})
-	up.Store(true)
-	testkit.Eventually(t, "the second is sent", func() bool { return len(deliveries(t, b)) == 2 && pending(t, b) == 0 })
-	if got := in.All(); len(got) != 1 || !strings.Contains(smtptest.Parse(t, got[0].Data).Get(t, "Subject"), "http") {
-		t.Errorf("%d mails", len(got))
-	}
-	if failed, sent := metric(t, registry, "dmonitor_notices_failed_total"), metric(t, registry, "dmonitor_notices_sent_total"); failed != 1 || sent != 1 {
-		t.Errorf("counted %g failed, %g sent", failed, sent)
-	}
-	if log.Count("can't be notified: given up") != 1 {
-		t.Errorf("log:\n%s", log)
-	}
 }
 
 // TestPendingIsCounted: the length of the queue is a metric. It is NaN while it isn't known.
 func TestPendingIsCounted(t *testing.T) {
-	t.Parallel()
-	c, r := bustest.New(t, 1), prometheus.NewRegistry()
-	idle(t, c.Bus(0), "127.0.0.1:1", func(o *Options) { o.Metrics = r })
-	for _, to := range []string{"ops@example.com", "web@example.com"} {
-		if err := c.Bus(0).PutNotice(t.Context(), freshNotice(to)); err != nil {
-			t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		c, r := faketime.Member(t), prometheus.NewRegistry()
+		idle(t, c.Bus(0), "127.0.0.1:1", func(o *Options) { o.Metrics = r })
+		for _, to := range []string{"ops@example.com", "web@example.com"} {
+			if err := c.Bus(0).PutNotice(t.Context(), freshNotice(to)); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	testkit.Eventually(t, "two wait", func() bool { return metric(t, r, "dmonitor_notices_pending") == 2 })
-	c.Stop(0)
-	testkit.Eventually(t, "nobody knows", func() bool { return math.IsNaN(metric(t, r, "dmonitor_notices_pending")) })
+		testkit.Eventually(t, "two wait", func() bool { return metric(t, r, "dmonitor_notices_pending") == 2 })
+		c.Stop(0)
+		testkit.Eventually(t, "nobody knows", func() bool { return math.IsNaN(metric(t, r, "dmonitor_notices_pending")) })
+	})
 }

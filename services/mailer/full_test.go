@@ -12,10 +12,10 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -48,8 +48,9 @@ func withOneAndThreeMailers(t *testing.T, test func(t *testing.T, b *bus.Bus, ma
 	t.Helper()
 	for _, mailers := range []int{1, 3} {
 		t.Run(events.Count(mailers, "mailer"), func(t *testing.T) {
-			t.Parallel()
-			test(t, bustest.New(t, 1).Bus(0), mailers)
+			faketime.Test(t, func(t *testing.T) {
+				test(t, faketime.Member(t).Bus(0), mailers)
+			})
 		})
 	}
 }
@@ -57,7 +58,6 @@ func withOneAndThreeMailers(t *testing.T, test func(t *testing.T, b *bus.Bus, ma
 // startMailers runs some mailers that send to one inbox.
 func startMailers(t *testing.T, b *bus.Bus, mailers int, in timing, inbox *smtptest.Inbox, change ...func(*Options)) {
 	t.Helper()
-	in.Claim = 4 * time.Second
 	for i := range mailers {
 		startIn(t, in, b, fmt.Sprint("mailer-", i), transportTo(t, "smtp://localhost", inbox.Addr), io.Discard, change...)
 	}
@@ -75,7 +75,6 @@ func wantEachDownOnce(t *testing.T, b *bus.Bus, inbox *smtptest.Inbox, checks in
 
 // A mail that the server puts off can't become a record. It is tried again from the queue.
 func TestFullRecordsLoseNoRetry(t *testing.T) {
-	t.Parallel()
 	withOneAndThreeMailers(t, func(t *testing.T, b *bus.Bus, mailers int) {
 		var attempts atomic.Int32
 		inbox := (&smtptest.Inbox{OnRcpt: func(string) error {
@@ -87,7 +86,7 @@ func TestFullRecordsLoseNoRetry(t *testing.T) {
 		found := &list{all: map[string]events.Problem{}}
 		addRecipients(t, b, "ops@example.com")
 		fillRecords(t, b)
-		startMailers(t, b, mailers, quick(), inbox, func(o *Options) { o.Problems = found })
+		startMailers(t, b, mailers, defaultTiming, inbox, func(o *Options) { o.Problems = found })
 		now := time.Now()
 		commitSoon(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 		wantEachDownOnce(t, b, inbox, 1)
@@ -99,7 +98,6 @@ func TestFullRecordsLoseNoRetry(t *testing.T) {
 
 // Notifications are records already when the stream becomes full, so no mailer can store a claim on them. They are sent all the same.
 func TestFullRecordsStrandNothing(t *testing.T) {
-	t.Parallel()
 	withOneAndThreeMailers(t, func(t *testing.T, b *bus.Bus, mailers int) {
 		inbox := (&smtptest.Inbox{}).Serve(t)
 		addRecipients(t, b, "ops@example.com")
@@ -120,48 +118,50 @@ func TestFullRecordsStrandNothing(t *testing.T) {
 			}
 		}
 		fillRecords(t, b)
-		startMailers(t, b, mailers, quick(), inbox)
+		startMailers(t, b, mailers, defaultTiming, inbox)
 		wantEachDownOnce(t, b, inbox, checks)
 	})
 }
 
 // Notifications can't wait as records for the other checks of their host. They are sent without waiting.
 func TestFullRecordsHoldNothingForAHost(t *testing.T) {
-	t.Parallel()
-	b, inbox := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	configureWeb(t, b)
-	fillRecords(t, b)
-	refused := offeredRecords(t, b, func(w events.Waiting) bool { return w.Host != "" })
-	times := unhurried()
-	times.Host.Follow = time.Hour
-	startMailers(t, b, 1, times, inbox)
-	began, last := time.Now(), map[string]uint64{}
-	commitWeb(t, b, web[:1], events.Opened, began, last)
-	wantEachDownOnce(t, b, inbox, 1)
-	commitWeb(t, b, web[1:4], events.Opened, began.Add(time.Millisecond), last)
-	wantEachDownOnce(t, b, inbox, 4)
-	testkit.Eventually(t, "one of them was to wait", refused.Load)
+	faketime.Test(t, func(t *testing.T) {
+		b, inbox := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+		configureWeb(t, b)
+		fillRecords(t, b)
+		refused := offeredRecords(t, b, func(w events.Waiting) bool { return w.Host != "" })
+		times := unhurried()
+		times.Host.Follow = time.Hour
+		startMailers(t, b, 1, times, inbox)
+		began, last := time.Now(), map[string]uint64{}
+		commitWeb(t, b, web[:1], events.Opened, began, last)
+		wantEachDownOnce(t, b, inbox, 1)
+		commitWeb(t, b, web[1:4], events.Opened, began.Add(time.Millisecond), last)
+		wantEachDownOnce(t, b, inbox, 4)
+		testkit.Eventually(t, "one of them was to wait", refused.Load)
+	})
 }
 
 // Notifications can't wait as records for the end of a pause in a storm. They are sent without a pause.
 func TestFullRecordsHoldNothingInAStorm(t *testing.T) {
-	t.Parallel()
-	b, inbox := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	addRecipients(t, b, "ops@example.com")
-	fillRecords(t, b)
-	refused := offeredRecords(t, b, func(w events.Waiting) bool { return w.Storm })
-	times := unhurried()
-	times.Storm.First, times.Storm.Longest, times.Storm.Calm = time.Hour, time.Hour, time.Hour
-	startMailers(t, b, 1, times, inbox)
-	var checks []events.Check
-	for i := range 10 {
-		checks = append(checks, hostOf(fmt.Sprint("db", i)))
-	}
-	commitAll(t, b, checks[:1], time.Now())
-	wantEachDownOnce(t, b, inbox, 1)
-	commitAll(t, b, checks[1:], time.Now())
-	wantEachDownOnce(t, b, inbox, len(checks))
-	testkit.Eventually(t, "one of them was to wait", refused.Load)
+	faketime.Test(t, func(t *testing.T) {
+		b, inbox := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+		addRecipients(t, b, "ops@example.com")
+		fillRecords(t, b)
+		refused := offeredRecords(t, b, func(w events.Waiting) bool { return w.Storm })
+		times := unhurried()
+		times.Storm.First, times.Storm.Longest, times.Storm.Calm = time.Hour, time.Hour, time.Hour
+		startMailers(t, b, 1, times, inbox)
+		var checks []events.Check
+		for i := range 10 {
+			checks = append(checks, hostOf(fmt.Sprint("db", i)))
+		}
+		commitAll(t, b, checks[:1], time.Now())
+		wantEachDownOnce(t, b, inbox, 1)
+		commitAll(t, b, checks[1:], time.Now())
+		wantEachDownOnce(t, b, inbox, len(checks))
+		testkit.Eventually(t, "one of them was to wait", refused.Load)
+	})
 }
 
 // offeredRecords notes whether a mailer has tried to store such a record.
@@ -181,15 +181,17 @@ func offeredRecords(t *testing.T, b *bus.Bus, is func(events.Waiting) bool) *ato
 
 // The log of a recipient's calls can't be stored. The phone rings all the same, and once.
 func TestFullRecordsSilenceNoPhone(t *testing.T) {
-	n := newNight(t, "call/ann", "answers", "no")
-	fillRecords(t, n.bus)
-	n.start("mailer-1")
-	o, _ := n.down("www.example.com", 0)
-	if d := n.recorded(o, events.Opened); d.Outcome != events.Sent {
-		t.Errorf("got %+v", d)
-	}
-	n.wantCalls(1)
-	if _, seq, err := store.Calls(n.bus, "call/ann").Get(t.Context()); seq != 0 || err != nil {
-		t.Errorf("the log of calls has the sequence %d, want none: %v", seq, err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		n := newNight(t, "call/ann", "answers", "no")
+		fillRecords(t, n.bus)
+		n.start("mailer-1")
+		o, _ := n.down("www.example.com", 0)
+		if d := n.recorded(o, events.Opened); d.Outcome != events.Sent {
+			t.Errorf("got %+v", d)
+		}
+		n.wantCalls(1)
+		if _, seq, err := store.Calls(n.bus, "call/ann").Get(t.Context()); seq != 0 || err != nil {
+			t.Errorf("the log of calls has the sequence %d, want none: %v", seq, err)
+		}
+	})
 }

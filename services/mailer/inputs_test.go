@@ -7,10 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -48,52 +49,55 @@ func TestNoRecipientsIsSaidOnce(t *testing.T) {
 
 // TestNothingIsFannedOutBlindly: while it isn't known who is notified of an event, the bus has to deliver it again.
 func TestNothingIsFannedOutBlindly(t *testing.T) {
-	t.Parallel()
-	c := bustest.New(t, 1)
-	m, _ := idle(t, c.Bus(0), "127.0.0.1:1")
-	m.timing.call = time.Millisecond
-	c.Stop(0)
-	if err := m.handOutage(t.Context(), bus.Committed{Outage: longAgo(events.Opened, "r1")}); err == nil || len(m.steps) > 0 {
-		t.Errorf("got %v, and %d steps", err, len(m.steps))
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := faketime.Member(t)
+		m, _ := idle(t, c.Bus(0), "127.0.0.1:1")
+		m.timing.call = m.timing.Courtesy / 2 // After that, the configuration that this node knows would count.
+		c.Stop(0)
+		if err := m.handOutage(t.Context(), bus.Committed{Outage: longAgo(events.Opened, "r1")}); err == nil || len(m.steps) > 0 {
+			t.Errorf("got %v, and %d steps", err, len(m.steps))
+		}
+	})
 }
 
 // TestOnlyRepeatedWorkWaits: an event is handled at once if no mailer has begun to, as when the node that commits it has none.
 func TestOnlyRepeatedWorkWaits(t *testing.T) {
-	t.Parallel()
-	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	addRecipients(t, b, "ops@example.com")
-	slow := quick()
-	slow.secondHand, slow.Stuck = time.Hour, time.Hour
-	m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	now := time.Now()
-	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
-	in.Wait(t, 1)
+	faketime.Test(t, func(t *testing.T) {
+		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+		addRecipients(t, b, "ops@example.com")
+		slow := defaultTiming
+		slow.secondHand, slow.Stuck = time.Hour, time.Hour
+		m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+		now := time.Now()
+		commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+		in.Wait(t, 1)
 
-	begun := outageOf(events.Check{Host: "db.example.com", Test: "ssh"}, "r1", events.Opened, now, now)
-	m.input(outbox.Queued{Notice: noticeFor(begun, "ops@example.com")})
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-	defer cancel()
-	if err := m.handOutageFirst(ctx, bus.Committed{Outage: begun}); err == nil {
-		t.Error("an event was handled at once, although another mailer is queueing its notices")
-	}
+		begun := outageOf(events.Check{Host: "db.example.com", Test: "ssh"}, "r1", events.Opened, now, now)
+		m.input(outbox.Queued{Notice: noticeFor(begun, "ops@example.com")})
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		if err := m.handOutageFirst(ctx, bus.Committed{Outage: begun}); err == nil {
+			t.Error("an event was handled at once, although another mailer is queueing its notices")
+		}
+	})
 }
 
 // TestSilentConfigurationHoldsNothingBack: if nobody says what the newest configuration is, people are notified by the one that is known.
 func TestSilentConfigurationHoldsNothingBack(t *testing.T) {
-	t.Parallel()
-	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	addRecipients(t, b, "ops@example.com")
-	slow := quick()
-	slow.Stuck = time.Hour // No mailer steps in.
-	m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-	testkit.Eventually(t, "the configuration is known", func() bool { return len(m.recipients()) > 0 })
-	if err := b.JetStream().DeleteStream(t.Context(), "KV_"+events.BucketConfig); err != nil {
-		t.Fatal(err)
-	}
-	now := time.Now()
-	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
-	in.Wait(t, 1)
+	faketime.Test(t, func(t *testing.T) {
+		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+		addRecipients(t, b, "ops@example.com")
+		slow := defaultTiming
+		slow.Stuck = time.Hour // No mailer steps in.
+		m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+		testkit.Eventually(t, "the configuration is known", func() bool { return len(m.recipients()) > 0 })
+		if err := b.JetStream().DeleteStream(t.Context(), "KV_"+events.BucketConfig); err != nil {
+			t.Fatal(err)
+		}
+		now := time.Now()
+		commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
+		in.Wait(t, 1)
+	})
 }
 
 // farConn is a connection on which all that is written is late.
@@ -110,7 +114,7 @@ func TestRankFollowsTheMailServer(t *testing.T) {
 	in := (&smtptest.Inbox{}).Serve(t)
 	rankAfterAMail := func(dial func(context.Context, string, string) (net.Conn, error)) int {
 		post := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) { o.Dial = dial })
-		m := newMailer(nil, Options{Node: "mailer-1", From: "dmonitor@example.com"}, post, quick())
+		m := newMailer(nil, Options{Node: "mailer-1", From: "dmonitor@example.com"}, post, defaultTiming)
 		if got := m.rank(); got != 0 {
 			t.Errorf("rank %d before the first connection", got)
 		}
@@ -118,7 +122,7 @@ func TestRankFollowsTheMailServer(t *testing.T) {
 		return m.rank()
 	}
 	far := rankAfterAMail(func(ctx context.Context, network, _ string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, network, in.Addr)
+		conn, err := memnet.Dial(ctx, network, in.Addr)
 		return farConn{conn}, err
 	})
 	failing := rankAfterAMail(func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed })

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -61,14 +62,15 @@ func TestNewClientSecretDuringAnOutage(t *testing.T) {
 
 // A node with its own server doesn't use smtp_oauth, so the advice to write that isn't enough there.
 func TestVariableWinsOverOAuth(t *testing.T) {
-	t.Parallel()
-	m, err := New(Options{Bus: bustest.New(t, 1).Bus(0), SMTPURL: "smtp://me:s3cret@own"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	m.takeCatalog(events.Cluster{SMTPURL: "smtp://me@shared", OAuth: &events.MailOAuth{TokenURL: "https://id.test", ClientID: "id", Secret: "m365"}})
-	r := m.mailRoute()
-	if remedy := r.words("Log in with smtp_oauth"); r.client != m.routes.own || !strings.Contains(remedy, "remove DMONITOR_SMTP_URL") {
-		t.Errorf("%v: %s", r.client, remedy)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		m, err := New(Options{Bus: faketime.Member(t).Bus(0), SMTPURL: "smtp://me:s3cret@own"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.takeCatalog(events.Cluster{SMTPURL: "smtp://me@shared", OAuth: &events.MailOAuth{TokenURL: "https://id.test", ClientID: "id", Secret: "m365"}})
+		r := m.mailRoute()
+		if remedy := r.words("Log in with smtp_oauth"); r.client != m.routes.own || !strings.Contains(remedy, "remove DMONITOR_SMTP_URL") {
+			t.Errorf("%v: %s", r.client, remedy)
+		}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -79,33 +80,34 @@ func TestServerChangesDuringAnOutage(t *testing.T) {
 
 // A variable wins, and its server never gets the password in the file.
 func TestVariablesWin(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	m, err := New(Options{Bus: b, SMTPURL: "smtp://own", From: "own@example.com", Page: "https://own"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	m.takeCatalog(events.Cluster{SMTPURL: "smtp://me@shared", Password: "smtp", MailFrom: "shared@example.com", URL: "https://shared"})
-	if r, o := m.mailRoute(), m.letterOptions(); r.client != m.routes.own || r.secret != "" || o.From != "own@example.com" || o.Page != "https://own" {
-		t.Errorf("%+v with %+v", r, o)
-	}
-	if _, err := New(Options{Bus: b, PasswordFile: "/etc/hostname"}); err == nil || !strings.Contains(err.Error(), "smtp_password") {
-		t.Errorf("a password without a server: %v", err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		m, err := New(Options{Bus: b, SMTPURL: "smtp://own", From: "own@example.com", Page: "https://own"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.takeCatalog(events.Cluster{SMTPURL: "smtp://me@shared", Password: "smtp", MailFrom: "shared@example.com", URL: "https://shared"})
+		if r, o := m.mailRoute(), m.letterOptions(); r.client != m.routes.own || r.secret != "" || o.From != "own@example.com" || o.Page != "https://own" {
+			t.Errorf("%+v with %+v", r, o)
+		}
+		if _, err := New(Options{Bus: b, PasswordFile: "/etc/hostname"}); err == nil || !strings.Contains(err.Error(), "smtp_password") {
+			t.Errorf("a password without a server: %v", err)
+		}
+	})
 }
 
 func (m *Mailer) takeCatalog(c events.Cluster) { m.catalog.Store(&events.Catalog{Cluster: &c}) }
 
 // A node that has no configuration yet doesn't know its server, so it doesn't try the default one.
 func TestNoMailBeforeTheConfiguration(t *testing.T) {
-	t.Parallel()
-	in := (&smtptest.Inbox{}).Serve(t)
-	m, _ := idle(t, bustest.New(t, 1).Bus(0), in.Addr)
-	m.timing.configured = time.Millisecond
-	_, f := m.sendMail(t.Context(), m.awaitSettings(t.Context()), []letter.Item{{}}, m.letterOptions(), hold{})
-	if f == nil || f.Fault != outbox.Temporary || in.Conns() > 0 {
-		t.Errorf("%d connections: %v", in.Conns(), f)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		in := (&smtptest.Inbox{}).Serve(t)
+		m, _ := idle(t, faketime.Member(t).Bus(0), in.Addr)
+		_, f := m.sendMail(t.Context(), m.awaitSettings(t.Context()), []letter.Item{{}}, m.letterOptions(), hold{})
+		if f == nil || f.Fault != outbox.Temporary || in.Conns() > 0 {
+			t.Errorf("%d connections: %v", in.Conns(), f)
+		}
+	})
 }
 
 // The reader of cluster.yaml accepts no server that the mailer refuses.
@@ -129,11 +131,12 @@ func FuzzServerInClusterFile(f *testing.F) {
 }
 
 func TestUnusableServerIsNamedByATestMail(t *testing.T) {
-	t.Parallel()
-	m, _ := idle(t, bustest.New(t, 1).Bus(0), "")
-	m.takeCatalog(events.Cluster{SMTPURL: "gopher://127.0.0.1"})
-	f, remedy := m.sendTestMail(t.Context(), letter.Letter{})
-	if f == nil || f.Fault != outbox.BadSettings || !strings.Contains(remedy, confdir.ClusterFile) {
-		t.Errorf("the failure is %+v, and the remedy %q", f, remedy)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		m, _ := idle(t, faketime.Member(t).Bus(0), "")
+		m.takeCatalog(events.Cluster{SMTPURL: "gopher://127.0.0.1"})
+		f, remedy := m.sendTestMail(t.Context(), letter.Letter{})
+		if f == nil || f.Fault != outbox.BadSettings || !strings.Contains(remedy, confdir.ClusterFile) {
+			t.Errorf("the failure is %+v, and the remedy %q", f, remedy)
+		}
+	})
 }

@@ -8,24 +8,26 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A mailer that has not started yet says what is in its journal: once by itself, and whenever another mailer asks.
 func TestAnswerBeforeStart(t *testing.T) {
-	t.Parallel()
-	wantAnswersDuring(t, (*Mailer).answerBeforeStart)
+	faketime.Test(t, func(t *testing.T) {
+		wantAnswersDuring(t, (*Mailer).answerBeforeStart)
+	})
 }
 
 // So does one that waits to learn what time it is.
 func TestAnswerWhileTheClockIsUnsettled(t *testing.T) {
-	t.Parallel()
-	wantAnswersDuring(t, func(m *Mailer, ctx context.Context) {
-		m.clock, m.timing.configured = unsettledClock{}, time.Hour
-		m.awaitClock(ctx)
+	faketime.Test(t, func(t *testing.T) {
+		wantAnswersDuring(t, func(m *Mailer, ctx context.Context) {
+			m.clock, m.timing.configured = unsettledClock{}, time.Hour
+			m.awaitClock(ctx)
+		})
 	})
 }
 
@@ -35,7 +37,7 @@ func (unsettledClock) Unsettled() bool { return true }
 
 func wantAnswersDuring(t *testing.T, wait func(*Mailer, context.Context)) {
 	t.Helper()
-	b, data, before := bustest.New(t, 1).Bus(0), t.TempDir(), toldBefore(0, "ops@example.com")
+	b, data, before := faketime.Member(t).Bus(0), t.TempDir(), toldBefore(0, "ops@example.com")
 	j, err := openJournal(data)
 	if err == nil {
 		err = j.add(true, before)
@@ -51,7 +53,7 @@ func wantAnswersDuring(t *testing.T, wait func(*Mailer, context.Context)) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	m := newMailer(b, Options{Node: "fra", Data: data}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), quick())
+	m := newMailer(b, Options{Node: "fra", Data: data}, transportTo(t, "smtp://localhost", "127.0.0.1:1"), defaultTiming)
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	running.Go(func() { wait(m, t.Context()) })

@@ -5,12 +5,13 @@ import (
 	"net"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
-	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // patience is how long tests wait for something that should come at once: the machine may be busy.
-var patience = testrun.Patience()
+const patience = testkit.Patience
 
 // transportTo makes a client from a DMONITOR_SMTP_URL, whose connections go to addr, whatever the URL's host is.
 func transportTo(t testing.TB, url, addr string, change ...func(*smtp.Options)) *smtp.Client {
@@ -19,7 +20,7 @@ func transportTo(t testing.TB, url, addr string, change ...func(*smtp.Options)) 
 		URL: url, Hostname: "mailer-1.example.com",
 		Limits: smtp.Limits{Connect: patience, Step: patience, End: patience, Idle: patience},
 		Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, network, addr)
+			return memnet.Dial(ctx, network, addr)
 		},
 	}
 	for _, f := range change {

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -69,67 +69,69 @@ func got(t *testing.T, in *smtptest.Inbox) (all []string) {
 // TestLaterStep: whoever is on call is notified at once, and the boss if the outage lasts: once, by whichever mailer. They are notified of the
 // end, and nobody else is notified of anything.
 func TestLaterStep(t *testing.T) {
-	t.Parallel()
-	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(time.Hour)})
-	mailers(t, b, in, 2, "mailer-1", "mailer-2", "mailer-3")
-	opened := time.Now()
-	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
-	first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
-	// The boss gets the short delay only now: on a busy machine that mail would overtake the first one.
-	team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
-	second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
-	if took := time.Since(opened); took < 2*time.Second {
-		t.Errorf("the boss was notified after %v", took)
-	}
-	for text, want := range map[string]string{
-		first.Text:  "You are on call (ops) until ",
-		second.Text: "It is still DOWN, and nobody has acknowledged it within 2 s.",
-	} {
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
-			t.Errorf("no %q in:\n%s", want, text)
+	faketime.Test(t, func(t *testing.T) {
+		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+		team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(time.Hour)})
+		mailers(t, b, in, 2, "mailer-1", "mailer-2", "mailer-3")
+		opened := time.Now()
+		seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
+		first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
+		// The boss gets the short delay only now: on a busy machine that mail would overtake the first one.
+		team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
+		second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
+		if took := time.Since(opened); took < 2*time.Second {
+			t.Errorf("the boss was notified after %v", took)
 		}
-	}
-	testkit.Eventually(t, "both are on record", func() bool { return len(deliveries(t, b)) == 2 })
-	// The rota is edited: bob comes on call and hears of the outage. ann is notified of the end all the same.
-	team(t, b, func(c *events.Contribution) {
-		c.Rotas[0].Edited = time.Now()
-		c.Rotas[0].Turns[1].People = []string{"bob@example.com"}
-	}, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
-	in.Wait(t, 3)
-	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
-	in.Wait(t, 6)
-	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
-	if all := got(t, in); !slices.Equal(all, []string{"DOWN ann", "DOWN bob", "DOWN boss", "UP ann", "UP bob", "UP boss"}) {
-		t.Errorf("%q", all)
-	}
+		for text, want := range map[string]string{
+			first.Text:  "You are on call (ops) until ",
+			second.Text: "It is still DOWN, and nobody has acknowledged it within 2 s.",
+		} {
+			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+				t.Errorf("no %q in:\n%s", want, text)
+			}
+		}
+		testkit.Eventually(t, "both are on record", func() bool { return len(deliveries(t, b)) == 2 })
+		// The rota is edited: bob comes on call and hears of the outage. ann is notified of the end all the same.
+		team(t, b, func(c *events.Contribution) {
+			c.Rotas[0].Edited = time.Now()
+			c.Rotas[0].Turns[1].People = []string{"bob@example.com"}
+		}, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
+		in.Wait(t, 3)
+		commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
+		in.Wait(t, 6)
+		testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
+		if all := got(t, in); !slices.Equal(all, []string{"DOWN ann", "DOWN bob", "DOWN boss", "UP ann", "UP bob", "UP boss"}) {
+			t.Errorf("%q", all)
+		}
+	})
 }
 
 // TestAcknowledgedInTime: nobody is notified later of an outage that somebody has acknowledged, nor of its end.
 func TestAcknowledgedInTime(t *testing.T) {
-	t.Parallel()
-	b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
-	bossAfter := func(delay time.Duration) {
-		team(t, b, nil, events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(delay)})
-	}
-	bossAfter(time.Hour)
-	log := mailers(t, b, in, 2, "mailer-1", "mailer-2")
-	opened := time.Now()
-	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
-	in.Wait(t, 1)
-	if _, err := b.Do(t.Context(), events.Order{By: "ann", Kind: events.OrderAcknowledge, Check: &ssh}, nil); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "it is acknowledged", hasRemark(t, b, events.Acknowledged, ssh))
-	// Only now is the boss due, however long the acknowledgement took.
-	before := log.Count("recipients configured")
-	bossAfter(time.Since(opened).Truncate(time.Millisecond))
-	testkit.Eventually(t, "the mailers know the shorter delay", func() bool { return log.Count("recipients configured") >= before+2 })
-	time.Sleep(time.Second) // That nothing happens can't be waited for.
-	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
-	in.Wait(t, 2)
-	testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
-	if all := got(t, in); !slices.Equal(all, []string{"DOWN ops", "UP ops"}) {
-		t.Errorf("%q", all)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
+		bossAfter := func(delay time.Duration) {
+			team(t, b, nil, events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(delay)})
+		}
+		bossAfter(time.Hour)
+		log := mailers(t, b, in, 2, "mailer-1", "mailer-2")
+		opened := time.Now()
+		seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
+		in.Wait(t, 1)
+		if _, err := b.Do(t.Context(), events.Order{By: "ann", Kind: events.OrderAcknowledge, Check: &ssh}, nil); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "it is acknowledged", hasRemark(t, b, events.Acknowledged, ssh))
+		// Only now is the boss due, however long the acknowledgement took.
+		before := log.Count("recipients configured")
+		bossAfter(time.Since(opened).Truncate(time.Millisecond))
+		testkit.Eventually(t, "the mailers know the shorter delay", func() bool { return log.Count("recipients configured") >= before+2 })
+		time.Sleep(10 * time.Minute)
+		commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
+		in.Wait(t, 2)
+		testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
+		if all := got(t, in); !slices.Equal(all, []string{"DOWN ops", "UP ops"}) {
+			t.Errorf("%q", all)
+		}
+	})
 }

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -18,45 +18,44 @@ import (
 
 // A service that refuses a token is found without a notification, by one of the mailers, which asks once. A corrected token ends the problem.
 func TestRefusedToken(t *testing.T) {
-	t.Parallel()
-	var asked atomic.Int32
-	var token atomic.Value
-	token.Store("1:old")
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked.Add(1)
-		if r.URL.Path != "/bot1:new/getMe" {
-			w.WriteHeader(http.StatusUnauthorized)
-			fmt.Fprint(w, `{"ok":false,"error_code":401,"description":"Unauthorized"}`)
-			return
-		}
-		fmt.Fprint(w, `{"ok":true}`)
-	}))
-	t.Cleanup(srv.Close)
-	b := bustest.New(t, 1).Bus(0)
-	addRecipients(t, b, "telegram/ops")
-	soon := quick()
-	soon.verify = 20 * time.Millisecond
-	problems := &list{all: map[string]events.Problem{}}
-	for _, node := range []string{"fra", "nyc"} {
-		startIn(t, soon, b, node, transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
-			o.Problems = problems
-			o.Settings = func(events.Recipient) (events.ChannelSettings, error) {
-				return events.ChannelSettings{URL: srv.URL, Values: map[string]string{"token": token.Load().(string), "chat": "5"}}, nil
+	faketime.Test(t, func(t *testing.T) {
+		var asked atomic.Int32
+		var token atomic.Value
+		token.Store("1:old")
+		srv := memnet.Server(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			asked.Add(1)
+			if r.URL.Path != "/bot1:new/getMe" {
+				w.WriteHeader(http.StatusUnauthorized)
+				fmt.Fprint(w, `{"ok":false,"error_code":401,"description":"Unauthorized"}`)
+				return
 			}
+			fmt.Fprint(w, `{"ok":true}`)
+		}))
+		t.Cleanup(srv.Close)
+		b := faketime.Member(t).Bus(0)
+		addRecipients(t, b, "telegram/ops")
+		problems := &list{all: map[string]events.Problem{}}
+		for _, node := range []string{"fra", "nyc"} {
+			start(t, b, node, transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
+				o.Problems = problems
+				o.Settings = func(events.Recipient) (events.ChannelSettings, error) {
+					return events.ChannelSettings{URL: srv.URL, Values: map[string]string{"token": token.Load().(string), "chat": "5"}}, nil
+				}
+			})
+		}
+		testkit.Eventually(t, "the problem is reported", func() bool {
+			p, ok := problems.get("notify telegram/ops")
+			return ok && p.Urgent && p.Recipient == "telegram/ops" && strings.Contains(p.Text, "Unauthorized")
 		})
-	}
-	testkit.Eventually(t, "the problem is reported", func() bool {
-		p, ok := problems.get("notify telegram/ops")
-		return ok && p.Urgent && p.Recipient == "telegram/ops" && strings.Contains(p.Text, "Unauthorized")
+		if n := asked.Load(); n != 1 {
+			t.Errorf("asked %d times", n)
+		}
+		token.Store("1:new")
+		testkit.Eventually(t, "the problem is resolved", func() bool { _, ok := problems.get("notify telegram/ops"); return !ok })
+		if n := asked.Load(); n != 2 {
+			t.Errorf("asked %d times in all", n)
+		}
 	})
-	if n := asked.Load(); n != 1 {
-		t.Errorf("asked %d times", n)
-	}
-	token.Store("1:new")
-	testkit.Eventually(t, "the problem is resolved", func() bool { _, ok := problems.get("notify telegram/ops"); return !ok })
-	if n := asked.Load(); n != 2 {
-		t.Errorf("asked %d times in all", n)
-	}
 }
 
 // A service may refuse a token by mistake, while it has a fault. The next notification that it accepts ends the problem.
@@ -78,7 +77,7 @@ func TestAcceptedAfterRefusal(t *testing.T) {
 func TestRefusedTokensTakeTurns(t *testing.T) {
 	t.Parallel()
 	var asked atomic.Int32
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	srv := memnet.Server(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		asked.Add(1)
 		w.WriteHeader(http.StatusUnauthorized)
 	}))

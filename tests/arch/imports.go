@@ -160,7 +160,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
-	"pkg/testkit", "internal/shape", "internal/faketime", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
+	"pkg/testkit", "internal/shape", "internal/faketime", "internal/faketime/memnet", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
 	"internal/desk/desktest", "services/mailer/channels/slacktest", everyTest,
 }
 

@@ -27,6 +27,7 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 )
 
@@ -67,10 +68,7 @@ type Inbox struct {
 func (in *Inbox) Serve(t testing.TB) *Inbox {
 	t.Helper()
 	in.wake = make(chan struct{}, 1)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := memnet.Listen(t)
 	in.Addr = l.Addr().String()
 	in.Srv = smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
 		in.mu.Lock()
@@ -243,10 +241,7 @@ func Says(code int, text string) error {
 // Script is a mail server that follows a script, for behaviour that a correct one doesn't have. say sends a line, hear reads one.
 func Script(t testing.TB, play func(say func(string), hear func() string, conn net.Conn)) (addr string) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := memnet.Listen(t)
 	var all sync.WaitGroup
 	all.Go(func() {
 		for {

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -70,7 +71,7 @@ func unstarted(t testing.TB, members map[string]string) *Server {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /api/{method}", s.serveAPI)
 	mux.HandleFunc("GET /link/", func(w http.ResponseWriter, r *http.Request) { s.serveSocket(t.Context(), w, r) })
-	s.Server = httptest.NewUnstartedServer(mux)
+	s.Server = &httptest.Server{Listener: memnet.Listen(t), Config: &http.Server{Handler: mux}}
 	t.Cleanup(s.Close)
 	return s
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"path"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -90,7 +90,7 @@ func New(t *testing.T) *Server {
 			})
 		})
 	}
-	server := httptest.NewServer(mux)
+	server := memnet.Server(t, mux)
 	t.Cleanup(server.Close)
 	s.URL = server.URL
 	return s
