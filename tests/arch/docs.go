@@ -32,6 +32,7 @@ func packageDoc(t *Tree) []Finding {
 // guides are the pages that lead people to files.
 var guides = []string{
 	"ARCHITECTURE.md", "CONTRIBUTING.md", "tests/README.md", testingPage, "docs/development/recipes.md", "docs/development/releasing.md",
+	tourPage,
 }
 
 const testingPage = "docs/development/testing.md"

@@ -26,5 +26,7 @@ var Rules = []Rule{
 	{"workspace", "go.work names both modules", workspace},
 	{"versions", "both modules ask for the same version of a dependency and of Go", versions},
 	{"skips", testingPage + " says which tests are skipped, and when", namedSkips},
+	{"fake-time", "a new test with a bus of one member runs in fake time", loneBuses},
+	{"tour", "every function that " + tourPage + " names is in the file that it names", tourStops},
 	{"size", "no file is longer than 400 lines without a reason", fileSize},
 }

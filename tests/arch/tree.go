@@ -65,13 +65,14 @@ type Tree struct {
 	Modules []*Module         // sorted by folder
 	Work    *modfile.WorkFile // nil if there is no go.work
 
-	mayRead map[string][]string // the project's list; a made-up tree has its own
+	mayRead     map[string][]string // the project's list; a made-up tree has its own
+	onRealClock map[string]int      // likewise
 }
 
 // Load reads a source tree. It skips folders that are not the project's own source: hidden ones, testdata, bin, dist and
 // node_modules.
 func Load(fsys fs.FS) (*Tree, error) {
-	t := &Tree{FS: fsys, mayRead: mayRead}
+	t := &Tree{FS: fsys, mayRead: mayRead, onRealClock: onRealClock}
 	err := fs.WalkDir(fsys, ".", func(p string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

@@ -1,0 +1,85 @@
+package arch
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"maps"
+	"slices"
+)
+
+// onRealClock says how often each package starts a bus of one member on the real clock. The numbers may only fall.
+var onRealClock = map[string]int{
+	"cmd/dmonitor/follow":              1,
+	"internal/access":                  10,
+	"internal/acme":                    2,
+	"internal/desk":                    2,
+	"internal/desk/alertdesk":          2,
+	"internal/desk/apply":              2,
+	"internal/desk/backtestdesk":       2,
+	"internal/desk/drilldesk":          2,
+	"internal/desk/duty":               1,
+	"internal/desk/editor":             1,
+	"internal/desk/incident":           2,
+	"internal/desk/listdesk":           5,
+	"internal/desk/notifydesk":         1,
+	"internal/desk/publish":            2,
+	"internal/source":                  2,
+	"internal/store":                   28,
+	"internal/store/watch":             3,
+	"internal/view":                    2,
+	"internal/view/evidence":           1,
+	"internal/view/monthly":            3,
+	"internal/view/pastweeks":          1,
+	"services/api":                     12,
+	"services/api/alerts":              2,
+	"services/api/v1":                  1,
+	"services/arbiter/alerts":          10,
+	"services/dashboard":               7,
+	"services/mailer":                  4,
+	"services/prober":                  12,
+	"services/prober/trace":            1,
+	"services/scheduler":               4,
+	"services/statuspage":              1,
+	"services/statuspage/subscription": 1,
+	"tests/browser":                    1,
+	"tests/examples":                   1,
+	"tests/sim":                        1,
+}
+
+// loneBuses finds packages that start a bus of one member on the real clock more often than onRealClock says, or less often. The tests of the
+// bus itself are about ports and disks, and may.
+func loneBuses(t *Tree) []Finding {
+	counts := map[string]int{}
+	for _, f := range t.Files {
+		if below(f.Dir, "pkg/bus") || below(f.Dir, "internal/faketime") {
+			continue
+		}
+		calls := 0
+		for n := range ast.Preorder(f.AST) {
+			if startsLoneBus(n) {
+				calls++
+			}
+		}
+		counts[f.Dir] += calls
+	}
+	var found []Finding
+	for _, dir := range slices.Sorted(maps.Keys(counts)) {
+		switch has, may := counts[dir], t.onRealClock[dir]; {
+		case has > may:
+			found = append(found, Finding{dir, "a new test starts a lone bus on the real clock: use faketime.Test and faketime.Member"})
+		case has < may:
+			found = append(found, Finding{dir, fmt.Sprintf("lower its number in tests/arch/real_clock.go to %d", has)})
+		}
+	}
+	return found
+}
+
+// startsLoneBus reports whether a node is the call bustest.New(t, 1).
+func startsLoneBus(n ast.Node) bool {
+	call, ok := n.(*ast.CallExpr)
+	if !ok || len(call.Args) != 2 {
+		return false
+	}
+	return types.ExprString(call.Fun) == "bustest.New" && types.ExprString(call.Args[1]) == "1"
+}
