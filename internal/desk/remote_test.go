@@ -17,11 +17,11 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -36,7 +36,7 @@ const (
 // configured returns a bus with the status page shop, and the rota ops, in which only the operator ann is on call. vic may only look.
 func configured(t *testing.T) *bus.Bus {
 	t.Helper()
-	b := bustest.New(t, 1).Bus(0)
+	b := faketime.Member(t).Bus(0)
 	c := events.Contribution{
 		Node: "a", Time: time.Now(),
 		Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{{Days: 7, First: "2020-01-06", At: "09:00", People: []string{"person/ann"}}}}},
@@ -59,38 +59,39 @@ func run(t *testing.T, run func(context.Context) error) {
 }
 
 func TestWhatANodeAnswers(t *testing.T) {
-	t.Parallel()
-	b := configured(t)
-	run(t, duty.NewDesk(b, publish.New(publish.Options{Bus: b, Now: time.Now}), "a", time.Now).Run)
-	run(t, alertdesk.New(b, "a", time.Now, zerolog.Nop()).Run)
-	run(t, incident.NewDesk(b, time.Now).Run)
-	for _, c := range []struct{ subject, request, answer string }{ // In an answer, … stands for any text.
-		{events.SubjectOnCall + "ann", `{"kind":"undo","id":"x"}`, noEffects + `,"refusal":{"why":"not_found","text":"there is no …"}}`},
-		{events.SubjectOnCall + "ann", `{"kind":"steal"}`, noOutcome + `,"refusal":{"why":"invalid","text":"\"steal\": want take, away or undo"}}`},
-		{events.SubjectOnCall + "vic", `{"kind":"away"}`, noOutcome + `,"refusal":{"why":"forbidden","text":"This needs the role operator, …"}}`},
-		{events.SubjectOnCall + "ann", `{"kind":"take","rota":"ops","for":3600000000000}`, noEffects + `,"refusal":{"why":"conflict","text":"…"}}`},
-		{events.SubjectOnCall + "ann", `{"kind":"away"}`, `{"outcome":{"absence":…},"refusal":{"why":"unconfirmed","text":"…","warnings":["…"]}}`},
-		{events.SubjectOnCall + "bob", `{"kind":"take","rota":"ops","for":3600000000000}`, `{"outcome":{"swap":…,"notified":[…]}}`},
-		{events.SubjectOnCall + "ann", `[]`, ``},
-		{events.SubjectAlertDesk + "ann", `{}`, `{"error":"this version doesn't know the request"}`},
-		{events.SubjectAlertDesk + "ann", `{"raise":{"host":"www"}}`, `{"refusal":{"Status":422,"Text":"The title is missing: …"}}`},
-		{events.SubjectAlertDesk + "vic", `{"raise":{"host":"www"}}`, `{"refusal":{"Status":403,"Text":"This needs the role operator, …"}}`},
-		{events.SubjectAlertDesk + "ann", `{"close":{"pattern":"www"}}`, `{"refusal":{"Status":404,"Text":"No open alert matches www."}}`},
-		{events.SubjectIncident + "ann", `{"incident":"x"}`, `{"refusal":{"why":"not-found","text":"there is no incident \"x\""}}`},
-		{events.SubjectIncident + "ann", `{"page":"shop","status":"resolved"}`, `{"refusal":{"why":"invalid","text":"a new incident …"}}`},
-		{events.SubjectIncident + "ann", `{"page":"shop","title":"Slow"}`, `{"incident":{"id":"…","page":"shop",…]}}`},
-	} {
-		var reply *nats.Msg
-		testkit.Eventually(t, "a node answers", func() bool {
-			var err error
-			reply, err = b.Conn().RequestWithContext(t.Context(), c.subject, []byte(c.request))
-			return err == nil
-		})
-		want := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(c.answer), "…", ".*") + "$")
-		if !want.Match(reply.Data) {
-			t.Errorf("%s %s:\n got %s\nwant %s", c.subject, c.request, reply.Data, c.answer)
+	faketime.Test(t, func(t *testing.T) {
+		b := configured(t)
+		run(t, duty.NewDesk(b, publish.New(publish.Options{Bus: b, Now: time.Now}), "a", time.Now).Run)
+		run(t, alertdesk.New(b, "a", time.Now, zerolog.Nop()).Run)
+		run(t, incident.NewDesk(b, time.Now).Run)
+		for _, c := range []struct{ subject, request, answer string }{ // In an answer, … stands for any text.
+			{events.SubjectOnCall + "ann", `{"kind":"undo","id":"x"}`, noEffects + `,"refusal":{"why":"not_found","text":"there is no …"}}`},
+			{events.SubjectOnCall + "ann", `{"kind":"steal"}`, noOutcome + `,"refusal":{"why":"invalid","text":"\"steal\": want take, away or undo"}}`},
+			{events.SubjectOnCall + "vic", `{"kind":"away"}`, noOutcome + `,"refusal":{"why":"forbidden","text":"This needs the role operator, …"}}`},
+			{events.SubjectOnCall + "ann", `{"kind":"take","rota":"ops","for":3600000000000}`, noEffects + `,"refusal":{"why":"conflict","text":"…"}}`},
+			{events.SubjectOnCall + "ann", `{"kind":"away"}`, `{"outcome":{"absence":…},"refusal":{"why":"unconfirmed","text":"…","warnings":["…"]}}`},
+			{events.SubjectOnCall + "bob", `{"kind":"take","rota":"ops","for":3600000000000}`, `{"outcome":{"swap":…,"notified":[…]}}`},
+			{events.SubjectOnCall + "ann", `[]`, ``},
+			{events.SubjectAlertDesk + "ann", `{}`, `{"error":"this version doesn't know the request"}`},
+			{events.SubjectAlertDesk + "ann", `{"raise":{"host":"www"}}`, `{"refusal":{"Status":422,"Text":"The title is missing: …"}}`},
+			{events.SubjectAlertDesk + "vic", `{"raise":{"host":"www"}}`, `{"refusal":{"Status":403,"Text":"This needs the role operator, …"}}`},
+			{events.SubjectAlertDesk + "ann", `{"close":{"pattern":"www"}}`, `{"refusal":{"Status":404,"Text":"No open alert matches www."}}`},
+			{events.SubjectIncident + "ann", `{"incident":"x"}`, `{"refusal":{"why":"not-found","text":"there is no incident \"x\""}}`},
+			{events.SubjectIncident + "ann", `{"page":"shop","status":"resolved"}`, `{"refusal":{"why":"invalid","text":"a new incident …"}}`},
+			{events.SubjectIncident + "ann", `{"page":"shop","title":"Slow"}`, `{"incident":{"id":"…","page":"shop",…]}}`},
+		} {
+			var reply *nats.Msg
+			testkit.Eventually(t, "a node answers", func() bool {
+				var err error
+				reply, err = b.Conn().RequestWithContext(t.Context(), c.subject, []byte(c.request))
+				return err == nil
+			})
+			want := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(c.answer), "…", ".*") + "$")
+			if !want.Match(reply.Data) {
+				t.Errorf("%s %s:\n got %s\nwant %s", c.subject, c.request, reply.Data, c.answer)
+			}
 		}
-	}
+	})
 }
 
 // command is what an operator's command asks a desk.
@@ -128,44 +129,45 @@ var (
 )
 
 func TestWhatACommandAsksAndUnderstands(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	for _, c := range []struct {
-		command
-		answer, result, failure string
-	}{
-		{swapping, `{"outcome":{"summary":"done"}}`, "done", ""},
-		{swapping, `{"outcome":{"summary":"gap"},"refusal":{"why":"unconfirmed","text":"no","warnings":["w"]}}`, "gap", "unconfirmed: no w"},
-		{swapping, noOutcome + `,"refusal":{"why":"too_many","text":"no"}}`, "", "too_many: no"},
-		{swapping, noOutcome + `,"refusal":{"why":"newer","text":"no"}}`, "", "newer: no"},
-		{swapping, noOutcome + `,"error":"broken"}`, "", "broken"},
-		{swapping, ``, "", "no node that makes swaps answers"},
-		{raising, `{"raised":{"title":"Fire"}}`, "Fire", ""},
-		{raising, `{"refusal":{"Status":422,"Text":"no"}}`, "", "invalid: no"},
-		{raising, `{"refusal":{"Status":409,"Text":"no"}}`, "", "conflict: no"},
-		{raising, `{"error":"broken"}`, "", "broken"},
-		{raising, ``, "", "no node that takes alerts answers"},
-		{opening, `{"incident":{"title":"Slow"}}`, "Slow", ""},
-		{opening, `{"refusal":{"why":"still-down","text":"no"}}`, "", "still_down: no"},
-		{opening, `{"refusal":{"why":"invalid","text":"no"}}`, "", "invalid: no"},
-		{opening, `{"error":"broken"}`, "", "broken"},
-		{opening, ``, "", "no node that serves status pages answers"},
-	} {
-		node, err := b.Conn().Subscribe(c.subject, func(m *nats.Msg) {
-			if string(m.Data) != c.request {
-				t.Errorf("%s:\n got %s\nwant %s", c.subject, m.Data, c.request)
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		for _, c := range []struct {
+			command
+			answer, result, failure string
+		}{
+			{swapping, `{"outcome":{"summary":"done"}}`, "done", ""},
+			{swapping, `{"outcome":{"summary":"gap"},"refusal":{"why":"unconfirmed","text":"no","warnings":["w"]}}`, "gap", "unconfirmed: no w"},
+			{swapping, noOutcome + `,"refusal":{"why":"too_many","text":"no"}}`, "", "too_many: no"},
+			{swapping, noOutcome + `,"refusal":{"why":"newer","text":"no"}}`, "", "newer: no"},
+			{swapping, noOutcome + `,"error":"broken"}`, "", "broken"},
+			{swapping, ``, "", "no node that makes swaps answers"},
+			{raising, `{"raised":{"title":"Fire"}}`, "Fire", ""},
+			{raising, `{"refusal":{"Status":422,"Text":"no"}}`, "", "invalid: no"},
+			{raising, `{"refusal":{"Status":409,"Text":"no"}}`, "", "conflict: no"},
+			{raising, `{"error":"broken"}`, "", "broken"},
+			{raising, ``, "", "no node that takes alerts answers"},
+			{opening, `{"incident":{"title":"Slow"}}`, "Slow", ""},
+			{opening, `{"refusal":{"why":"still-down","text":"no"}}`, "", "still_down: no"},
+			{opening, `{"refusal":{"why":"invalid","text":"no"}}`, "", "invalid: no"},
+			{opening, `{"error":"broken"}`, "", "broken"},
+			{opening, ``, "", "no node that serves status pages answers"},
+		} {
+			node, err := b.Conn().Subscribe(c.subject, func(m *nats.Msg) {
+				if string(m.Data) != c.request {
+					t.Errorf("%s:\n got %s\nwant %s", c.subject, m.Data, c.request)
+				}
+				_ = m.Respond([]byte(c.answer))
+			})
+			if err != nil {
+				t.Fatal(err)
 			}
-			_ = m.Respond([]byte(c.answer))
-		})
-		if err != nil {
-			t.Fatal(err)
+			result, err := c.ask(t.Context(), b)
+			if result != c.result || describe(err) != c.failure || errors.Is(err, c.errNoDesk) != (c.answer == "") {
+				t.Errorf("%s %s: got %q and %q, want %q and %q", c.subject, c.answer, result, describe(err), c.result, c.failure)
+			}
+			_ = node.Unsubscribe()
 		}
-		result, err := c.ask(t.Context(), b)
-		if result != c.result || describe(err) != c.failure || errors.Is(err, c.errNoDesk) != (c.answer == "") {
-			t.Errorf("%s %s: got %q and %q, want %q and %q", c.subject, c.answer, result, describe(err), c.result, c.failure)
-		}
-		_ = node.Unsubscribe()
-	}
+	})
 }
 
 // describe returns an error's text, after the reason if it is a refusal.

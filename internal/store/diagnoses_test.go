@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -86,59 +87,62 @@ func TestDiagnosesAreReadWithoutAMajority(t *testing.T) {
 }
 
 func TestDiagnosesOfOpenOutagesArePrunedLast(t *testing.T) {
-	t.Parallel()
-	b, now := bustest.New(t, 1).Bus(0), time.Now()
-	o := events.Outage{ID: "open-opened", Outage: "open", Event: events.Opened, Check: diagnosed, Time: now, Opened: now, Agree: 1, Able: 1}
-	o.Votes = []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Time: now}}
-	if _, err := b.Propose(t.Context(), o, 0); err != nil {
-		t.Fatal(err)
-	}
-	s := NewDiagnoses(b)
-	putDiagnosis(t, s, "open")
-	putDiagnosis(t, s, "ended")
-	for _, records := range []int{1, 0} {
-		if err := s.prune(t.Context(), records, 1<<20); err != nil || hasDiagnosis(t, b, "ended") || hasDiagnosis(t, b, "open") != (records == 1) {
-			t.Errorf("with room for %d, the wrong ones are left: %v", records, err)
+	faketime.Test(t, func(t *testing.T) {
+		b, now := faketime.Member(t).Bus(0), time.Now()
+		o := events.Outage{ID: "open-opened", Outage: "open", Event: events.Opened, Check: diagnosed, Time: now, Opened: now, Agree: 1, Able: 1}
+		o.Votes = []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Time: now}}
+		if _, err := b.Propose(t.Context(), o, 0); err != nil {
+			t.Fatal(err)
 		}
-	}
+		s := NewDiagnoses(b)
+		putDiagnosis(t, s, "open")
+		putDiagnosis(t, s, "ended")
+		for _, records := range []int{1, 0} {
+			if err := s.prune(t.Context(), records, 1<<20); err != nil || hasDiagnosis(t, b, "ended") || hasDiagnosis(t, b, "open") != (records == 1) {
+				t.Errorf("with room for %d, the wrong ones are left: %v", records, err)
+			}
+		}
+	})
 }
 
 func TestReadersAgreeAboutABadDiagnosis(t *testing.T) {
-	t.Parallel()
-	s := NewDiagnoses(bustest.New(t, 1).Bus(0))
-	for outage, data := range map[string]string{"a": "{", "b": `{"host":"www.example.com","test":"https","outage":"b","where":{}}`} {
-		if err := s.raw.Store(t.Context(), diagnosisKind.subject(diagnosisName(diagnosed, outage)), []byte(data)); err != nil {
-			t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		s := NewDiagnoses(faketime.Member(t).Bus(0))
+		for outage, data := range map[string]string{"a": "{", "b": `{"host":"www.example.com","test":"https","outage":"b","where":{}}`} {
+			if err := s.raw.Store(t.Context(), diagnosisKind.subject(diagnosisName(diagnosed, outage)), []byte(data)); err != nil {
+				t.Fatal(err)
+			}
+			o := &events.Outage{Event: events.Opened, Check: diagnosed, Outage: outage, Where: &events.Where{Text: "Refuted."}}
+			if err := s.Refresh(t.Context(), []*events.Outage{o}); err != nil || o.Where != nil {
+				t.Errorf("%s: %+v, %v", data, o.Where, err)
+			}
 		}
-		o := &events.Outage{Event: events.Opened, Check: diagnosed, Outage: outage, Where: &events.Where{Text: "Refuted."}}
-		if err := s.Refresh(t.Context(), []*events.Outage{o}); err != nil || o.Where != nil {
-			t.Errorf("%s: %+v, %v", data, o.Where, err)
+		var seen []cause.Diagnosis
+		_, err := s.After(t.Context(), 0, time.Time{}, func(d cause.Diagnosis, _ uint64) { seen = append(seen, d) })
+		if err != nil || len(seen) != 1 || seen[0].Where != nil {
+			t.Errorf("%+v, %v", seen, err)
 		}
-	}
-	var seen []cause.Diagnosis
-	_, err := s.After(t.Context(), 0, time.Time{}, func(d cause.Diagnosis, _ uint64) { seen = append(seen, d) })
-	if err != nil || len(seen) != 1 || seen[0].Where != nil {
-		t.Errorf("%+v, %v", seen, err)
-	}
+	})
 }
 
 func TestReadersGetNoTracesOfAnEarlierFault(t *testing.T) {
-	t.Parallel()
-	s, now := NewDiagnoses(bustest.New(t, 1).Bus(0)), time.Now()
-	for fault, want := range map[events.Fault]int{events.FaultRefused: 1, events.FaultTimeout: 2} {
-		host := netip.MustParseAddr("192.0.2.7")
-		d := cause.Opened(&events.Outage{Check: diagnosed, Outage: string(fault), Votes: []events.NodeVote{{
-			Node: "fra", Vote: events.Down, Status: events.Fail, Time: now, Elapsed: events.Millis(10 * time.Second),
-			Probe: &events.Probe{Address: host, Connect: events.Millis(10 * time.Second), Failed: events.PhaseConnect, Fault: fault},
-		}}})
-		for _, at := range []time.Time{now.Add(-time.Hour), now} {
-			d.Traces = append(d.Traces, events.Trace{Node: "fra", Check: diagnosed, Time: at, Address: host, End: events.TraceSilent})
+	faketime.Test(t, func(t *testing.T) {
+		s, now := NewDiagnoses(faketime.Member(t).Bus(0)), time.Now()
+		for fault, want := range map[events.Fault]int{events.FaultRefused: 1, events.FaultTimeout: 2} {
+			host := netip.MustParseAddr("192.0.2.7")
+			d := cause.Opened(&events.Outage{Check: diagnosed, Outage: string(fault), Votes: []events.NodeVote{{
+				Node: "fra", Vote: events.Down, Status: events.Fail, Time: now, Elapsed: events.Millis(10 * time.Second),
+				Probe: &events.Probe{Address: host, Connect: events.Millis(10 * time.Second), Failed: events.PhaseConnect, Fault: fault},
+			}}})
+			for _, at := range []time.Time{now.Add(-time.Hour), now} {
+				d.Traces = append(d.Traces, events.Trace{Node: "fra", Check: diagnosed, Time: at, Address: host, End: events.TraceSilent})
+			}
+			if err := s.Put(t.Context(), d, 0, time.Hour); err != nil {
+				t.Fatal(err)
+			}
+			if got, err := s.Read(t.Context(), diagnosed, d.Outage); got == nil || len(got.Traces) != want {
+				t.Errorf("%s: want %d traces in %+v: %v", fault, want, got, err)
+			}
 		}
-		if err := s.Put(t.Context(), d, 0, time.Hour); err != nil {
-			t.Fatal(err)
-		}
-		if got, err := s.Read(t.Context(), diagnosed, d.Outage); got == nil || len(got.Traces) != want {
-			t.Errorf("%s: want %d traces in %+v: %v", fault, want, got, err)
-		}
-	}
+	})
 }

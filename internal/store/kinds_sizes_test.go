@@ -9,43 +9,44 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Each size from which a share is estimated is what a usual record takes of a real stream, rounded up.
 func TestEstimatedSizesAreThoseOfUsualRecords(t *testing.T) {
-	t.Parallel()
-	ctx, b := t.Context(), bustest.New(t, 1).Bus(0)
-	used := func() int {
-		bytes, _, err := bus.RawOf(b).Size(ctx, events.StreamRecords)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return int(bytes) //nolint:gosec // small
-	}
-	samples := usual{rand.New(rand.NewPCG(1, 2))}.samples(t) //nolint:gosec // no secret
-	for _, r := range kinds {
-		if len(samples[r.name]) != len(r.share.usages) {
-			t.Errorf("%s has %d samples, want one for each of its %d usages", r.name, len(samples[r.name]), len(r.share.usages))
-			continue
-		}
-		for i, l := range r.share.usages {
-			before := used()
-			if err := samples[r.name][i](ctx, b); err != nil {
-				t.Errorf("%s: %v", r.name, err)
+	faketime.Test(t, func(t *testing.T) {
+		ctx, b := t.Context(), faketime.Member(t).Bus(0)
+		used := func() int {
+			bytes, _, err := bus.RawOf(b).Size(ctx, events.StreamRecords)
+			if err != nil {
+				t.Fatal(err)
 			}
-			if size := used() - before; size > l.each || size < l.each*3/4 {
-				t.Errorf("%s: sample %d takes %d bytes, but the table estimates %d", r.name, i+1, size, l.each)
+			return int(bytes) //nolint:gosec // small
+		}
+		samples := usual{rand.New(rand.NewPCG(1, 2))}.samples(t) //nolint:gosec // no secret
+		for _, r := range kinds {
+			if len(samples[r.name]) != len(r.share.usages) {
+				t.Errorf("%s has %d samples, want one for each of its %d usages", r.name, len(samples[r.name]), len(r.share.usages))
+				continue
+			}
+			for i, l := range r.share.usages {
+				before := used()
+				if err := samples[r.name][i](ctx, b); err != nil {
+					t.Errorf("%s: %v", r.name, err)
+				}
+				if size := used() - before; size > l.each || size < l.each*3/4 {
+					t.Errorf("%s: sample %d takes %d bytes, but the table estimates %d", r.name, i+1, size, l.each)
+				}
 			}
 		}
-	}
+	})
 }
 
 // sample stores one record.

@@ -17,9 +17,9 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -158,53 +158,54 @@ func streamConfig(t *testing.T, b *bus.Bus, stream string) jetstream.StreamConfi
 
 // While every kind keeps to its share, the stream has room for as many waiting notifications as their row says.
 func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
-	t.Parallel()
-	ctx, b := t.Context(), bustest.New(t, 1).Bus(0)
-	records := streamConfig(t, b, events.StreamRecords)
-	if records.MaxMsgs > 0 {
-		t.Errorf("the stream takes only %d messages, but the shares are in bytes", records.MaxMsgs)
-	}
-	var waiting share
-	var others []row
-	left := int(records.MaxBytes)
-	for _, r := range kinds {
-		t.Logf("%-12s %6.1f MiB  %s", r.name, float64(r.share.bytes)/(1<<20), cmp.Or(r.share.by, "estimated"))
-		if r.share.bytes == 0 {
-			t.Errorf("%s has no share", r.name)
+	faketime.Test(t, func(t *testing.T) {
+		ctx, b := t.Context(), faketime.Member(t).Bus(0)
+		records := streamConfig(t, b, events.StreamRecords)
+		if records.MaxMsgs > 0 {
+			t.Errorf("the stream takes only %d messages, but the shares are in bytes", records.MaxMsgs)
 		}
-		if r.name == events.RecordWaiting {
-			waiting = r.share
-			continue
+		var waiting share
+		var others []row
+		left := int(records.MaxBytes)
+		for _, r := range kinds {
+			t.Logf("%-12s %6.1f MiB  %s", r.name, float64(r.share.bytes)/(1<<20), cmp.Or(r.share.by, "estimated"))
+			if r.share.bytes == 0 {
+				t.Errorf("%s has no share", r.name)
+			}
+			if r.name == events.RecordWaiting {
+				waiting = r.share
+				continue
+			}
+			others = append(others, r)
+			left -= r.share.bytes
 		}
-		others = append(others, r)
-		left -= r.share.bytes
-	}
-	// The figure is spelled out here, so that nobody finds room for a new kind by lowering it in the table.
-	if promised := 150_000; waiting.usages[0].records < promised {
-		t.Fatalf("only %d notifications can wait, but the package's comment promises %d", waiting.usages[0].records, promised)
-	}
-	t.Logf("the other shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
-	if left < waiting.bytes {
-		t.Fatalf("the other shares leave %d MiB for the notifications that wait, want %d", left>>20, waiting.bytes>>20)
-	}
+		// The figure is spelled out here, so that nobody finds room for a new kind by lowering it in the table.
+		if promised := 150_000; waiting.usages[0].records < promised {
+			t.Fatalf("only %d notifications can wait, but the package's comment promises %d", waiting.usages[0].records, promised)
+		}
+		t.Logf("the other shares leave %d of %d MiB", left>>20, records.MaxBytes>>20)
+		if left < waiting.bytes {
+			t.Fatalf("the other shares leave %d MiB for the notifications that wait, want %d", left>>20, waiting.bytes>>20)
+		}
 
-	const scale = 2048 // The same on a real bus, with a stream that is so many times smaller.
-	records.MaxBytes /= scale
-	if _, err := b.JetStream().UpdateStream(ctx, records); err != nil {
-		t.Fatal(err)
-	}
-	raw := bus.RawOf(b)
-	for _, r := range others {
-		if err := raw.Store(ctx, events.RecordSubject(r.name, "all"), make([]byte, r.share.bytes/scale)); err != nil {
-			t.Fatalf("fill the share of %s: %v", r.name, err)
+		const scale = 2048 // The same on a real bus, with a stream that is so many times smaller.
+		records.MaxBytes /= scale
+		if _, err := b.JetStream().UpdateStream(ctx, records); err != nil {
+			t.Fatal(err)
 		}
-	}
-	wanted := waiting.usages[0].records / scale
-	for i := range wanted {
-		if err := b.PutWaiting(ctx, usualWaiting(fmt.Sprintf("r%d@example.com", i))); err != nil {
-			t.Fatalf("the stream took %d notifications, want %d: %v", i, wanted, err)
+		raw := bus.RawOf(b)
+		for _, r := range others {
+			if err := raw.Store(ctx, events.RecordSubject(r.name, "all"), make([]byte, r.share.bytes/scale)); err != nil {
+				t.Fatalf("fill the share of %s: %v", r.name, err)
+			}
 		}
-	}
+		wanted := waiting.usages[0].records / scale
+		for i := range wanted {
+			if err := b.PutWaiting(ctx, usualWaiting(fmt.Sprintf("r%d@example.com", i))); err != nil {
+				t.Fatalf("the stream took %d notifications, want %d: %v", i, wanted, err)
+			}
+		}
+	})
 }
 
 // The comment at alert.DefaultLimits counts on this size.

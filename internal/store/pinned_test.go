@@ -18,6 +18,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
@@ -26,7 +27,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -107,89 +107,91 @@ func described(t *testing.T, subject, ttl string, data []byte) string {
 
 // Nodes of other releases read these records, and so does whoever restores a backup.
 func TestStoredRecordsStayAsTheyAre(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	stream, err := b.JetStream().Stream(t.Context(), events.StreamRecords)
-	if err != nil {
-		t.Fatal(err)
-	}
-	writeSamples(t, b)
-	var got strings.Builder
-	err = bus.RawOf(b).Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
-		m, err := stream.GetMsg(t.Context(), e.Seq)
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		stream, err := b.JetStream().Stream(t.Context(), events.StreamRecords)
 		if err != nil {
-			t.Error(err)
-			return
+			t.Fatal(err)
 		}
-		got.WriteString(described(t, e.Subject, m.Header.Get("Nats-TTL"), e.Data))
+		writeSamples(t, b)
+		var got strings.Builder
+		err = bus.RawOf(b).Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
+			m, err := stream.GetMsg(t.Context(), e.Seq)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			got.WriteString(described(t, e.Subject, m.Header.Get("Nats-TTL"), e.Data))
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		pinned(t, "testdata/records.txt", got.String())
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	pinned(t, "testdata/records.txt", got.String())
 }
 
 // Each reader meets a record that is damaged, or from a newer version.
 func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
-	t.Parallel()
-	ctx, b := t.Context(), bustest.New(t, 1).Bus(0)
-	raw := bus.RawOf(b)
-	writeSamples(t, b)
-	subjects := []string{events.RecordSubject("departure", "d1"), events.RecordSubject(events.RecordMaintenance, "m1"), events.RecordSubject("finding", "f1")}
-	err := raw.Entries(ctx, events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) { subjects = append(subjects, e.Subject) })
-	for _, subject := range subjects {
-		err = errors.Join(err, raw.Store(ctx, subject, []byte("damaged")))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got strings.Builder
-	hash := regexp.MustCompile(`[0-9a-f]{32}`)
-	note := func(reader string) func(...any) {
-		return func(results ...any) {
-			for i, r := range results {
-				if _, failed := r.(error); !failed {
-					data, _ := json.Marshal(r)
-					results[i] = string(data)
-				}
-			}
-			fmt.Fprintf(&got, "%s: %s\n", reader, hash.ReplaceAllString(fmt.Sprint(results), "HASH"))
+	faketime.Test(t, func(t *testing.T) {
+		ctx, b := t.Context(), faketime.Member(t).Bus(0)
+		raw := bus.RawOf(b)
+		writeSamples(t, b)
+		subjects := []string{events.RecordSubject("departure", "d1"), events.RecordSubject(events.RecordMaintenance, "m1"), events.RecordSubject("finding", "f1")}
+		err := raw.Entries(ctx, events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) { subjects = append(subjects, e.Subject) })
+		for _, subject := range subjects {
+			err = errors.Join(err, raw.Store(ctx, subject, []byte("damaged")))
 		}
-	}
-	note("an alert")(NewAlerts(b).Newest(ctx, sampleAlert))
-	note("all alerts")(NewAlerts(b).Records(ctx, 0, func(alert.Record, uint64) { t.Error("an alert was read") }))
-	note("their warnings")(NewAlerts(b).Warnings(ctx, 0, func(*events.Finding, uint64) { t.Error("a warning was read") }))
-	note("a check")(NewChecks(b).Get(ctx, sampleCheck))
-	_, err = NewChecks(b).All(ctx)
-	note("all checks")(regexp.MustCompile(`ssh\.[a-z.]+`).ReplaceAllString(fmt.Sprint(err), "ssh.HOST"))
-	note("the duties")(NewDuties(b).Get(ctx))
-	note("all updates")(NewIncidents(b).Updates(ctx))
-	note("all departures")(NewIncidents(b).Departures(ctx))
-	note("all maintenance")(NewIncidents(b).Maintenance(ctx))
-	note("a page")(NewIncidents(b).Page(ctx, "shop"))
-	note("no page")(NewIncidents(b).Page(ctx, "other"))
-	note("all pages")(NewIncidents(b).Pages(ctx, 0))
-	note("calls")(Calls(b, "call/ann").Get(ctx))
-	note("replies")(Replies(b, "sms/ann").Get(ctx))
-	note("the conflicts")(Conflicts(b).Get(ctx))
-	note("the expiry")(Expiry(b).Get(ctx))
-	note("the first steps")(NewWelcome(b).Stage(ctx))
-	note("all formats")(NewFormats(b).All(ctx))
-	note("the remote probers")(NewProbers(raw).All(ctx))
-	note("heard outages")(NewHeardOutages(b).Records(ctx, func(outage string) { note("a heard outage")(outage) }))
-	note("a diagnosis")(NewDiagnoses(b).Get(ctx, sampleCheck, "o1"))
-	note("all diagnoses")(NewDiagnoses(b).After(ctx, 0, time.Time{}, func(cause.Diagnosis, uint64) { t.Error("a diagnosis was read") }))
-	note("all rotas")(NewShifts(b).Records(ctx))
-	note("a rota")(NewShifts(b).follow(ctx, "ops", shifts.Plan{}, sampleTime))
-	note("a month")(NewShifts(b).Month(ctx, "2026-02"))
-	note("all pruned")(NewShifts(b).Pruned(ctx))
-	since, err := NewSpentLog(b).Read(ctx, time.Time{}, func(Spent) { t.Error("a session was read") })
-	note("all spent")(since.IsZero(), err)
-	_, err = NewVersions(raw).Get(ctx, "fra")
-	note("a source")(err)
-	note("all sources")(NewVersions(raw).All(ctx))
-	note("the counted time")(NewSweeper(b, zerolog.Nop()).count(ctx, sampleTime.Add(time.Hour), 0))
-	pinned(t, "testdata/unreadable.txt", got.String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got strings.Builder
+		hash := regexp.MustCompile(`[0-9a-f]{32}`)
+		note := func(reader string) func(...any) {
+			return func(results ...any) {
+				for i, r := range results {
+					if _, failed := r.(error); !failed {
+						data, _ := json.Marshal(r)
+						results[i] = string(data)
+					}
+				}
+				fmt.Fprintf(&got, "%s: %s\n", reader, hash.ReplaceAllString(fmt.Sprint(results), "HASH"))
+			}
+		}
+		note("an alert")(NewAlerts(b).Newest(ctx, sampleAlert))
+		note("all alerts")(NewAlerts(b).Records(ctx, 0, func(alert.Record, uint64) { t.Error("an alert was read") }))
+		note("their warnings")(NewAlerts(b).Warnings(ctx, 0, func(*events.Finding, uint64) { t.Error("a warning was read") }))
+		note("a check")(NewChecks(b).Get(ctx, sampleCheck))
+		_, err = NewChecks(b).All(ctx)
+		note("all checks")(regexp.MustCompile(`ssh\.[a-z.]+`).ReplaceAllString(fmt.Sprint(err), "ssh.HOST"))
+		note("the duties")(NewDuties(b).Get(ctx))
+		note("all updates")(NewIncidents(b).Updates(ctx))
+		note("all departures")(NewIncidents(b).Departures(ctx))
+		note("all maintenance")(NewIncidents(b).Maintenance(ctx))
+		note("a page")(NewIncidents(b).Page(ctx, "shop"))
+		note("no page")(NewIncidents(b).Page(ctx, "other"))
+		note("all pages")(NewIncidents(b).Pages(ctx, 0))
+		note("calls")(Calls(b, "call/ann").Get(ctx))
+		note("replies")(Replies(b, "sms/ann").Get(ctx))
+		note("the conflicts")(Conflicts(b).Get(ctx))
+		note("the expiry")(Expiry(b).Get(ctx))
+		note("the first steps")(NewWelcome(b).Stage(ctx))
+		note("all formats")(NewFormats(b).All(ctx))
+		note("the remote probers")(NewProbers(raw).All(ctx))
+		note("heard outages")(NewHeardOutages(b).Records(ctx, func(outage string) { note("a heard outage")(outage) }))
+		note("a diagnosis")(NewDiagnoses(b).Get(ctx, sampleCheck, "o1"))
+		note("all diagnoses")(NewDiagnoses(b).After(ctx, 0, time.Time{}, func(cause.Diagnosis, uint64) { t.Error("a diagnosis was read") }))
+		note("all rotas")(NewShifts(b).Records(ctx))
+		note("a rota")(NewShifts(b).follow(ctx, "ops", shifts.Plan{}, sampleTime))
+		note("a month")(NewShifts(b).Month(ctx, "2026-02"))
+		note("all pruned")(NewShifts(b).Pruned(ctx))
+		since, err := NewSpentLog(b).Read(ctx, time.Time{}, func(Spent) { t.Error("a session was read") })
+		note("all spent")(since.IsZero(), err)
+		_, err = NewVersions(raw).Get(ctx, "fra")
+		note("a source")(err)
+		note("all sources")(NewVersions(raw).All(ctx))
+		note("the counted time")(NewSweeper(b, zerolog.Nop()).count(ctx, sampleTime.Add(time.Hour), 0))
+		pinned(t, "testdata/unreadable.txt", got.String())
+	})
 }
 
 // pinned compares lines with those of a file. No flag rewrites the file: a line in it may only change with a new format.

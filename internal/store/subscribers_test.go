@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -42,64 +43,67 @@ func wantSubscribers(t *testing.T, s *Subscribers, page string, want int) {
 }
 
 func TestNodesChangeAListAtOnce(t *testing.T) {
-	t.Parallel()
-	b, k := bustest.New(t, 1).Bus(0), key.New()
-	var nodes sync.WaitGroup
-	for i := range 3 {
-		nodes.Go(func() { addCustomers(t, listsWith(t, b, k), "shop", 100*i, 100) })
-	}
-	nodes.Wait()
-	reader := listsWith(t, b, k)
-	addCustomers(t, reader, "blog", 0, 2)
-	wantSubscribers(t, reader, "shop", 300)
-	err := bus.RawOf(b).Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
-		if _, err := partEncoding.decode(e.Data); err == nil || bytes.Contains(e.Data, []byte("customer")) {
-			t.Errorf("%s is not encrypted", e.Subject)
+	faketime.Test(t, func(t *testing.T) {
+		b, k := faketime.Member(t).Bus(0), key.New()
+		var nodes sync.WaitGroup
+		for i := range 3 {
+			nodes.Go(func() { addCustomers(t, listsWith(t, b, k), "shop", 100*i, 100) })
 		}
+		nodes.Wait()
+		reader := listsWith(t, b, k)
+		addCustomers(t, reader, "blog", 0, 2)
+		wantSubscribers(t, reader, "shop", 300)
+		err := bus.RawOf(b).Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
+			if _, err := partEncoding.decode(e.Data); err == nil || bytes.Contains(e.Data, []byte("customer")) {
+				t.Errorf("%s is not encrypted", e.Subject)
+			}
+		})
+		if err := errors.Join(err, listsWith(t, b, k).Clear(t.Context(), "shop")); err != nil {
+			t.Fatal(err)
+		}
+		wantSubscribers(t, reader, "shop", 0)
+		wantSubscribers(t, reader, "blog", 2)
 	})
-	if err := errors.Join(err, listsWith(t, b, k).Clear(t.Context(), "shop")); err != nil {
-		t.Fatal(err)
-	}
-	wantSubscribers(t, reader, "shop", 0)
-	wantSubscribers(t, reader, "blog", 2)
 }
 
 func TestAListNeedsItsKey(t *testing.T) {
-	t.Parallel()
-	ctx, b, old, next := t.Context(), bustest.New(t, 1).Bus(0), key.New(), key.New()
-	addCustomers(t, listsWith(t, b, old), "shop", 0, 3)
-	s := listsWith(t, b, next)
-	if err := s.Ask(ctx, "shop", "ann@example.com", sampleTime); !errors.Is(err, ErrListKey) {
-		t.Errorf("with another key: %v", err)
-	}
-	if err := ResealListKeys(ctx, bus.RawOf(b), bustest.NewRing(t, next, old)); err != nil {
-		t.Fatal(err)
-	}
-	wantSubscribers(t, s, "shop", 3)
+	faketime.Test(t, func(t *testing.T) {
+		ctx, b, old, next := t.Context(), faketime.Member(t).Bus(0), key.New(), key.New()
+		addCustomers(t, listsWith(t, b, old), "shop", 0, 3)
+		s := listsWith(t, b, next)
+		if err := s.Ask(ctx, "shop", "ann@example.com", sampleTime); !errors.Is(err, ErrListKey) {
+			t.Errorf("with another key: %v", err)
+		}
+		if err := ResealListKeys(ctx, bus.RawOf(b), bustest.NewRing(t, next, old)); err != nil {
+			t.Fatal(err)
+		}
+		wantSubscribers(t, s, "shop", 3)
 
-	afterLoss := listsWith(t, b, key.New())
-	if err := afterLoss.Clear(ctx, "shop"); err != nil {
-		t.Fatal(err)
-	}
-	addCustomers(t, afterLoss, "shop", 0, 1)
-	wantSubscribers(t, afterLoss, "shop", 1)
+		afterLoss := listsWith(t, b, key.New())
+		if err := afterLoss.Clear(ctx, "shop"); err != nil {
+			t.Fatal(err)
+		}
+		addCustomers(t, afterLoss, "shop", 0, 1)
+		wantSubscribers(t, afterLoss, "shop", 1)
+	})
 }
 
 func TestListsKeepToTheirShare(t *testing.T) {
-	t.Parallel()
-	s := listsWith(t, bustest.New(t, 1).Bus(0), key.New())
-	addCustomers(t, s, "shop", 0, subscriber.Most)
-	wantSubscribers(t, s, "shop", subscriber.Most)
-	s.room = s.copy.size()
-	if s.room > 1<<20 {
-		t.Errorf("a full list takes %d bytes", s.room)
-	}
-	if err := s.Ask(t.Context(), "blog", "ann@example.com", sampleTime); !refusal.Is(err, refusal.TooMany) {
-		t.Errorf("beyond the share: %v", err)
-	}
-	if had, err := s.Remove(t.Context(), "shop", "Customer7@example.com"); !had || err != nil {
-		t.Errorf("leaving then: %v, %v", had, err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := listsWith(t, faketime.Member(t).Bus(0), key.New())
+		addCustomers(t, s, "shop", 0, subscriber.Most)
+		wantSubscribers(t, s, "shop", subscriber.Most)
+		s.room = s.copy.size()
+		if s.room > 1<<20 {
+			t.Errorf("a full list takes %d bytes", s.room)
+		}
+		if err := s.Ask(t.Context(), "blog", "ann@example.com", sampleTime); !refusal.Is(err, refusal.TooMany) {
+			t.Errorf("beyond the share: %v", err)
+		}
+		if had, err := s.Remove(t.Context(), "shop", "Customer7@example.com"); !had || err != nil {
+			t.Errorf("leaving then: %v, %v", had, err)
+		}
+	})
 }
 
 // Backups and other releases have these bytes. They are random, so the test of all records can't have them.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -95,102 +96,106 @@ func verdict(k *Keeper, c events.Check) string {
 
 // The hint names a check for which the command creates the secret: one without an id.
 func TestTheHintForAMissingPingNamesACommand(t *testing.T) {
-	t.Parallel()
-	b, reported := bustest.New(t, 1).Bus(0), &problems{}
-	configure(t, b, map[string]string{"archive": uuid, "backup": "", "export": ""})
-	k := New(Options{
-		Bus: b, Node: "fra", Data: t.TempDir(), Now: time.Now, Problems: reported, Reachable: func() bool { return true },
-		Secret: func(events.Catalog) (events.SecretValue, error) { return events.SecretValue{}, io.EOF },
+	faketime.Test(t, func(t *testing.T) {
+		b, reported := faketime.Member(t).Bus(0), &problems{}
+		configure(t, b, map[string]string{"archive": uuid, "backup": "", "export": ""})
+		k := New(Options{
+			Bus: b, Node: "fra", Data: t.TempDir(), Now: time.Now, Problems: reported, Reachable: func() bool { return true },
+			Secret: func(events.Catalog) (events.SecretValue, error) { return events.SecretValue{}, io.EOF },
+		})
+		c, err := b.Catalog(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		k.read(c)
+		if p, _ := reported.Load(problem.KindBeats + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
+			t.Errorf("reported: %v", p)
+		}
 	})
-	c, err := b.Catalog(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	k.read(c)
-	if p, _ := reported.Load(problem.KindBeats + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
-		t.Errorf("reported: %v", p)
-	}
 }
 
 // A job that reports to the common name may reach any node next time, like one that has several addresses.
 func TestAJobWithTheCommonNameRoams(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	configure(t, b, map[string]string{"backup": ""})
-	now := time.Now()
-	file := events.Contribution{Node: "git", Time: now, Cluster: &events.Cluster{URL: "https://monitor.example.com", Edited: now}}
-	if err := b.PutContribution(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
-	k, _ := start(t, b, "fra", t.TempDir())
-	for host, want := range map[string]bool{"Monitor.example.com:8081": true, "fra.example.com": false} {
-		if w := request(k, http.MethodGet, "http://"+host+beat.Path([]byte(secret), backup), nil); w.Code != http.StatusOK {
-			t.Fatalf("%s: %d", host, w.Code)
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		configure(t, b, map[string]string{"backup": ""})
+		now := time.Now()
+		file := events.Contribution{Node: "git", Time: now, Cluster: &events.Cluster{URL: "https://monitor.example.com", Edited: now}}
+		if err := b.PutContribution(t.Context(), file); err != nil {
+			t.Fatal(err)
 		}
-		if got := lastBeat(k).Roams; got != want {
-			t.Errorf("a beat to %s roams: %v", host, got)
+		k, _ := start(t, b, "fra", t.TempDir())
+		for host, want := range map[string]bool{"Monitor.example.com:8081": true, "fra.example.com": false} {
+			if w := request(k, http.MethodGet, "http://"+host+beat.Path([]byte(secret), backup), nil); w.Code != http.StatusOK {
+				t.Fatalf("%s: %d", host, w.Code)
+			}
+			if got := lastBeat(k).Roams; got != want {
+				t.Errorf("a beat to %s roams: %v", host, got)
+			}
 		}
-	}
-	for _, host := range []string{"fra.example.com", "192.0.2.1:8080"} {
-		if isCommonName(&events.Cluster{URL: "http://" + host}, host, "fra") {
-			t.Errorf("%s counts as the name of all nodes", host)
+		for _, host := range []string{"fra.example.com", "192.0.2.1:8080"} {
+			if isCommonName(&events.Cluster{URL: "http://" + host}, host, "fra") {
+				t.Errorf("%s counts as the name of all nodes", host)
+			}
 		}
-	}
+	})
 }
 
 func TestRequests(t *testing.T) {
-	b := bustest.New(t, 1).Bus(0)
-	configure(t, b, map[string]string{"backup": uuid, "start": "", "slug": "projectkey/nightly", "one": "same-id-twice", "two": "same-id-twice"})
-	k, _ := start(t, b, "a", t.TempDir())
-	path, key := beat.Path([]byte(secret), backup), beat.Key([]byte(secret), "db")
-	for _, c := range []struct {
-		method, target, body string
-		code                 int
-		verdict              string // a part of it, afterwards
-	}{
-		{"GET", path + "/fail", "", 200, "fail the run of"},
-		{"HEAD", path + "/", "", 200, "ok next due"},
-		{"POST", "/ping/" + uuid + "/7", "a\n\x1b[1m<b>\x1b[0m\x00\n", 200, "failed with exit code 7: a | <b>\ufffd"},
-		{"POST", path + "/1", strings.Repeat("x\n", 400_000) + "+ curl " + path, 200, "x | + curl /ping/***/backup"},
-		{"GET", "/ping/" + strings.ToUpper(uuid) + "/0?elapsed_ms=61000", "", 200, "took 1 min 1 s"},
-		{"GET", path + "/start?rid=" + uuid, "", 200, "ok running since"},
-		{"POST", path + "/log", "half way", 200, "ok running since"},
-		{"POST", path + "/result", `{"status":"warning","output":"DISK 91 %","perf":[{"label":"/","value":91}]}`, 200, "warning DISK 91 %; next due"},
-		{"GET", path + "?status=down&msg=broken", "", 200, "failed: broken"},
-		{"GET", path + "?status=up", "", 200, "ok"},
-		{"PUT", "/api/push/" + uuid + "?status=down&msg=no+route", "", 200, "failed: no route"},
-		{"GET", "/api/push/" + uuid + "?status=up&msg=start", "", 200, "failed: no route"},
-		{"GET", "/api/push/" + key + "/backup?msg=17+files&ping=", "", 200, "ok 17 files; next due"},
-		{"POST", path, `{"receiver":"x","status":"resolved","alerts":[{"status":"resolved"}]}`, 200, "Prometheus no longer sends it"},
-		{"POST", path, `{"receiver":"x","status":"firing","alerts":[{"status":"resolved"},{}]}`, 200, "ok next due"},
-		{"GET", "/ping/" + key + "/start", "", 200, "ok next due"}, // a test with that name
-		{"GET", "/ping/projectkey/nightly/fail", "", 200, "ok next due"},
-		{"GET", path + "/256", "", 400, "ok"},
-		{"GET", path + "/fail?rid=<x>", "", 400, "ok"},
-		{"GET", path + "/fail?elapsed_ms=-1", "", 400, "ok"},
-		{"POST", path + "/result", `{"status":"bad"}`, 400, "ok"},
-		{"GET", path + "/failed", "", 404, "ok"},
-		{"GET", "/ping/" + beat.Key([]byte(secret), "web") + "/backup/fail", "", 404, "ok"},
-		{"GET", "/api/push/nothing?status=down", "", 404, "ok"},
-		{"DELETE", path + "/fail", "", 405, "ok"},
-		{"GET", "/ping/same-id-twice", "", 409, "ok"},
-		{"POST", path + "/9", strings.Repeat("x\n", 2<<20) + "the end", 200, "x | the end"},
-		{"GET", "/" + uuid, "", 200, "ok next due"},
-		{"GET", "/" + path + "//2", "", 200, "exit code 2"},
-		{"POST", path + "/result", `{"status":"warning","output":"full","detail":"` + strings.Repeat("x", 1<<20) + `"}`, 200, "warning full"},
-		{"POST", path, `{"status":"resolved","alerts":[` + strings.Repeat(`{"status":"resolved"},`, 9000) + `{}]}`, 200, "no longer sends it"},
-		{"GET", "/api/push/" + uuid + "?status=down&msg=97%+full;%20a%2Bb%", "", 200, ": 97% full; a+b%"},
-		{"GET", "/ping", "", 404, "fail"},
-	} {
-		w := request(k, c.method, c.target, io.MultiReader(strings.NewReader(c.body))) // without a length
-		want := map[bool]string{false: "OK", true: `{"ok":true}`}[strings.HasPrefix(c.target, beat.PushPath)]
-		if got := verdict(k, backup); w.Code != c.code || (w.Body.String() == want) != (c.code == 200) || !strings.Contains(got, c.verdict) {
-			t.Errorf("%s %s: %d %s, then %s\nwant %d, then %s", c.method, c.target, w.Code, w.Body, got, c.code, c.verdict)
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		configure(t, b, map[string]string{"backup": uuid, "start": "", "slug": "projectkey/nightly", "one": "same-id-twice", "two": "same-id-twice"})
+		k, _ := start(t, b, "a", t.TempDir())
+		path, key := beat.Path([]byte(secret), backup), beat.Key([]byte(secret), "db")
+		for _, c := range []struct {
+			method, target, body string
+			code                 int
+			verdict              string // a part of it, afterwards
+		}{
+			{"GET", path + "/fail", "", 200, "fail the run of"},
+			{"HEAD", path + "/", "", 200, "ok next due"},
+			{"POST", "/ping/" + uuid + "/7", "a\n\x1b[1m<b>\x1b[0m\x00\n", 200, "failed with exit code 7: a | <b>\ufffd"},
+			{"POST", path + "/1", strings.Repeat("x\n", 400_000) + "+ curl " + path, 200, "x | + curl /ping/***/backup"},
+			{"GET", "/ping/" + strings.ToUpper(uuid) + "/0?elapsed_ms=61000", "", 200, "took 1 min 1 s"},
+			{"GET", path + "/start?rid=" + uuid, "", 200, "ok running since"},
+			{"POST", path + "/log", "half way", 200, "ok running since"},
+			{"POST", path + "/result", `{"status":"warning","output":"DISK 91 %","perf":[{"label":"/","value":91}]}`, 200, "warning DISK 91 %; next due"},
+			{"GET", path + "?status=down&msg=broken", "", 200, "failed: broken"},
+			{"GET", path + "?status=up", "", 200, "ok"},
+			{"PUT", "/api/push/" + uuid + "?status=down&msg=no+route", "", 200, "failed: no route"},
+			{"GET", "/api/push/" + uuid + "?status=up&msg=start", "", 200, "failed: no route"},
+			{"GET", "/api/push/" + key + "/backup?msg=17+files&ping=", "", 200, "ok 17 files; next due"},
+			{"POST", path, `{"receiver":"x","status":"resolved","alerts":[{"status":"resolved"}]}`, 200, "Prometheus no longer sends it"},
+			{"POST", path, `{"receiver":"x","status":"firing","alerts":[{"status":"resolved"},{}]}`, 200, "ok next due"},
+			{"GET", "/ping/" + key + "/start", "", 200, "ok next due"}, // a test with that name
+			{"GET", "/ping/projectkey/nightly/fail", "", 200, "ok next due"},
+			{"GET", path + "/256", "", 400, "ok"},
+			{"GET", path + "/fail?rid=<x>", "", 400, "ok"},
+			{"GET", path + "/fail?elapsed_ms=-1", "", 400, "ok"},
+			{"POST", path + "/result", `{"status":"bad"}`, 400, "ok"},
+			{"GET", path + "/failed", "", 404, "ok"},
+			{"GET", "/ping/" + beat.Key([]byte(secret), "web") + "/backup/fail", "", 404, "ok"},
+			{"GET", "/api/push/nothing?status=down", "", 404, "ok"},
+			{"DELETE", path + "/fail", "", 405, "ok"},
+			{"GET", "/ping/same-id-twice", "", 409, "ok"},
+			{"POST", path + "/9", strings.Repeat("x\n", 2<<20) + "the end", 200, "x | the end"},
+			{"GET", "/" + uuid, "", 200, "ok next due"},
+			{"GET", "/" + path + "//2", "", 200, "exit code 2"},
+			{"POST", path + "/result", `{"status":"warning","output":"full","detail":"` + strings.Repeat("x", 1<<20) + `"}`, 200, "warning full"},
+			{"POST", path, `{"status":"resolved","alerts":[` + strings.Repeat(`{"status":"resolved"},`, 9000) + `{}]}`, 200, "no longer sends it"},
+			{"GET", "/api/push/" + uuid + "?status=down&msg=97%+full;%20a%2Bb%", "", 200, ": 97% full; a+b%"},
+			{"GET", "/ping", "", 404, "fail"},
+		} {
+			w := request(k, c.method, c.target, io.MultiReader(strings.NewReader(c.body))) // without a length
+			want := map[bool]string{false: "OK", true: `{"ok":true}`}[strings.HasPrefix(c.target, beat.PushPath)]
+			if got := verdict(k, backup); w.Code != c.code || (w.Body.String() == want) != (c.code == 200) || !strings.Contains(got, c.verdict) {
+				t.Errorf("%s %s: %d %s, then %s\nwant %d, then %s", c.method, c.target, w.Code, w.Body, got, c.code, c.verdict)
+			}
 		}
-	}
-	if got := verdict(k, events.Check{Host: "db", Test: "one"}); !strings.HasPrefix(got, "unknown db/two has the same id") {
-		t.Error(got)
-	}
+		if got := verdict(k, events.Check{Host: "db", Test: "one"}); !strings.HasPrefix(got, "unknown db/two has the same id") {
+			t.Error(got)
+		}
+	})
 }
 
 // unread is a body that nobody may read.
@@ -202,30 +207,32 @@ func (u unread) Read([]byte) (int, error) {
 }
 
 func TestFloodsStoreNothingAndDelayNoOtherCheck(t *testing.T) {
-	b := bustest.New(t, 1).Bus(0)
-	configure(t, b, map[string]string{"backup": uuid, "other": "another-long-id"})
-	k, _ := start(t, b, "a", t.TempDir())
-	stored := func() (n uint64) { k.locked(func() { n = k.backlog.seq }); return n }
-	d, _ := k.setup.Load().find(uuid)
-	now, admitted := time.Now(), 0
-	for range 1000 {
-		if d.admits(now) {
-			admitted++
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		configure(t, b, map[string]string{"backup": uuid, "other": "another-long-id"})
+		k, _ := start(t, b, "a", t.TempDir())
+		stored := func() (n uint64) { k.locked(func() { n = k.backlog.seq }); return n }
+		d, _ := k.setup.Load().find(uuid)
+		now, admitted := time.Now(), 0
+		for range 1000 {
+			if d.admits(now) {
+				admitted++
+			}
 		}
-	}
-	if admitted != beatBurst || !d.admits(now.Add(beatEvery)) {
-		t.Errorf("%d beats were admitted at once", admitted)
-	}
-	before := stored()
-	for target, code := range map[string]int{"/ping/" + uuid: http.StatusTooManyRequests, "/ping/unknown": http.StatusNotFound} {
-		d.busy.Store(time.Now().Add(2 * beatBurst * beatEvery).UnixNano())
-		if w := request(k, "POST", target, unread{t}); w.Code != code || stored() != before {
-			t.Errorf("%s: %d, and %d notes were stored", target, w.Code, stored()-before)
+		if admitted != beatBurst || !d.admits(now.Add(beatEvery)) {
+			t.Errorf("%d beats were admitted at once", admitted)
 		}
-	}
-	if w := request(k, "GET", "/ping/another-long-id", nil); w.Code != http.StatusOK {
-		t.Error(w.Code)
-	}
+		before := stored()
+		for target, code := range map[string]int{"/ping/" + uuid: http.StatusTooManyRequests, "/ping/unknown": http.StatusNotFound} {
+			d.busy.Store(time.Now().Add(2 * beatBurst * beatEvery).UnixNano())
+			if w := request(k, "POST", target, unread{t}); w.Code != code || stored() != before {
+				t.Errorf("%s: %d, and %d notes were stored", target, w.Code, stored()-before)
+			}
+		}
+		if w := request(k, "GET", "/ping/another-long-id", nil); w.Code != http.StatusOK {
+			t.Error(w.Code)
+		}
+	})
 }
 
 // A node that is cut off takes a beat. A copy of its folder at the moment of the reply has it, even with half a line after it. Afterwards it
@@ -258,23 +265,25 @@ func TestBeatNeedsNoMajority(t *testing.T) {
 }
 
 func TestNodeThatCannotStoreIsNotListening(t *testing.T) {
-	b := bustest.New(t, 1).Bus(0)
-	configure(t, b, map[string]string{"backup": uuid})
-	data := t.TempDir()
-	obstacle := filepath.Join(data, "beats.jsonl.new")
-	if err := os.MkdirAll(obstacle+"/x", 0o700); err != nil {
-		t.Fatal(err)
-	}
-	k, _ := start(t, b, "a", data)
-	reported := func() bool { _, ok := k.o.Problems.(*problems).Load("beats journal"); return ok }
-	if w := request(k, "GET", "/ping/"+uuid, nil); w.Code != http.StatusServiceUnavailable {
-		t.Error(w.Code)
-	}
-	testkit.Eventually(t, "it is a problem", func() bool { return reported() && !k.answer(backup).Listening.Now })
-	if err := os.RemoveAll(obstacle); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "it listens again", func() bool { return !reported() && k.answer(backup).Listening.Now })
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		configure(t, b, map[string]string{"backup": uuid})
+		data := t.TempDir()
+		obstacle := filepath.Join(data, "beats.jsonl.new")
+		if err := os.MkdirAll(obstacle+"/x", 0o700); err != nil {
+			t.Fatal(err)
+		}
+		k, _ := start(t, b, "a", data)
+		reported := func() bool { _, ok := k.o.Problems.(*problems).Load("beats journal"); return ok }
+		if w := request(k, "GET", "/ping/"+uuid, nil); w.Code != http.StatusServiceUnavailable {
+			t.Error(w.Code)
+		}
+		testkit.Eventually(t, "it is a problem", func() bool { return reported() && !k.answer(backup).Listening.Now })
+		if err := os.RemoveAll(obstacle); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "it listens again", func() bool { return !reported() && k.answer(backup).Listening.Now })
+	})
 }
 
 // Other nodes and the journal accept whatever this node has accepted.

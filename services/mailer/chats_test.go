@@ -107,9 +107,10 @@ func (c *chatRoom) await(words ...string) {
 
 // TestChatShowsWhoHasIt: each change shows once, whichever mailers run, and a new mailer repeats nothing.
 func TestChatShowsWhoHasIt(t *testing.T) {
-	for name, o := range map[string]events.Outage{"check": hostDown(1, time.Now()), "alert": alertOf(ssh)} {
+	for _, name := range []string{"check", "alert"} {
 		t.Run(name, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
+				o := map[string]events.Outage{"check": hostDown(1, time.Now()), "alert": alertOf(ssh)}[name]
 				c := newChatRoom(t, "telegram/ops", nil)
 				_, stop := c.start("first")
 				c.open(o)

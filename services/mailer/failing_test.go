@@ -53,7 +53,6 @@ func ids(t *testing.T, mails []smtptest.Received) (out []string) {
 // if it is unclear whether the server has accepted it. The delivery is recorded. This test uses the real queue.
 func TestServerFails(t *testing.T) {
 	var tries [8]atomic.Int32
-	stranger, _ := smtptest.Identity(t, "mail.example.com")
 	// A fault determines how the first connection fails. From the second one on, or when the fault has ended, the server works.
 	for i, c := range []struct {
 		name  string
@@ -91,6 +90,7 @@ func TestServerFails(t *testing.T) {
 			})
 		}, 1, "end of DATA: "},
 		{"shows a stranger's certificate", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
+			stranger, _ := smtptest.Identity(t, "mail.example.com")
 			bad := (&smtptest.Inbox{Cert: stranger}).Serve(t)
 			o.URL = "smtp://mail.example.com"
 			onDial(o, &tries[5], func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", bad.Addr) })

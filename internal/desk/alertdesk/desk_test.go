@@ -8,58 +8,60 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The arbiters end alerts in any order. Here the last one has ended and the first one never does, so the desk must use all its time.
 func TestClosingWaitsForEachAlert(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	_, err := store.NewAlerts(b).Serve(func(_ store.AlertBatch, answer func(store.AlertReceipt)) {
-		answer(store.AlertReceipt{Node: "fra", Enough: true})
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		_, err := store.NewAlerts(b).Serve(func(_ store.AlertBatch, answer func(store.AlertReceipt)) {
+			answer(store.AlertReceipt{Node: "fra", Enough: true})
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		first := alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"})
+		last := alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "2", Host: "b"})
+		now := time.Now()
+		_, err = b.Propose(t.Context(), events.Outage{
+			ID: events.EventID("o", events.Opened), Outage: "o", Event: events.Opened, Check: first, Time: now, Opened: now, Agree: 1, Able: 1, Round: "r", By: "fra",
+			Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Time: now, Result: "r"}},
+		}, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, stop := context.WithTimeout(t.Context(), sideWait)
+		defer stop()
+		err = New(b, "fra", time.Now, zerolog.Nop()).close(ctx, "ann", []Closed{{Check: first}, {Check: last}}, "*", "")
+		if ctx.Err() == nil {
+			t.Errorf("the desk returned %v while an alert was open", err)
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	first := alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"})
-	last := alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "2", Host: "b"})
-	now := time.Now()
-	_, err = b.Propose(t.Context(), events.Outage{
-		ID: events.EventID("o", events.Opened), Outage: "o", Event: events.Opened, Check: first, Time: now, Opened: now, Agree: 1, Able: 1, Round: "r", By: "fra",
-		Votes: []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Time: now, Result: "r"}},
-	}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithTimeout(t.Context(), sideWait)
-	defer stop()
-	err = New(b, "fra", time.Now, zerolog.Nop()).close(ctx, "ann", []Closed{{Check: first}, {Check: last}}, "*", "")
-	if ctx.Err() == nil {
-		t.Errorf("the desk returned %v while an alert was open", err)
-	}
 }
 
 // The command status asks an arbiter, which may hear of the end later than the nearest copy does.
 func TestClosingWaitsForTheArbiter(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	open := events.DescribedCheck{Outage: &events.Outage{}}
-	open.Check = alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"})
-	var asked atomic.Int32
-	_, err := b.AnswerStates(func(_ events.StatesRequest, send func(*events.States, bool) error) error {
-		s := events.States{Node: "fra"}
-		if asked.Add(1) < 3 {
-			s.Described = []events.DescribedCheck{open}
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		open := events.DescribedCheck{Outage: &events.Outage{}}
+		open.Check = alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"})
+		var asked atomic.Int32
+		_, err := b.AnswerStates(func(_ events.StatesRequest, send func(*events.States, bool) error) error {
+			s := events.States{Node: "fra"}
+			if asked.Add(1) < 3 {
+				s.Described = []events.DescribedCheck{open}
+			}
+			return send(&s, false)
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
-		return send(&s, false)
+		if !New(b, "fra", time.Now, zerolog.Nop()).shows(t.Context(), false, open.Check) || asked.Load() != 3 {
+			t.Errorf("the desk returned after %d answers; the third is the first without the alert", asked.Load())
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !New(b, "fra", time.Now, zerolog.Nop()).shows(t.Context(), false, open.Check) || asked.Load() != 3 {
-		t.Errorf("the desk returned after %d answers; the third is the first without the alert", asked.Load())
-	}
 }

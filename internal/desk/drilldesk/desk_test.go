@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -31,22 +32,23 @@ func withAnn(t *testing.T, cluster *bustest.Cluster, formats ...int) *bus.Bus {
 }
 
 func TestDrillsThatStartAtOnceAreOne(t *testing.T) {
-	t.Parallel()
-	d := New(withAnn(t, bustest.New(t, 1), events.Format), time.Now)
-	results := make([]Result, 2)
-	var both sync.WaitGroup
-	for i, who := range []access.Person{{Name: "ann", Role: access.Viewer}, {Name: "root", Role: access.Admin}} {
-		both.Go(func() {
-			var err error
-			if results[i], err = d.Do(t.Context(), who, Request{Person: "ann"}); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	both.Wait()
-	if results[0].Drill.ID != results[1].Drill.ID || results[0].Joined == results[1].Joined {
-		t.Errorf("got %+v", results)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		d := New(withAnn(t, faketime.Member(t), events.Format), time.Now)
+		results := make([]Result, 2)
+		var both sync.WaitGroup
+		for i, who := range []access.Person{{Name: "ann", Role: access.Viewer}, {Name: "root", Role: access.Admin}} {
+			both.Go(func() {
+				var err error
+				if results[i], err = d.Do(t.Context(), who, Request{Person: "ann"}); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		both.Wait()
+		if results[0].Drill.ID != results[1].Drill.ID || results[0].Joined == results[1].Joined {
+			t.Errorf("got %+v", results)
+		}
+	})
 }
 
 func TestADrillWaitsForTheLastNode(t *testing.T) {
@@ -71,29 +73,30 @@ func TestADrillWaitsForTheLastNode(t *testing.T) {
 
 // Commands and nodes of other releases exchange these bytes.
 func TestWhatANodeAnswers(t *testing.T) {
-	t.Parallel()
-	b := withAnn(t, bustest.New(t, 1), events.Format)
-	var running sync.WaitGroup
-	running.Go(func() { _ = New(b, time.Now).Run(t.Context()) })
-	t.Cleanup(running.Wait)
-	for _, c := range []struct{ operator, request, answer string }{
-		{"bob", `{"person":"ann"}`, `"refusal":{"why":"forbidden"`},
-		{"ann", `{"person":"*"}`, `"refusal":{"why":"invalid"`},
-		{"ann", `{"person":"ann"}`, `"steps":[{"to":"ann@example.com","after_ms":0,"state":"waiting"}]`},
-		{"ann", `{"person":"ann"}`, `"joined":true`},
-		{"bob", `{"person":"ann","acknowledge":true}`, `"refusal":{"why":"forbidden"`},
-		{"ann", `{"person":"ann","acknowledge":true}`, `"outcome":"stopped"`},
-	} {
-		var got string
-		testkit.Eventually(t, "a node answers", func() bool {
-			reply, err := b.Conn().RequestWithContext(t.Context(), "_dmonitor.drill."+c.operator, []byte(c.request))
-			if err == nil {
-				got = string(reply.Data)
+	faketime.Test(t, func(t *testing.T) {
+		b := withAnn(t, faketime.Member(t), events.Format)
+		var running sync.WaitGroup
+		running.Go(func() { _ = New(b, time.Now).Run(t.Context()) })
+		t.Cleanup(running.Wait)
+		for _, c := range []struct{ operator, request, answer string }{
+			{"bob", `{"person":"ann"}`, `"refusal":{"why":"forbidden"`},
+			{"ann", `{"person":"*"}`, `"refusal":{"why":"invalid"`},
+			{"ann", `{"person":"ann"}`, `"steps":[{"to":"ann@example.com","after_ms":0,"state":"waiting"}]`},
+			{"ann", `{"person":"ann"}`, `"joined":true`},
+			{"bob", `{"person":"ann","acknowledge":true}`, `"refusal":{"why":"forbidden"`},
+			{"ann", `{"person":"ann","acknowledge":true}`, `"outcome":"stopped"`},
+		} {
+			var got string
+			testkit.Eventually(t, "a node answers", func() bool {
+				reply, err := b.Conn().RequestWithContext(t.Context(), "_dmonitor.drill."+c.operator, []byte(c.request))
+				if err == nil {
+					got = string(reply.Data)
+				}
+				return err == nil
+			})
+			if !strings.Contains(got, c.answer) {
+				t.Errorf("%s %s: got %s, want %s", c.operator, c.request, got, c.answer)
 			}
-			return err == nil
-		})
-		if !strings.Contains(got, c.answer) {
-			t.Errorf("%s %s: got %s, want %s", c.operator, c.request, got, c.answer)
 		}
-	}
+	})
 }

@@ -10,11 +10,11 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -29,7 +29,7 @@ type stage struct {
 
 func newStage(t *testing.T) stage {
 	t.Helper()
-	s := stage{t, bustest.New(t, 1).Bus(0)}
+	s := stage{t, faketime.Member(t).Bus(0)}
 	c := events.Contribution{Node: "a", Time: time.Now(), Rotas: []events.Rota{
 		{Name: "ops", Turns: []events.Turn{{Days: 7, First: "2020-01-06", At: "09:00", People: []string{"person/ann"}}}},
 	}}
@@ -72,73 +72,76 @@ func give(to string) roster.Request {
 
 // ann gives the same turn to two people at once, on two nodes. Only one gets it, and is on call when Do returns.
 func TestTwoSwapsAtOnce(t *testing.T) {
-	t.Parallel()
-	s := newStage(t)
-	var both sync.WaitGroup
-	var done, refused atomic.Int32
-	for _, to := range []string{"bob", "carol"} {
-		both.Go(func() {
-			switch _, err := s.desk().Do(t.Context(), ann, give(to)); {
-			case err == nil && s.onCall() == to:
-				done.Add(1)
-			case refusal.Status(err) == http.StatusForbidden:
-				refused.Add(1)
-			}
-		})
-	}
-	both.Wait()
-	if all := s.audit(); done.Load() != 1 || refused.Load() != 1 || len(all) != 1 || all[0].By != "ann" || all[0].Target != "rota/ops" {
-		t.Errorf("%d done, %d refused; the audit has %+v", done.Load(), refused.Load(), all)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		var both sync.WaitGroup
+		var done, refused atomic.Int32
+		for _, to := range []string{"bob", "carol"} {
+			both.Go(func() {
+				switch _, err := s.desk().Do(t.Context(), ann, give(to)); {
+				case err == nil && s.onCall() == to:
+					done.Add(1)
+				case refusal.Status(err) == http.StatusForbidden:
+					refused.Add(1)
+				}
+			})
+		}
+		both.Wait()
+		if all := s.audit(); done.Load() != 1 || refused.Load() != 1 || len(all) != 1 || all[0].By != "ann" || all[0].Target != "rota/ops" {
+			t.Errorf("%d done, %d refused; the audit has %+v", done.Load(), refused.Load(), all)
+		}
+	})
 }
 
 // The writer dies after it has stored a swap. Another node puts it in force and into the audit, again after an older node has published the
 // source without it, and removes it when it is old.
 func TestOthersFinishAChange(t *testing.T) {
-	t.Parallel()
-	s, ctx := newStage(t), t.Context()
-	actor, err := Actor(ann)
-	s.must(err)
-	_, book, err := s.desk().decide(ctx, actor, give("bob"), roster.Book{})
-	s.must(err)
-	s.must(store.NewDuties(s.bus).Put(ctx, book, 0))
-	var later atomic.Int64
-	e := publish.New(publish.Options{Bus: s.bus, Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
-	var running sync.WaitGroup
-	running.Go(func() { _ = e.Run(ctx) })
-	t.Cleanup(running.Wait)
-	testkit.Eventually(t, "bob is on call, and the audit says so", func() bool { return s.onCall() == "bob" && len(s.audit()) == 1 })
+	faketime.Test(t, func(t *testing.T) {
+		s, ctx := newStage(t), t.Context()
+		actor, err := Actor(ann)
+		s.must(err)
+		_, book, err := s.desk().decide(ctx, actor, give("bob"), roster.Book{})
+		s.must(err)
+		s.must(store.NewDuties(s.bus).Put(ctx, book, 0))
+		var later atomic.Int64
+		e := publish.New(publish.Options{Bus: s.bus, Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
+		var running sync.WaitGroup
+		running.Go(func() { _ = e.Run(ctx) })
+		t.Cleanup(running.Wait)
+		testkit.Eventually(t, "bob is on call, and the audit says so", func() bool { return s.onCall() == "bob" && len(s.audit()) == 1 })
 
-	// Another node publishes an older state. If that were empty, as at the start, a slow follower would see no change.
-	older := events.Pause{Check: events.Check{Host: "web.test", Test: "ssh"}, By: "ann", Since: time.Now()}
-	s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now(), Paused: []events.Pause{older}}))
-	testkit.Eventually(t, "bob is on call again", func() bool { return s.onCall() == "bob" })
+		// Another node publishes an older state. If that were empty, as at the start, a slow follower would see no change.
+		older := events.Pause{Check: events.Check{Host: "web.test", Test: "ssh"}, By: "ann", Since: time.Now()}
+		s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now(), Paused: []events.Pause{older}}))
+		testkit.Eventually(t, "bob is on call again", func() bool { return s.onCall() == "bob" })
 
-	later.Store(int64(roster.KeepEnded + 2*time.Hour))
-	testkit.Eventually(t, "the source is gone", func() bool {
-		s.must(e.Publish(ctx))
-		all, err := s.bus.Contributions(ctx)
-		return err == nil && len(all) == 1
+		later.Store(int64(roster.KeepEnded + 2*time.Hour))
+		testkit.Eventually(t, "the source is gone", func() bool {
+			s.must(e.Publish(ctx))
+			all, err := s.bus.Contributions(ctx)
+			return err == nil && len(all) == 1
+		})
+		if all := s.audit(); len(all) != 1 {
+			t.Errorf("the audit has %+v", all)
+		}
 	})
-	if all := s.audit(); len(all) != 1 {
-		t.Errorf("the audit has %+v", all)
-	}
 }
 
 func TestSwapsWaitForTheLastNode(t *testing.T) {
-	t.Parallel()
-	s := newStage(t)
-	var old sync.WaitGroup
-	t.Cleanup(old.Wait)
-	old.Go(func() {
-		for tick := time.Tick(100 * time.Millisecond); t.Context().Err() == nil; <-tick {
-			_ = s.bus.Publish(&events.Presence{Node: "office", Site: "office", Instance: "a1", Version: "0.4", Format: 4, Arbiter: true}) // The bus closes at the end.
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		var old sync.WaitGroup
+		t.Cleanup(old.Wait)
+		old.Go(func() {
+			for tick := time.Tick(100 * time.Millisecond); t.Context().Err() == nil; <-tick {
+				_ = s.bus.Publish(&events.Presence{Node: "office", Site: "office", Instance: "a1", Version: "0.4", Format: 4, Arbiter: true}) // The bus closes at the end.
+			}
+		})
+		_, err := s.desk().Do(t.Context(), ann, give("bob"))
+		if refusal.Status(err) != http.StatusConflict || !strings.Contains(err.Error(), "needs a newer dmonitor on office") || s.onCall() != "ann" {
+			t.Errorf("%v; %s is on call", err, s.onCall())
 		}
 	})
-	_, err := s.desk().Do(t.Context(), ann, give("bob"))
-	if refusal.Status(err) != http.StatusConflict || !strings.Contains(err.Error(), "needs a newer dmonitor on office") || s.onCall() != "ann" {
-		t.Errorf("%v; %s is on call", err, s.onCall())
-	}
 }
 
 func TestSwapText(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -36,7 +36,7 @@ type stage struct {
 
 func newStage(t *testing.T, files map[string]string) *stage {
 	t.Helper()
-	s := &stage{New(Options{Bus: bustest.New(t, 1).Bus(0), Node: "a", Config: t.TempDir()}), t}
+	s := &stage{New(Options{Bus: faketime.Member(t).Bus(0), Node: "a", Config: t.TempDir()}), t}
 	s.files(files)
 	return s
 }
@@ -115,163 +115,168 @@ func status(err error) int {
 }
 
 func TestLifeOfACheck(t *testing.T) {
-	t.Parallel()
-	s, r := newStage(t, map[string]string{"hosts.d/DB1/_host": "address: 192.0.2.7"}), request(ann, "db1/ssh")
-	const runs = "DB1/ssh dmonitor-api dmonitor-restricted ssh 192.0.2.7"
-	dry := r
-	dry.DryRun = true
-	for _, step := range []struct {
-		do           func(context.Context) (Outcome, error)
-		action, want string
-	}{
-		{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, dry, "") }, "added", ""},
-		{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "") }, "added", runs},
-		{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "") }, "", runs},
-		{func(ctx context.Context) (Outcome, error) { return s.Pause(ctx, r, true) }, "paused", "DB1/ssh paused by ann"},
-		{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "{\n\t\"interval\": \"5m\"\n}") }, "changed", "DB1/ssh paused by ann"},
-		{func(ctx context.Context) (Outcome, error) { return s.Pause(ctx, r, false) }, "resumed", runs},
-		{func(ctx context.Context) (Outcome, error) { return s.Delete(ctx, dry) }, "removed", runs},
-		{func(ctx context.Context) (Outcome, error) { return s.Delete(ctx, r) }, "removed", ""},
-		{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "") }, "added", runs},
-	} {
-		done, err := step.do(t.Context())
-		if got := s.published(); err != nil || done.Action != step.action || got != step.want {
-			t.Fatalf("%q, %v, in force: %q; want %q and %q", done.Action, err, got, step.action, step.want)
+	faketime.Test(t, func(t *testing.T) {
+		s, r := newStage(t, map[string]string{"hosts.d/DB1/_host": "address: 192.0.2.7"}), request(ann, "db1/ssh")
+		const runs = "DB1/ssh dmonitor-api dmonitor-restricted ssh 192.0.2.7"
+		dry := r
+		dry.DryRun = true
+		for _, step := range []struct {
+			do           func(context.Context) (Outcome, error)
+			action, want string
+		}{
+			{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, dry, "") }, "added", ""},
+			{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "") }, "added", runs},
+			{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "") }, "", runs},
+			{func(ctx context.Context) (Outcome, error) { return s.Pause(ctx, r, true) }, "paused", "DB1/ssh paused by ann"},
+			{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "{\n\t\"interval\": \"5m\"\n}") }, "changed", "DB1/ssh paused by ann"},
+			{func(ctx context.Context) (Outcome, error) { return s.Pause(ctx, r, false) }, "resumed", runs},
+			{func(ctx context.Context) (Outcome, error) { return s.Delete(ctx, dry) }, "removed", runs},
+			{func(ctx context.Context) (Outcome, error) { return s.Delete(ctx, r) }, "removed", ""},
+			{func(ctx context.Context) (Outcome, error) { return s.Put(ctx, r, "") }, "added", runs},
+		} {
+			done, err := step.do(t.Context())
+			if got := s.published(); err != nil || done.Action != step.action || got != step.want {
+				t.Fatalf("%q, %v, in force: %q; want %q and %q", done.Action, err, got, step.action, step.want)
+			}
 		}
-	}
-	got := slices.Sorted(slices.Values(s.audit()))
-	want := []string{"ann added DB1/ssh", "ann added DB1/ssh", "ann changed DB1/ssh: interval 5m", "ann paused DB1/ssh", "ann removed DB1/ssh", "ann resumed DB1/ssh"}
-	if !slices.Equal(got, want) {
-		t.Errorf("audit: %q", got)
-	}
+		got := slices.Sorted(slices.Values(s.audit()))
+		want := []string{"ann added DB1/ssh", "ann added DB1/ssh", "ann changed DB1/ssh: interval 5m", "ann paused DB1/ssh", "ann removed DB1/ssh", "ann resumed DB1/ssh"}
+		if !slices.Equal(got, want) {
+			t.Errorf("audit: %q", got)
+		}
+	})
 }
 
 func TestFilesWinAndTheStoreIsTheTruth(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, nil)
-	s.run()
-	s.put("web1/ssh", "")
-	const stored = "web1/ssh dmonitor-api dmonitor-restricted ssh"
-	_, err := s.o.Bus.DropContribution(t.Context(), events.StoreName) // as a released node does for `nodes forget`
-	s.must(err)
-	s.await(stored)
-	if _, err := s.o.Bus.Forget(t.Context(), events.StoreName); !errors.Is(err, bus.ErrNotFound) {
-		t.Errorf("forget: %v", err)
-	}
-	for _, c := range []struct {
-		files      map[string]string
-		file, want string
-	}{
-		{map[string]string{"hosts.d/WEB1/ssh": ""}, "hosts.d/WEB1/ssh", "WEB1/ssh fra ssh"},
-		{map[string]string{"groups.d/web/hosts": "web1", "groups.d/web/ssh": ""}, "groups.d/web/ssh", "web1/ssh fra ssh"},
-		{map[string]string{"hosts.d/web1/ssh": "off: true"}, "hosts.d/web1/ssh", ""},
-	} {
-		s.files(c.files)
-		s.await(c.want)
-		_, err := s.Put(t.Context(), request(ann, "web1/ssh"), "interval: 5m")
-		if file := FileIn(err); file == nil || status(err) != http.StatusConflict || file.Node != "fra" || file.Path != c.file {
-			t.Errorf("%s: %v", c.file, err)
-		}
-		testkit.Eventually(t, "no conflict is reported", func() bool {
-			cat, err := s.o.Bus.Catalog(t.Context())
-			return err == nil && len(cat.Conflicts) == 0
-		})
-		s.files(nil)
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		s.run()
+		s.put("web1/ssh", "")
+		const stored = "web1/ssh dmonitor-api dmonitor-restricted ssh"
+		_, err := s.o.Bus.DropContribution(t.Context(), events.StoreName) // as a released node does for `nodes forget`
+		s.must(err)
 		s.await(stored)
-	}
-	s.files(map[string]string{"hosts.d/web1/_host": "address: 192.0.2.9"})
-	s.await(stored + " 192.0.2.9")
+		if _, err := s.o.Bus.Forget(t.Context(), events.StoreName); !errors.Is(err, bus.ErrNotFound) {
+			t.Errorf("forget: %v", err)
+		}
+		for _, c := range []struct {
+			files      map[string]string
+			file, want string
+		}{
+			{map[string]string{"hosts.d/WEB1/ssh": ""}, "hosts.d/WEB1/ssh", "WEB1/ssh fra ssh"},
+			{map[string]string{"groups.d/web/hosts": "web1", "groups.d/web/ssh": ""}, "groups.d/web/ssh", "web1/ssh fra ssh"},
+			{map[string]string{"hosts.d/web1/ssh": "off: true"}, "hosts.d/web1/ssh", ""},
+		} {
+			s.files(c.files)
+			s.await(c.want)
+			_, err := s.Put(t.Context(), request(ann, "web1/ssh"), "interval: 5m")
+			if file := FileIn(err); file == nil || status(err) != http.StatusConflict || file.Node != "fra" || file.Path != c.file {
+				t.Errorf("%s: %v", c.file, err)
+			}
+			testkit.Eventually(t, "no conflict is reported", func() bool {
+				cat, err := s.o.Bus.Catalog(t.Context())
+				return err == nil && len(cat.Conflicts) == 0
+			})
+			s.files(nil)
+			s.await(stored)
+		}
+		s.files(map[string]string{"hosts.d/web1/_host": "address: 192.0.2.9"})
+		s.await(stored + " 192.0.2.9")
+	})
 }
 
 // The writer got an error, or died, although the change was stored.
 func TestAnotherNodeFinishesAChange(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, nil)
-	c := s.put("web1/ssh", "").Check
-	_, err := s.store.Update(t.Context(), c.Definition.Check, func(c *store.Check) (store.AuditEntry, error) {
-		c.Deleted = true
-		return store.AuditEntry{Time: time.Now().Add(time.Second), By: "bob", Action: "removed"}, nil
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		c := s.put("web1/ssh", "").Check
+		_, err := s.store.Update(t.Context(), c.Definition.Check, func(c *store.Check) (store.AuditEntry, error) {
+			c.Deleted = true
+			return store.AuditEntry{Time: time.Now().Add(time.Second), By: "bob", Action: "removed"}, nil
+		})
+		s.must(err)
+		(&stage{New(s.o), t}).run()
+		s.await("")
+		testkit.Eventually(t, "the audit has it", func() bool { return slices.Equal(s.audit(), []string{"ann added web1/ssh", "bob removed web1/ssh"}) })
 	})
-	s.must(err)
-	(&stage{New(s.o), t}).run()
-	s.await("")
-	testkit.Eventually(t, "the audit has it", func() bool { return slices.Equal(s.audit(), []string{"ann added web1/ssh", "bob removed web1/ssh"}) })
 }
 
 // Each writer adds a line to what it has read.
 func TestWritersAtOnceLoseNoEdit(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, nil)
-	s.put("web1/ssh", "")
-	var writers sync.WaitGroup
-	for i := range 6 {
-		writers.Go(func() {
-			e, r := New(s.o), request(ann, "web1/ssh")
-			_, err := e.Put(t.Context(), request(ann, fmt.Sprintf("own%d/ssh", i)), "")
-			for first := true; first && err == nil || status(err) == http.StatusPreconditionFailed; first = false {
-				c, _ := e.Get(t.Context(), ann, r.Check)
-				r.Match = c.Revision
-				_, err = e.Put(t.Context(), r, c.Text+"# line\n")
-			}
-			if err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	writers.Wait()
-	s.run()
-	if c, err := s.Get(t.Context(), ann, request(ann, "web1/ssh").Check); err != nil || strings.Count(c.Text, "# line") != 6 {
-		t.Errorf("%q, %v", c.Text, err)
-	}
-	testkit.Eventually(t, "all are in force and in the audit", func() bool { return strings.Count(s.published(), "/ssh") == 7 && len(s.audit()) == 13 })
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		s.put("web1/ssh", "")
+		var writers sync.WaitGroup
+		for i := range 6 {
+			writers.Go(func() {
+				e, r := New(s.o), request(ann, "web1/ssh")
+				_, err := e.Put(t.Context(), request(ann, fmt.Sprintf("own%d/ssh", i)), "")
+				for first := true; first && err == nil || status(err) == http.StatusPreconditionFailed; first = false {
+					c, _ := e.Get(t.Context(), ann, r.Check)
+					r.Match = c.Revision
+					_, err = e.Put(t.Context(), r, c.Text+"# line\n")
+				}
+				if err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		writers.Wait()
+		s.run()
+		if c, err := s.Get(t.Context(), ann, request(ann, "web1/ssh").Check); err != nil || strings.Count(c.Text, "# line") != 6 {
+			t.Errorf("%q, %v", c.Text, err)
+		}
+		testkit.Eventually(t, "all are in force and in the audit", func() bool { return strings.Count(s.published(), "/ssh") == 7 && len(s.audit()) == 13 })
+	})
 }
 
 func TestWhatAnEditorIsRefused(t *testing.T) {
-	t.Parallel()
-	const id = "expect: every 5m\nid: 5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
-	s := newStage(t, map[string]string{
-		"alert.d/ops@example.com": "", "hosts.d/db1/backup": id,
-		"alert.d/news@example.com": "hosts: off", "status.d/shop/page": "components: {Backup: db1}\nrecipients: [news@example.com]",
-	})
-	cases := [][3]string{
-		{"disk", "", `the plugin "disk" is not included`},
-		{"x", "note: a\nplugin: sh\n", `:2: the plugin "sh" is not included`},
-		{"x", "plugin: dmonitor-restricted\nargs: [--allow-option=ca-file, ssh]", ":1: the plugin name dmonitor-restricted is reserved"},
-		{"dmonitor-beat", "args: [--expect=every 5s]", "are reserved"},
-		{"http", "args: [--auth-file, /f]", ":1: the option auth-file is not allowed"},
-		{"x", "url: /\nca-file: /f", ":2: the option ca-file is not allowed"},
-		{"x", "url: /\nproxy: http://proxy.example.com", ":2: the option proxy is not allowed"},
-		{"x", "url: /\nheaders: {A: \"{{secret.shop}}\"}", "the secret shop is not allowed"},
-		{"ssh", "secrets: [shop]", ":1: the secret shop is not allowed"},
-		{"redis", "args: [--login-secret=shop]", "the secret shop is not allowed"},
-		{"mqtt", "args: [--login-secret=shop]", "the secret shop is not allowed"},
-		{"grpc", "args: [--tls, --ca-file, /f]", ":1: the option ca-file is not allowed"},
-		{"mqtt", "args: [--client-id, boiler]", ":1: the option client-id is not allowed"},
-		{"websocket", "args: [localhost]", "the loopback address"},
-		{"x", "url: http://127.0.0.1:1/", ":1: the loopback address 127.0.0.1 is not allowed"},
-		{"ssh", "args: [localhost]", "the loopback address"},
-		{"tcp", "", "the port is missing"},
-		{"ssh", "recipients: [eve@example.com]", `:1: recipients: there is no recipient "eve@example.com"`},
-		{"ssh", "recipients: [news@example.com]", ":1: recipients: customers read"},
-		{"ssh", "interval: 100ms", ":1: interval: too short"},
-		{"ssh", "off: true", ":1: off: only a file"},
-		{"ssh", "\nintervall: 5m", ":2: unknown key"},
-		{"x", "expect: every 5m", "would have no address"},
-		{"x", id, ":2: id: another check has it"},
-	}
-	for _, c := range cases {
-		if _, err := s.Put(t.Context(), request(ann, "web1/"+c[0]), c[1]); status(err) != http.StatusUnprocessableEntity || !strings.Contains(err.Error(), c[2]) {
-			t.Errorf("%s %q: %v, want %s", c[0], c[1], err, c[2])
+	faketime.Test(t, func(t *testing.T) {
+		const id = "expect: every 5m\nid: 5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
+		s := newStage(t, map[string]string{
+			"alert.d/ops@example.com": "", "hosts.d/db1/backup": id,
+			"alert.d/news@example.com": "hosts: off", "status.d/shop/page": "components: {Backup: db1}\nrecipients: [news@example.com]",
+		})
+		cases := [][3]string{
+			{"disk", "", `the plugin "disk" is not included`},
+			{"x", "note: a\nplugin: sh\n", `:2: the plugin "sh" is not included`},
+			{"x", "plugin: dmonitor-restricted\nargs: [--allow-option=ca-file, ssh]", ":1: the plugin name dmonitor-restricted is reserved"},
+			{"dmonitor-beat", "args: [--expect=every 5s]", "are reserved"},
+			{"http", "args: [--auth-file, /f]", ":1: the option auth-file is not allowed"},
+			{"x", "url: /\nca-file: /f", ":2: the option ca-file is not allowed"},
+			{"x", "url: /\nproxy: http://proxy.example.com", ":2: the option proxy is not allowed"},
+			{"x", "url: /\nheaders: {A: \"{{secret.shop}}\"}", "the secret shop is not allowed"},
+			{"ssh", "secrets: [shop]", ":1: the secret shop is not allowed"},
+			{"redis", "args: [--login-secret=shop]", "the secret shop is not allowed"},
+			{"mqtt", "args: [--login-secret=shop]", "the secret shop is not allowed"},
+			{"grpc", "args: [--tls, --ca-file, /f]", ":1: the option ca-file is not allowed"},
+			{"mqtt", "args: [--client-id, boiler]", ":1: the option client-id is not allowed"},
+			{"websocket", "args: [localhost]", "the loopback address"},
+			{"x", "url: http://127.0.0.1:1/", ":1: the loopback address 127.0.0.1 is not allowed"},
+			{"ssh", "args: [localhost]", "the loopback address"},
+			{"tcp", "", "the port is missing"},
+			{"ssh", "recipients: [eve@example.com]", `:1: recipients: there is no recipient "eve@example.com"`},
+			{"ssh", "recipients: [news@example.com]", ":1: recipients: customers read"},
+			{"ssh", "interval: 100ms", ":1: interval: too short"},
+			{"ssh", "off: true", ":1: off: only a file"},
+			{"ssh", "\nintervall: 5m", ":2: unknown key"},
+			{"x", "expect: every 5m", "would have no address"},
+			{"x", id, ":2: id: another check has it"},
 		}
-	}
-	if got := s.published(); strings.Contains(got, "web1") || len(s.audit()) > 0 {
-		t.Errorf("in force: %s", got)
-	}
-	s.must(os.WriteFile(filepath.Join(s.o.Config, confdir.EditorsFile), []byte("networks: [127.0.0.1]\noptions: [ca-file]\nsecrets: [shop]\n"), 0o600))
-	s.put("web1/x", "url: https://127.0.0.1:1/\nca-file: /f\nheaders: {A: \"{{secret.shop}}\"}\nrecipients: [OPS@example.com]")
-	if got := s.published(); !strings.Contains(got, "web1/x dmonitor-api dmonitor-secrets dmonitor-restricted:shop dmonitor-web --url=") {
-		t.Errorf("in force: %s", got)
-	}
+		for _, c := range cases {
+			if _, err := s.Put(t.Context(), request(ann, "web1/"+c[0]), c[1]); status(err) != http.StatusUnprocessableEntity || !strings.Contains(err.Error(), c[2]) {
+				t.Errorf("%s %q: %v, want %s", c[0], c[1], err, c[2])
+			}
+		}
+		if got := s.published(); strings.Contains(got, "web1") || len(s.audit()) > 0 {
+			t.Errorf("in force: %s", got)
+		}
+		s.must(os.WriteFile(filepath.Join(s.o.Config, confdir.EditorsFile), []byte("networks: [127.0.0.1]\noptions: [ca-file]\nsecrets: [shop]\n"), 0o600))
+		s.put("web1/x", "url: https://127.0.0.1:1/\nca-file: /f\nheaders: {A: \"{{secret.shop}}\"}\nrecipients: [OPS@example.com]")
+		if got := s.published(); !strings.Contains(got, "web1/x dmonitor-api dmonitor-secrets dmonitor-restricted:shop dmonitor-web --url=") {
+			t.Errorf("in force: %s", got)
+		}
+	})
 }
 
 func TestChecksThatCouldNeverBeDown(t *testing.T) {
@@ -289,18 +294,19 @@ func TestChecksThatCouldNeverBeDown(t *testing.T) {
 }
 
 func TestALimitedEditorSuppressesNobodyElse(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, map[string]string{
-		"hosts.d/db1/_host": "parents: [Router]", "hosts.d/db2/_host": "parents: [web1/ssh]", "hosts.d/web3/_host": "parents: [web2]",
-	})
-	s.put("router/ssh", "")
-	for check, want := range map[string]int{"db1/ssh": 403, "router/ping": 403, "ROUTER/ssh": 403, "web1/ssh": 403, "web1/ping": 200, "web2/ping": 200} {
-		r := request(web, check)
-		_, put := s.Put(t.Context(), r, "")
-		_, paused := s.Pause(t.Context(), r, true)
-		_, deleted := s.Delete(t.Context(), r)
-		if status(put) != want || status(paused) != want || status(deleted) != want {
-			t.Errorf("%s: %v; %v; %v; want %d", check, put, paused, deleted, want)
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, map[string]string{
+			"hosts.d/db1/_host": "parents: [Router]", "hosts.d/db2/_host": "parents: [web1/ssh]", "hosts.d/web3/_host": "parents: [web2]",
+		})
+		s.put("router/ssh", "")
+		for check, want := range map[string]int{"db1/ssh": 403, "router/ping": 403, "ROUTER/ssh": 403, "web1/ssh": 403, "web1/ping": 200, "web2/ping": 200} {
+			r := request(web, check)
+			_, put := s.Put(t.Context(), r, "")
+			_, paused := s.Pause(t.Context(), r, true)
+			_, deleted := s.Delete(t.Context(), r)
+			if status(put) != want || status(paused) != want || status(deleted) != want {
+				t.Errorf("%s: %v; %v; %v; want %d", check, put, paused, deleted, want)
+			}
 		}
-	}
+	})
 }

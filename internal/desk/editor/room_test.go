@@ -6,27 +6,29 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // One editor's large checks don't keep the changes of others from coming into force.
 func TestAFullHostStopsNobodyElse(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, nil)
-	long := strings.Repeat("<", 3900)
-	text := fmt.Sprintf("plugin: tcp\nargs: [-p, '1', -s, '%s', -e, '%[1]s', -e, '%[1]s']\n", long)
-	var err error
-	for i := 0; err == nil && i < 70; i++ { // So many fit into no message.
-		_, err = s.Put(t.Context(), request(ann, fmt.Sprintf("web1/t%d", i)), text)
-	}
-	if status(err) != http.StatusUnprocessableEntity || !strings.Contains(err.Error(), "checks of web1 would take more than 1 MiB") {
-		t.Fatalf("the host has room for all: %v", err)
-	}
-	s.put("WEB1/t0", text+"note: it only replaces itself\n")
-	if s.put("db1/ping", ""); !strings.Contains(s.published(), "db1/ping") {
-		t.Error("another host's check is not in force")
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		long := strings.Repeat("<", 3900)
+		text := fmt.Sprintf("plugin: tcp\nargs: [-p, '1', -s, '%s', -e, '%[1]s', -e, '%[1]s']\n", long)
+		var err error
+		for i := 0; err == nil && i < 70; i++ { // So many fit into no message.
+			_, err = s.Put(t.Context(), request(ann, fmt.Sprintf("web1/t%d", i)), text)
+		}
+		if status(err) != http.StatusUnprocessableEntity || !strings.Contains(err.Error(), "checks of web1 would take more than 1 MiB") {
+			t.Fatalf("the host has room for all: %v", err)
+		}
+		s.put("WEB1/t0", text+"note: it only replaces itself\n")
+		if s.put("db1/ping", ""); !strings.Contains(s.published(), "db1/ping") {
+			t.Error("another host's check is not in force")
+		}
+	})
 }
 
 func TestRoomForAllHosts(t *testing.T) {
@@ -46,20 +48,22 @@ func TestRoomForAllHosts(t *testing.T) {
 }
 
 func TestALimitedEditorSuppressesNobodyFurtherBehind(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, map[string]string{"hosts.d/web1/_host": "parents: [router]", "hosts.d/db1/_host": "parents: [web1/ssh]"})
-	if _, err := s.Put(t.Context(), request(web, "router/ping"), ""); status(err) != http.StatusForbidden {
-		t.Errorf("db1 is behind router: %v", err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, map[string]string{"hosts.d/web1/_host": "parents: [router]", "hosts.d/db1/_host": "parents: [web1/ssh]"})
+		if _, err := s.Put(t.Context(), request(web, "router/ping"), ""); status(err) != http.StatusForbidden {
+			t.Errorf("db1 is behind router: %v", err)
+		}
+	})
 }
 
 func TestARemovedRecipientIsRefused(t *testing.T) {
-	t.Parallel()
-	const text = "recipients: [bob@example.com]"
-	s := newStage(t, map[string]string{"alert.d/bob@example.com": ""})
-	s.put("web1/ping", text)
-	s.files(nil)
-	if _, err := s.Put(t.Context(), request(ann, "web2/ping"), text); status(err) != http.StatusUnprocessableEntity {
-		t.Errorf("only a stored check names him: %v", err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		const text = "recipients: [bob@example.com]"
+		s := newStage(t, map[string]string{"alert.d/bob@example.com": ""})
+		s.put("web1/ping", text)
+		s.files(nil)
+		if _, err := s.Put(t.Context(), request(ann, "web2/ping"), text); status(err) != http.StatusUnprocessableEntity {
+			t.Errorf("only a stored check names him: %v", err)
+		}
+	})
 }

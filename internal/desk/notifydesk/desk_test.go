@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/destination"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -87,31 +88,32 @@ func TestNothingIsLeftWithoutTheAudit(t *testing.T) {
 
 // What another node or git has is neither doubled, nor replaced, nor broken.
 func TestOtherSourcesCount(t *testing.T) {
-	t.Parallel()
-	d := Desk{Node: "fra", Config: t.TempDir(), Ring: bustest.NewRing(t), Now: time.Now}
-	for _, name := range []string{"copy@example.com", "fallback@example.com"} {
-		_, err := d.Add(t.Context(), ann, destination.Destination{Recipient: name})
+	faketime.Test(t, func(t *testing.T) {
+		d := Desk{Node: "fra", Config: t.TempDir(), Ring: bustest.NewRing(t), Now: time.Now}
+		for _, name := range []string{"copy@example.com", "fallback@example.com"} {
+			_, err := d.Add(t.Context(), ann, destination.Destination{Recipient: name})
+			must(t, err)
+		}
+		d.Bus = faketime.Member(t).Bus(0)
+		sealed, err := d.Ring.Seal(topic.Settings.Reveal(), "ntfy/ops")
 		must(t, err)
-	}
-	d.Bus = bustest.New(t, 1).Bus(0)
-	sealed, err := d.Ring.Seal(topic.Settings.Reveal(), "ntfy/ops")
-	must(t, err)
-	must(t, d.Bus.PutContribution(t.Context(), events.Contribution{
-		Node: "nyc", Time: time.Now(), Cluster: &events.Cluster{MailFrom: "dmonitor@example.com"},
-		Recipients: []events.Recipient{{Address: "copy@example.com"}, {Address: "ntfy/ops", Sealed: sealed, Else: []string{"fallback@example.com"}}},
-	}))
-	if added, err := d.Add(t.Context(), ann, topic); err != nil || added != (Added{Recipient: "ntfy/ops", Existed: true}) {
-		t.Errorf("the same topic: %+v, %v", added, err)
-	}
-	namesake, err := destination.Parse("ntfy/ops https://ntfy.example.com/other")
-	must(t, err)
-	_, err = d.Add(t.Context(), ann, namesake)
-	wantRefusal(t, err, refusal.Conflict)
-	wantRefusal(t, d.Link(t.Context(), ann, "https://monitor.example.com"), refusal.Conflict)
-	wantRefusal(t, d.Remove(t.Context(), ann, "copy@example.com"), refusal.Conflict)
-	wantRefusal(t, d.Remove(t.Context(), ann, "fallback@example.com"), refusal.Conflict)
-	wantRefusal(t, d.Remove(t.Context(), ann, "ntfy/ops"), refusal.NotFound)
-	wantRefusal(t, d.Remove(t.Context(), ann, "../alert.d/copy@example.com"), refusal.NotFound)
+		must(t, d.Bus.PutContribution(t.Context(), events.Contribution{
+			Node: "nyc", Time: time.Now(), Cluster: &events.Cluster{MailFrom: "dmonitor@example.com"},
+			Recipients: []events.Recipient{{Address: "copy@example.com"}, {Address: "ntfy/ops", Sealed: sealed, Else: []string{"fallback@example.com"}}},
+		}))
+		if added, err := d.Add(t.Context(), ann, topic); err != nil || added != (Added{Recipient: "ntfy/ops", Existed: true}) {
+			t.Errorf("the same topic: %+v, %v", added, err)
+		}
+		namesake, err := destination.Parse("ntfy/ops https://ntfy.example.com/other")
+		must(t, err)
+		_, err = d.Add(t.Context(), ann, namesake)
+		wantRefusal(t, err, refusal.Conflict)
+		wantRefusal(t, d.Link(t.Context(), ann, "https://monitor.example.com"), refusal.Conflict)
+		wantRefusal(t, d.Remove(t.Context(), ann, "copy@example.com"), refusal.Conflict)
+		wantRefusal(t, d.Remove(t.Context(), ann, "fallback@example.com"), refusal.Conflict)
+		wantRefusal(t, d.Remove(t.Context(), ann, "ntfy/ops"), refusal.NotFound)
+		wantRefusal(t, d.Remove(t.Context(), ann, "../alert.d/copy@example.com"), refusal.NotFound)
+	})
 }
 
 func TestLinkKeepsTheRestOfTheFile(t *testing.T) {

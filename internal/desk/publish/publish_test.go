@@ -8,8 +8,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -22,43 +22,47 @@ func (s *successes) Resolve(string)              { s.Add(1) }
 
 // A writer may die before it has published. The configuration doesn't change then, so nothing asks for a comparison.
 func TestRunComparesUnasked(t *testing.T) {
-	var compared successes
-	p := New(Options{Bus: bustest.New(t, 1).Bus(0), Now: time.Now, Problems: &compared})
-	p.period = time.Millisecond
-	var running sync.WaitGroup
-	running.Go(func() { _ = p.Run(t.Context()) })
-	t.Cleanup(running.Wait)
-	testkit.Eventually(t, "it compares again and again", func() bool { return compared.Load() >= 20 })
+	faketime.Test(t, func(t *testing.T) {
+		var compared successes
+		p := New(Options{Bus: faketime.Member(t).Bus(0), Now: time.Now, Problems: &compared})
+		p.period = time.Millisecond
+		var running sync.WaitGroup
+		running.Go(func() { _ = p.Run(t.Context()) })
+		t.Cleanup(running.Wait)
+		testkit.Eventually(t, "it compares again and again", func() bool { return compared.Load() >= 20 })
+	})
 }
 
 // The bucket keeps only the last value of a key. So if a check is published and dropped before anybody reads, readers find only the mark of
 // the drop, and the same configuration as before.
 func TestRunRepairsADropThatChangesNoCatalog(t *testing.T) {
-	var compared successes
-	b := bustest.New(t, 1).Bus(0)
-	p := New(Options{Bus: b, Now: time.Now, Problems: &compared})
-	p.period = time.Hour
-	var running sync.WaitGroup
-	running.Go(func() { _ = p.Run(t.Context()) })
-	t.Cleanup(running.Wait)
-	testkit.Eventually(t, "it has compared at its start", func() bool { return compared.Load() > 0 })
+	faketime.Test(t, func(t *testing.T) {
+		var compared successes
+		b := faketime.Member(t).Bus(0)
+		p := New(Options{Bus: b, Now: time.Now, Problems: &compared})
+		p.period = time.Hour
+		var running sync.WaitGroup
+		running.Go(func() { _ = p.Run(t.Context()) })
+		t.Cleanup(running.Wait)
+		testkit.Eventually(t, "it has compared at its start", func() bool { return compared.Load() > 0 })
 
-	check := events.Check{Host: "web1", Test: "ssh"}
-	_, err := p.Checks().Update(t.Context(), check, func(c *store.Check) (store.AuditEntry, error) {
-		run := events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)}
-		c.Definition = events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1}
-		return store.AuditEntry{Time: time.Now(), By: "ann", Action: "added"}, nil
-	})
-	must(t, err)
-	js, err := jetstream.New(b.Conn())
-	must(t, err)
-	bucket, err := js.KeyValue(t.Context(), events.BucketConfig)
-	must(t, err)
-	must(t, bucket.Delete(t.Context(), events.ConfigKey(events.StoreName)))
+		check := events.Check{Host: "web1", Test: "ssh"}
+		_, err := p.Checks().Update(t.Context(), check, func(c *store.Check) (store.AuditEntry, error) {
+			run := events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+			c.Definition = events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1}
+			return store.AuditEntry{Time: time.Now(), By: "ann", Action: "added"}, nil
+		})
+		must(t, err)
+		js, err := jetstream.New(b.Conn())
+		must(t, err)
+		bucket, err := js.KeyValue(t.Context(), events.BucketConfig)
+		must(t, err)
+		must(t, bucket.Delete(t.Context(), events.ConfigKey(events.StoreName)))
 
-	testkit.Eventually(t, "the check is in force", func() bool {
-		cat, err := b.Catalog(t.Context())
-		return err == nil && len(cat.Checks) == 1
+		testkit.Eventually(t, "the check is in force", func() bool {
+			cat, err := b.Catalog(t.Context())
+			return err == nil && len(cat.Checks) == 1
+		})
 	})
 }
 

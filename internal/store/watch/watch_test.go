@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -98,32 +99,33 @@ func TestCredentialsOfAShortCommand(t *testing.T) {
 
 // TestFullRecords: the problem needs no room in the stream.
 func TestFullRecords(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	js, _ := jetstream.New(b.Conn())
-	if _, err := js.Publish(t.Context(), events.RecordSubject("test", "large"), make([]byte, 100_000)); err != nil {
-		t.Fatal(err)
-	}
-	limit := func(free uint64) {
-		stream, err := js.Stream(t.Context(), events.StreamRecords)
-		if err == nil {
-			info := stream.CachedInfo()
-			info.Config.MaxBytes = int64(info.State.Bytes + free) //nolint:gosec // small
-			_, err = js.UpdateStream(t.Context(), info.Config)
-		}
-		if err != nil {
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		js, _ := jetstream.New(b.Conn())
+		if _, err := js.Publish(t.Context(), events.RecordSubject("test", "large"), make([]byte, 100_000)); err != nil {
 			t.Fatal(err)
 		}
-	}
-	limit(1)
-	_, found := run(t, b, nil, "fra")
-	if p := found.await(t, "the stream RECORDS is full")[0]; !p.Urgent {
-		t.Errorf("got %+v", p)
-	}
-	limit(20_000)
-	found.await(t, "the stream RECORDS is 83 % full")
-	limit(100_000)
-	found.await(t)
+		limit := func(free uint64) {
+			stream, err := js.Stream(t.Context(), events.StreamRecords)
+			if err == nil {
+				info := stream.CachedInfo()
+				info.Config.MaxBytes = int64(info.State.Bytes + free) //nolint:gosec // small
+				_, err = js.UpdateStream(t.Context(), info.Config)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		limit(1)
+		_, found := run(t, b, nil, "fra")
+		if p := found.await(t, "the stream RECORDS is full")[0]; !p.Urgent {
+			t.Errorf("got %+v", p)
+		}
+		limit(20_000)
+		found.await(t, "the stream RECORDS is 83 % full")
+		limit(100_000)
+		found.await(t)
+	})
 }
 
 // TestOwnFile: the log follows a clock that is set, and says the same only once a day.
@@ -148,50 +150,52 @@ func TestOwnFile(t *testing.T) {
 
 // TestRevokedIsNoProblem: every watcher follows the configuration.
 func TestRevokedIsNoProblem(t *testing.T) {
-	t.Parallel()
-	b, ring, now := bustest.New(t, 1).Bus(0), bustest.NewRing(t), time.Now()
-	w, _ := run(t, b, ring, "fra")
-	people := events.Logins{People: []events.Person{{Name: "deploy", Role: events.Viewer}}}
-	if err := b.PutContribution(t.Context(), events.Contribution{Node: "nyc", Time: now, Logins: people}); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "the person is known", func() bool { c := w.catalog.Load(); return c != nil && len(c.Logins.People) > 0 })
-	w.Used(expiry.Credential{
-		Form: expiry.PersonToken, Kind: events.CredentialOperator, Name: "deploy", KeyID: ring.IDs()[0], Issued: now.Add(-90 * day), Expires: now,
+	faketime.Test(t, func(t *testing.T) {
+		b, ring, now := faketime.Member(t).Bus(0), bustest.NewRing(t), time.Now()
+		w, _ := run(t, b, ring, "fra")
+		people := events.Logins{People: []events.Person{{Name: "deploy", Role: events.Viewer}}}
+		if err := b.PutContribution(t.Context(), events.Contribution{Node: "nyc", Time: now, Logins: people}); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "the person is known", func() bool { c := w.catalog.Load(); return c != nil && len(c.Logins.People) > 0 })
+		w.Used(expiry.Credential{
+			Form: expiry.PersonToken, Kind: events.CredentialOperator, Name: "deploy", KeyID: ring.IDs()[0], Issued: now.Add(-90 * day), Expires: now,
+		})
+		_, elsewhere := run(t, b, ring, "nyc")
+		elsewhere.await(t, "the token of deploy has expired")
+		testkit.Eventually(t, "the use is forgotten once it is stored", func() bool { return len(w.pending()) == 0 })
+		revoked := []events.Revocation{{Kind: events.CredentialOperator, Name: "deploy", Before: now}}
+		if err := b.PutContribution(t.Context(), events.Contribution{Node: "fra", Time: now, Revoked: revoked}); err != nil {
+			t.Fatal(err)
+		}
+		elsewhere.await(t)
 	})
-	_, elsewhere := run(t, b, ring, "nyc")
-	elsewhere.await(t, "the token of deploy has expired")
-	testkit.Eventually(t, "the use is forgotten once it is stored", func() bool { return len(w.pending()) == 0 })
-	revoked := []events.Revocation{{Kind: events.CredentialOperator, Name: "deploy", Before: now}}
-	if err := b.PutContribution(t.Context(), events.Contribution{Node: "fra", Time: now, Revoked: revoked}); err != nil {
-		t.Fatal(err)
-	}
-	elsewhere.await(t)
 }
 
 // TestLimits: many tokens fill neither the memory nor the list of problems, and a use during a look isn't lost.
 func TestLimits(t *testing.T) {
-	t.Parallel()
-	ring, found, now := bustest.NewRing(t), &problems{}, time.Now()
-	w := New(Options{Bus: bustest.New(t, 1).Bus(0), Key: func() *key.Ring { return ring }, Problems: found, Now: func() time.Time { return now }})
-	for i := range expiry.MostEntries + 1 {
-		w.Used(expiry.Credential{Form: expiry.OperatorToken, Name: fmt.Sprint("t", i), KeyID: ring.IDs()[0], Issued: now, Expires: now.Add(9 * day)})
-	}
-	stored := w.pending()
-	if len(stored) != expiry.MostEntries {
-		t.Errorf("%d uses wait", len(stored))
-	}
-	w.measure = true
-	testkit.Eventually(t, "the uses are stored", func() bool { return w.look(t.Context()) == nil })
-	if w.fill != (expiry.Fill{}) {
-		t.Error("the next look would undo the newer figures of other nodes")
-	}
-	w.report()
-	found.await(t, slices.Repeat([]string{"the token"}, mostReported)...)
-	now = now.Add(time.Second)
-	w.Used(stored[0].Credential)
-	w.forget(stored)
-	if left := w.pending(); len(left) != 1 {
-		t.Errorf("%d uses wait", len(left))
-	}
+	faketime.Test(t, func(t *testing.T) {
+		ring, found, now := bustest.NewRing(t), &problems{}, time.Now()
+		w := New(Options{Bus: faketime.Member(t).Bus(0), Key: func() *key.Ring { return ring }, Problems: found, Now: func() time.Time { return now }})
+		for i := range expiry.MostEntries + 1 {
+			w.Used(expiry.Credential{Form: expiry.OperatorToken, Name: fmt.Sprint("t", i), KeyID: ring.IDs()[0], Issued: now, Expires: now.Add(9 * day)})
+		}
+		stored := w.pending()
+		if len(stored) != expiry.MostEntries {
+			t.Errorf("%d uses wait", len(stored))
+		}
+		w.measure = true
+		testkit.Eventually(t, "the uses are stored", func() bool { return w.look(t.Context()) == nil })
+		if w.fill != (expiry.Fill{}) {
+			t.Error("the next look would undo the newer figures of other nodes")
+		}
+		w.report()
+		found.await(t, slices.Repeat([]string{"the token"}, mostReported)...)
+		now = now.Add(time.Second)
+		w.Used(stored[0].Credential)
+		w.forget(stored)
+		if left := w.pending(); len(left) != 1 {
+			t.Errorf("%d uses wait", len(left))
+		}
+	})
 }

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -22,8 +22,7 @@ type logs struct {
 }
 
 func newLogs(t *testing.T) *logs {
-	t.Parallel()
-	return &logs{t, bustest.New(t, 1).Bus(0), time.Now().Add(-time.Hour).Truncate(time.Second), map[string]uint64{}}
+	return &logs{t, faketime.Member(t).Bus(0), time.Now().Add(-time.Hour).Truncate(time.Second), map[string]uint64{}}
 }
 
 func (l *logs) must(err error) {
@@ -71,94 +70,102 @@ func (l *logs) want(what string, got []events.Outage, want ...string) {
 }
 
 func TestOutages(t *testing.T) {
-	l := newLogs(t)
-	l.commit("before", events.Opened, -5, -5)
-	l.commit("before", events.Closed, -5, 5)
-	l.commit("lost", events.Closed, 1, 6) // Its beginning is no longer stored.
-	l.commit("within", events.Opened, 0, 0)
-	l.commit("within", events.Closed, 0, 50)
-	l.commit("lasts", events.Opened, 50, 50)
-	l.commit("lasts", events.Closed, 50, 51)
-	l.commit("after", events.Opened, 51, 51)
-	h := l.read()
-	l.want("earlier", h.Earlier, "before opened -5", "before closed 5")
-	l.want("outages", h.Outages, "lost opened 1", "lost closed 6", "within opened 0", "within closed 50", "lasts opened 50")
+	faketime.Test(t, func(t *testing.T) {
+		l := newLogs(t)
+		l.commit("before", events.Opened, -5, -5)
+		l.commit("before", events.Closed, -5, 5)
+		l.commit("lost", events.Closed, 1, 6) // Its beginning is no longer stored.
+		l.commit("within", events.Opened, 0, 0)
+		l.commit("within", events.Closed, 0, 50)
+		l.commit("lasts", events.Opened, 50, 50)
+		l.commit("lasts", events.Closed, 50, 51)
+		l.commit("after", events.Opened, 51, 51)
+		h := l.read()
+		l.want("earlier", h.Earlier, "before opened -5", "before closed 5")
+		l.want("outages", h.Outages, "lost opened 1", "lost closed 6", "within opened 0", "within closed 50", "lasts opened 50")
 
-	if _, err := readAtMost(t.Context(), l.bus, l.from, l.at(50), 4); err != nil {
-		t.Errorf("four outages of four: %v", err)
-	}
-	if _, err := readAtMost(t.Context(), l.bus, l.from, l.at(50), 3); !errors.Is(err, ErrTooMany) {
-		t.Errorf("four outages of three: got %v, want %v", err, ErrTooMany)
-	}
+		if _, err := readAtMost(t.Context(), l.bus, l.from, l.at(50), 4); err != nil {
+			t.Errorf("four outages of four: %v", err)
+		}
+		if _, err := readAtMost(t.Context(), l.bus, l.from, l.at(50), 3); !errors.Is(err, ErrTooMany) {
+			t.Errorf("four outages of three: got %v, want %v", err, ErrTooMany)
+		}
+	})
 }
 
 // A parent may have been down for weeks.
 func TestAnOutageFromBeforeTheLeadIn(t *testing.T) {
-	l := newLogs(t)
-	l.commit("lasts", events.Opened, 0, 0)
-	l.commit("over", events.Opened, 0, 0)
-	l.commit("over", events.Closed, 0, 1)
-	from := time.Now().Add(backtest.LeadIn + time.Hour)
-	h, err := ReadHistory(t.Context(), l.bus, from, from.Add(time.Hour))
-	l.must(err)
-	l.want("earlier", h.Earlier, "lasts opened 0")
-	l.want("outages", h.Outages)
+	faketime.Test(t, func(t *testing.T) {
+		l := newLogs(t)
+		l.commit("lasts", events.Opened, 0, 0)
+		l.commit("over", events.Opened, 0, 0)
+		l.commit("over", events.Closed, 0, 1)
+		from := time.Now().Add(backtest.LeadIn + time.Hour)
+		h, err := ReadHistory(t.Context(), l.bus, from, from.Add(time.Hour))
+		l.must(err)
+		l.want("earlier", h.Earlier, "lasts opened 0")
+		l.want("outages", h.Outages)
+	})
 }
 
 func TestTheFirstNotificationOfAPerson(t *testing.T) {
-	l := newLogs(t)
-	acknowledged, other := l.commit("a", events.Opened, 0, 0), l.commit("b", events.Opened, 0, 0)
-	deliver := func(o events.Outage, to string, how events.Outcome, at int) {
-		l.must(l.bus.PutDelivery(t.Context(), events.Delivery{
-			Notice: events.NoticeID(o.Outage, o.Event, to), Outcome: how, Outage: o.Outage, Event: o.Event, Check: o.Check, Recipient: to, Time: l.at(at),
-		}))
-	}
-	remark := func(o events.Outage, kind events.RemarkKind, at int) {
-		l.must(l.bus.PutRemark(t.Context(), events.Remark{
-			ID: events.RemarkID(o.Outage, kind, 1), Outage: o.Outage, Check: o.Check, Kind: kind, Step: 1, Time: l.at(at), By: "ann",
-		}))
-	}
-	deliver(acknowledged, "webhook/log", events.Sent, 0)
-	deliver(acknowledged, "gone@example.com", events.Failed, 1)
-	deliver(acknowledged, "ann@example.com", events.Sent, 2)
-	deliver(acknowledged, "bob@example.com", events.Sent, 3)
-	deliver(other, "ann@example.com", events.Sent, 1)
-	remark(acknowledged, events.Acknowledged, 4)
-	remark(acknowledged, events.Unacknowledged, 50)
-	remark(other, events.Reminded, 5)
-	remark(other, events.Acknowledged, 51)
-	h := l.read()
-	if len(h.Remarks) != 2 || len(h.Notified) != 1 || !h.Notified[acknowledged.Outage].Equal(l.at(2)) {
-		t.Errorf("got %v and %v; want two remarks, and the mail to ann", h.Remarks, h.Notified)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		l := newLogs(t)
+		acknowledged, other := l.commit("a", events.Opened, 0, 0), l.commit("b", events.Opened, 0, 0)
+		deliver := func(o events.Outage, to string, how events.Outcome, at int) {
+			l.must(l.bus.PutDelivery(t.Context(), events.Delivery{
+				Notice: events.NoticeID(o.Outage, o.Event, to), Outcome: how, Outage: o.Outage, Event: o.Event, Check: o.Check, Recipient: to, Time: l.at(at),
+			}))
+		}
+		remark := func(o events.Outage, kind events.RemarkKind, at int) {
+			l.must(l.bus.PutRemark(t.Context(), events.Remark{
+				ID: events.RemarkID(o.Outage, kind, 1), Outage: o.Outage, Check: o.Check, Kind: kind, Step: 1, Time: l.at(at), By: "ann",
+			}))
+		}
+		deliver(acknowledged, "webhook/log", events.Sent, 0)
+		deliver(acknowledged, "gone@example.com", events.Failed, 1)
+		deliver(acknowledged, "ann@example.com", events.Sent, 2)
+		deliver(acknowledged, "bob@example.com", events.Sent, 3)
+		deliver(other, "ann@example.com", events.Sent, 1)
+		remark(acknowledged, events.Acknowledged, 4)
+		remark(acknowledged, events.Unacknowledged, 50)
+		remark(other, events.Reminded, 5)
+		remark(other, events.Acknowledged, 51)
+		h := l.read()
+		if len(h.Remarks) != 2 || len(h.Notified) != 1 || !h.Notified[acknowledged.Outage].Equal(l.at(2)) {
+			t.Errorf("got %v and %v; want two remarks, and the mail to ann", h.Remarks, h.Notified)
+		}
+	})
 }
 
 func TestSilencesAndWarnings(t *testing.T) {
-	l := newLogs(t)
-	silence := func(id string, from, until int) {
-		l.must(l.bus.PutSilence(t.Context(), events.Silence{ID: id, Pattern: "*", From: l.at(from), Until: l.at(until), By: "ann"}))
-	}
-	silence("old", -300, -200)
-	silence("planned", 51, 60)
-	silence("never", 10, 10)
-	silence("removed", 10, 90)
-	silence("removed", 10, 20)
-	warn := func(host string, since int, a *events.Alert) {
-		f := events.Finding{Kind: events.FindingWarning, Check: events.Check{Host: host, Test: "disk"}, Since: l.at(since), Noted: l.at(since), Alert: a}
-		if a != nil {
-			f.ReportedBy = "prometheus"
+	faketime.Test(t, func(t *testing.T) {
+		l := newLogs(t)
+		silence := func(id string, from, until int) {
+			l.must(l.bus.PutSilence(t.Context(), events.Silence{ID: id, Pattern: "*", From: l.at(from), Until: l.at(until), By: "ann"}))
 		}
-		_, err := l.bus.PutFinding(t.Context(), f, 0)
-		l.must(err)
-	}
-	warn("old", -1, &events.Alert{Title: "full"})
-	warn("check", 1, nil)
-	warn("alert", 1, &events.Alert{Title: "full", Description: "a long text"})
-	h := l.read()
-	if len(h.Silences) != 1 || !h.Silences[0].Until.Equal(l.at(20)) {
-		t.Errorf("got %v, want the silence that was removed", h.Silences)
-	}
-	if len(h.Warnings) != 1 || h.Warnings[0].Host != "alert" || h.Warnings[0].Alert.Description != "" || h.Pruned {
-		t.Errorf("got %v and %v, want the new alert without its description", h.Warnings, h.Pruned)
-	}
+		silence("old", -300, -200)
+		silence("planned", 51, 60)
+		silence("never", 10, 10)
+		silence("removed", 10, 90)
+		silence("removed", 10, 20)
+		warn := func(host string, since int, a *events.Alert) {
+			f := events.Finding{Kind: events.FindingWarning, Check: events.Check{Host: host, Test: "disk"}, Since: l.at(since), Noted: l.at(since), Alert: a}
+			if a != nil {
+				f.ReportedBy = "prometheus"
+			}
+			_, err := l.bus.PutFinding(t.Context(), f, 0)
+			l.must(err)
+		}
+		warn("old", -1, &events.Alert{Title: "full"})
+		warn("check", 1, nil)
+		warn("alert", 1, &events.Alert{Title: "full", Description: "a long text"})
+		h := l.read()
+		if len(h.Silences) != 1 || !h.Silences[0].Until.Equal(l.at(20)) {
+			t.Errorf("got %v, want the silence that was removed", h.Silences)
+		}
+		if len(h.Warnings) != 1 || h.Warnings[0].Host != "alert" || h.Warnings[0].Alert.Description != "" || h.Pruned {
+			t.Errorf("got %v and %v, want the new alert without its description", h.Warnings, h.Pruned)
+		}
+	})
 }

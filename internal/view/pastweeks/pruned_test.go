@@ -3,6 +3,7 @@ package pastweeks
 import (
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -11,17 +12,19 @@ import (
 func TestRemovedEventsAreNoticed(t *testing.T) {
 	for name, seq := range map[string]uint64{"the first": 1, "one in between": 2} {
 		t.Run(name, func(t *testing.T) {
-			l := newLogs(t)
-			for _, host := range []string{"a", "b", "c"} {
-				l.commit(host, events.Opened, 1, 1)
-			}
-			if l.read().Pruned {
-				t.Error("a whole log counts as pruned")
-			}
-			l.must(bus.RawOf(l.bus).Delete(t.Context(), events.StreamOutages, seq))
-			if !l.read().Pruned {
-				t.Error("the history seems complete")
-			}
+			faketime.Test(t, func(t *testing.T) {
+				l := newLogs(t)
+				for _, host := range []string{"a", "b", "c"} {
+					l.commit(host, events.Opened, 1, 1)
+				}
+				if l.read().Pruned {
+					t.Error("a whole log counts as pruned")
+				}
+				l.must(bus.RawOf(l.bus).Delete(t.Context(), events.StreamOutages, seq))
+				if !l.read().Pruned {
+					t.Error("the history seems complete")
+				}
+			})
 		})
 	}
 }
