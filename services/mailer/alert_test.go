@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -31,43 +32,41 @@ func TestFloodOfAlerts(t *testing.T) {
 		"many hosts": func(i int) string { return fmt.Sprint("h", i) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			faketime.Test(t, func(t *testing.T) {
-				alerts := testkit.Volume(1000, 100)
-				b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
-				addRecipients(t, b, "ops@example.com")
-				start(t, b, "mailer", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
-				commit(t, b, alertOf(events.Check{Host: host(0), Test: "disk-0"}), 0)
-				if got, want := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"), "DOWN Disk is full on "+host(0)+" (reported by prometheus)"; got != want {
-					t.Errorf("the first mail is %q", got)
-				}
-				const hands = 16
-				var group sync.WaitGroup
-				for hand := range hands {
-					group.Go(func() {
-						for i := 1 + hand; i < alerts; i += hands {
-							commitSoon(t, b, alertOf(events.Check{Host: host(i), Test: fmt.Sprint("disk-", i)}), 0)
-						}
-					})
-				}
-				group.Wait()
-				began := time.Now()
-				commit(t, b, outageOf(ssh, "r1", events.Opened, began, began), 0)
-				var mail smtptest.Received
-				testkit.Eventually(t, "the mail about the check", func() bool {
-					all := in.All()
-					i := slices.IndexFunc(all, func(m smtptest.Received) bool {
-						return strings.Contains(string(m.Data), "X-Dmonitor-Check: "+ssh.String())
-					})
-					if i >= 0 {
-						mail = all[i]
+			alerts := testkit.Volume(1000, 100)
+			b, in := bustest.New(t, 1).Bus(0), (&smtptest.Inbox{}).Serve(t)
+			addRecipients(t, b, "ops@example.com")
+			start(t, b, "mailer", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+			commit(t, b, alertOf(events.Check{Host: host(0), Test: "disk-0"}), 0)
+			if got, want := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"), "DOWN Disk is full on "+host(0)+" (reported by prometheus)"; got != want {
+				t.Errorf("the first mail is %q", got)
+			}
+			const hands = 16
+			var group sync.WaitGroup
+			for hand := range hands {
+				group.Go(func() {
+					for i := 1 + hand; i < alerts; i += hands {
+						commitSoon(t, b, alertOf(events.Check{Host: host(i), Test: fmt.Sprint("disk-", i)}), 0)
 					}
-					return i >= 0
 				})
-				t.Logf("after %d alerts, the mail about the check took %v", alerts, time.Since(began))
-				if got := smtptest.Parse(t, mail.Data).Get(t, "Subject"); got != "DOWN ssh on www.example.com (2 of 3 nodes)" {
-					t.Errorf("the check is in the mail %q", got)
+			}
+			group.Wait()
+			began := time.Now()
+			commit(t, b, outageOf(ssh, "r1", events.Opened, began, began), 0)
+			var mail smtptest.Received
+			testkit.Eventually(t, "the mail about the check", func() bool {
+				all := in.All()
+				i := slices.IndexFunc(all, func(m smtptest.Received) bool {
+					return strings.Contains(string(m.Data), "X-Dmonitor-Check: "+ssh.String())
+				})
+				if i >= 0 {
+					mail = all[i]
 				}
+				return i >= 0
 			})
+			t.Logf("after %d alerts, the mail about the check took %v", alerts, time.Since(began))
+			if got := smtptest.Parse(t, mail.Data).Get(t, "Subject"); got != "DOWN ssh on www.example.com (2 of 3 nodes)" {
+				t.Errorf("the check is in the mail %q", got)
+			}
 		})
 	}
 }

@@ -44,7 +44,7 @@ func TestBulletinReachesEachOnce(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in, h := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), newHook(t)
 		now := time.Now()
-		opens := now.Add(3 * time.Second)
+		opens := now.Add(4 * defaultTiming.bulletin)
 		err := b.PutContribution(t.Context(), events.Contribution{
 			Node: "osaka-1", Time: now,
 			Recipients: []events.Recipient{

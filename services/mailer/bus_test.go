@@ -146,6 +146,9 @@ func TestEventBecomesMail(t *testing.T) {
 		first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
 		commit(t, b, outageOf(ssh, "r1", events.Closed, opened, opened.Add(250*time.Second)), seq)
 		second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
+		if took := time.Since(opened); took >= defaultTiming.First {
+			t.Errorf("the mails took %v, so they came by a retry or another fallback", took)
+		}
 
 		if got := first.Get(t, "Subject"); got != "DOWN ssh on www.example.com (2 of 3 nodes)" {
 			t.Errorf("subject %q", got)
@@ -285,7 +288,7 @@ func TestRetriedAndRefused(t *testing.T) {
 		if d := got["gone@example.com"]; d.Outcome != events.Failed || d.Answer != "RCPT TO: 550 no such user" {
 			t.Errorf("gone: %+v", d)
 		}
-		// With these short delays it may come back while this mailer still settles the others. That counts as an attempt, too.
+		// It may come back while this mailer still settles the others. That counts as an attempt, too.
 		if d := got["later@example.com"]; d.Outcome != events.Sent || d.Attempts < 4 || later.Load() != 4 {
 			t.Errorf("later: %+v", d)
 		}

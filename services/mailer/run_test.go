@@ -80,7 +80,11 @@ func TestStoppingIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "the server hangs", hangs.Load)
+		stopping := time.Now()
 		stop()
+		if took := time.Since(stopping); took > defaultTiming.grace+time.Second {
+			t.Errorf("the stop took %v", took)
+		}
 		if log.Count("end of DATA: cancelled, because the mailer stops") != 1 {
 			t.Errorf("the log doesn't say why:\n%s", log)
 		}
