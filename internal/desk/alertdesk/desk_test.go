@@ -37,8 +37,8 @@ func TestClosingWaitsForEachAlert(t *testing.T) {
 		ctx, stop := context.WithTimeout(t.Context(), sideWait)
 		defer stop()
 		err = New(b, "fra", time.Now, zerolog.Nop()).close(ctx, "ann", []Closed{{Check: first}, {Check: last}}, "*", "")
-		if ctx.Err() == nil {
-			t.Errorf("the desk returned %v while an alert was open", err)
+		if took := time.Since(now); took < sideWait {
+			t.Errorf("the desk returned %v after %v, while an alert was open", err, took)
 		}
 	})
 }
