@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -8,7 +9,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"math/big"
 	"net"
 	"net/http/httptest"
 	"os"
@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 )
 
 // authority signs certificates for the tests; its own stands in a PEM file.
@@ -50,19 +52,7 @@ func newKey(t *testing.T) *ecdsa.PrivateKey {
 
 func sign(t *testing.T, template, parent *x509.Certificate, key, by *ecdsa.PrivateKey) *x509.Certificate {
 	t.Helper()
-	template.SerialNumber = big.NewInt(time.Now().UnixNano())
-	if parent == nil {
-		parent = template
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, parent, &key.PublicKey, by)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return cert
+	return testcert.WithKey(template, key, &testcert.Cert{Certificate: cmp.Or(parent, template), Key: by}).Certificate
 }
 
 // serveTLS starts the site with a certificate for the names, valid from and to so long from now, and returns its port.

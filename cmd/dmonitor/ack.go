@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -88,13 +87,6 @@ func (c ackCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	if order.Kind == events.OrderRemind {
-		if err := feature.MayRemind(a.ctx, b); errors.Is(err, feature.ErrOlder) {
-			return hintError{err, "finish the upgrade, or leave out --for; if a node is gone for good: dmonitor nodes forget NAME"}
-		} else if err != nil {
-			return err
-		}
-	}
 	if c.Outages.one() {
 		check := view.Spelled(a.ctx, b, c.Outages.check)
 		err := a.acknowledge(b, order, check)

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -141,10 +142,7 @@ func fitting(recipients []string, room int) string {
 		return "NOBODY"
 	}
 	for n := len(recipients); n > 1; n-- {
-		text := strings.Join(recipients[:n], ", ")
-		if more := len(recipients) - n; more > 0 {
-			text += fmt.Sprintf(" and %d more", more)
-		}
+		text := phrase.Few(recipients, n)
 		if utf8.RuneCountInString(text) <= room {
 			return text
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -67,9 +68,7 @@ func (a *app) issueDate(e proc.Env, kind events.CredentialKind, name string) (ti
 			return time.Time{}, hintError{err, fmt.Sprintf("if this machine's clock is wrong, set it. If a wrong clock has dated the revocation, "+
 				"correct the line before: in %s/%s, on the node that has this file. Otherwise use another name", confdir.RevokedDir, r)}
 		}
-		select {
-		case <-time.After(wait):
-		case <-a.ctx.Done():
+		if !sleep.For(a.ctx, wait) {
 			return time.Time{}, a.ctx.Err()
 		}
 		now = now.Add(wait)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -65,10 +66,7 @@ func (a *app) peopleFor(e proc.Env, name string) ([]events.Person, confdir.Probl
 // awaitNextSecond waits if a file was edited in this second. Tokens and credentials have only whole seconds, and those for a new file
 // must be later than the removal of an earlier file of that name.
 func (a *app) awaitNextSecond(edited time.Time) {
-	select {
-	case <-time.After(min(edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second)):
-	case <-a.ctx.Done():
-	}
+	sleep.For(a.ctx, min(edited.Truncate(time.Second).Add(time.Second).Sub(a.now()), time.Second))
 }
 
 // isPersonal reports whether new credentials are for a file in people.d, and says what that means.

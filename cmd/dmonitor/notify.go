@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -170,11 +171,7 @@ func suggest(name string, known []string) string {
 	if meant := confdir.Nearest(name, lower); meant != "" {
 		return "did you mean " + meant + "?"
 	}
-	const most = 8
-	if more := len(known) - most; more > 0 {
-		return fmt.Sprintf("there are %s, and %d more", strings.Join(known[:most], ", "), more)
-	}
-	return "there are " + strings.Join(known, ", ")
+	return "there are " + phrase.Few(known, 8)
 }
 
 // nodes returns the nodes that should send the tests: those that are up and have a mailer.

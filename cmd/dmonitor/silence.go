@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -89,11 +89,6 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 	if len(c.Label) > 0 {
 		o.Pattern = a.grant(b).Narrowed(o.Pattern)
 	}
-	if err := feature.MaySilence(a.ctx, b, o.Pattern); errors.Is(err, feature.ErrOlder) {
-		return nil, hintError{err, "silence the hosts until the upgrade is finished"}
-	} else if err != nil {
-		return nil, logGone(err)
-	}
 	done := bus.Done{Silence: new(incident.SilenceOf(o, a.now()))}
 	if !c.DryRun {
 		if done, err = a.do(b, o, nil); err != nil {
@@ -157,12 +152,8 @@ func someOf(checks []events.Check) string {
 
 // someNames returns the first few of some names. It changes the list.
 func someNames(names []string) string {
-	const most = 8
 	slices.Sort(names)
-	if more := len(names) - most; more > 0 {
-		names = append(names[:most], fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(names, ", ")
+	return phrase.Few(names, 8)
 }
 
 type liftCmd struct {

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -75,10 +75,7 @@ func checksIn(row fold.Row) string {
 		names = append(names, o.Check.String())
 	}
 	slices.Sort(names)
-	if more := len(names) - mostInRow; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:mostInRow], ", "), more)
-	}
-	return strings.Join(names, ", ")
+	return phrase.Few(names, mostInRow)
 }
 
 // behind returns the end of a line about an outage that follows from another one.

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // Options are the settings of a Host.
@@ -188,11 +190,11 @@ func (h *Host) Run(ctx context.Context) error {
 		return nil
 	}
 	for {
-		if !pause(ctx, h.opts.UpFor) {
+		if !sleep.For(ctx, h.opts.UpFor) {
 			return nil
 		}
 		h.Down()
-		if !pause(ctx, h.opts.DownFor) {
+		if !sleep.For(ctx, h.opts.DownFor) {
 			return nil
 		}
 		if err := h.Up(); err != nil {
@@ -213,17 +215,6 @@ func (h *Host) describe() string {
 		return s + "; it stays up"
 	}
 	return s + fmt.Sprintf("; it is up for %v and down for %v in turns", h.opts.UpFor, h.opts.DownFor)
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 func (h *Host) close() {

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 const (
@@ -34,10 +36,8 @@ func tend(ctx context.Context, s *shared, look func() bool) {
 				read = read.Add(busTimeout - rereadEvery)
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, tick) {
 			return
-		case <-time.After(tick):
 		}
 	}
 }

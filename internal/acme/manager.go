@@ -21,12 +21,6 @@ import (
 // tick is how often a node looks whether something is due, while https is auto.
 const tick = time.Second
 
-// Problems is where a manager reports.
-type Problems interface {
-	Report(key string, problem events.Problem)
-	Resolve(key string)
-}
-
 // Options are the settings of a manager.
 type Options struct {
 	Bus       *bus.Bus
@@ -34,7 +28,7 @@ type Options struct {
 	Folder    string     // for this node's copies
 	Key       key.Source // returns nil for ever if there is no key
 	Authority string     // the directory, unless cluster.yaml names one
-	Problems  Problems
+	Problems  problem.Reporter
 	Log       zerolog.Logger
 	// Serve serves the two ports until ctx ends.
 	Serve func(ctx context.Context, ports events.HTTPS, m *Manager)

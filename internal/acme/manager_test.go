@@ -6,12 +6,13 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -20,23 +21,16 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-type problems struct{ sync.Map }
-
-func (p *problems) Report(key string, problem events.Problem) { p.Store(key, problem.Text) }
-func (p *problems) Resolve(key string)                        { p.Delete(key) }
-
-func (p *problems) has(text string) (found bool) {
-	for _, v := range p.Range {
-		found = found || strings.Contains(v.(string), text)
-	}
-	return found
+// reports says whether a manager has a problem with a text.
+func reports(m *Manager, text string) bool {
+	return slices.ContainsFunc(m.o.Problems.(*problemtest.List).All(), func(p events.Problem) bool { return strings.Contains(p.Text, text) })
 }
 
 // options have no default authority, so nothing can reach a real one.
 func options(t *testing.T, b *bus.Bus, ring *key.Ring) *Options {
 	t.Helper()
 	return &Options{
-		Bus: b, Node: "n1", Folder: t.TempDir(), Key: func() *key.Ring { return ring }, Authority: "https://127.0.0.1:1", Problems: &problems{},
+		Bus: b, Node: "n1", Folder: t.TempDir(), Key: func() *key.Ring { return ring }, Authority: "https://127.0.0.1:1", Problems: &problemtest.List{},
 		Serve: func(context.Context, events.HTTPS, *Manager) {},
 	}
 }
@@ -110,13 +104,13 @@ func TestOneAttemptForAllNodes(t *testing.T) {
 	}
 	wants := []string{"a.test has no certificate: the authority says: too many", "too many", "too many", "needs a cluster key"}
 	for i, m := range nodes {
-		testkit.Eventually(t, wants[i], func() bool { return m.o.Problems.(*problems).has(wants[i]) })
+		testkit.Eventually(t, wants[i], func() bool { return reports(m, wants[i]) })
 	}
 	if n := asked.Load(); n != 1 {
 		t.Errorf("the authority was asked %d times", n)
 	}
 	for _, m := range nodes {
 		m.Configure(events.Catalog{})
-		testkit.Eventually(t, "the problem is gone", func() bool { return !m.o.Problems.(*problems).has("") })
+		testkit.Eventually(t, "the problem is gone", func() bool { return !reports(m, "") })
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
@@ -19,9 +20,7 @@ func Audit(ctx context.Context, b *bus.Bus, e store.AuditEntry) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-time.After(retryAfter):
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryAfter) {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
@@ -49,10 +50,8 @@ func NewAuditor(b *bus.Bus, now func() time.Time, log zerolog.Logger, trails ...
 // Run takes a step each minute. It returns nil when ctx ends.
 func (a *Auditor) Run(ctx context.Context) error {
 	for {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, stepEvery) {
 			return nil
-		case <-time.After(stepEvery):
 		}
 		step, stop := context.WithTimeout(ctx, stepWait)
 		if err := a.Step(step); err != nil {

@@ -9,45 +9,53 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var applied = events.Contribution{Node: "git", Source: events.Source{Kind: events.SourceApplied}}
-
-func TestWhoHoldsAFeatureUp(t *testing.T) {
+func TestWhichNodeIsTooOld(t *testing.T) {
+	t.Parallel()
 	tokyo := bus.Member{Name: "tokyo", Format: events.Format}
 	listing := tokyo
 	listing.Listed, listing.Known = []embed.Listed{{Addr: "fra:2929"}}, map[string]string{"fra:2929": "fra"}
-	trouble := func(t events.Trouble) map[string]events.Trouble { return map[string]events.Trouble{"fra": t} }
+	gone := map[string]events.Trouble{"fra": {Event: events.Began}}
 	for name, c := range map[string]struct {
 		signs
-		want string
+		want   string
+		urgent bool
 	}{
-		"all are new":                   {signs{members: []bus.Member{tokyo}}, ""},
-		"an old one only runs the bus":  {signs{members: []bus.Member{tokyo, {Name: "fra"}}}, "on fra; finish the upgrade"},
-		"an old one embeds no bus":      {signs{present: []events.Presence{{Node: "fra", Arbiter: true}}}, "on fra; finish the upgrade"},
-		"an old remote prober":          {signs{present: []events.Presence{{Node: "fra"}}}, ""},
-		"an old one has just stopped":   {signs{members: []bus.Member{listing}}, "nodes forget fra"},
-		"a new one has just stopped":    {signs{members: []bus.Member{listing}, formats: map[string]int{"fra": events.Format}}, ""},
-		"one died before the upgrade":   {signs{troubles: trouble(events.Trouble{Event: events.Began})}, "nodes forget fra"},
-		"it is forgotten, but listed":   {signs{members: []bus.Member{listing}, troubles: trouble(events.Trouble{Event: events.Ended, Retired: true})}, ""},
-		"it went back to the old one":   {signs{members: []bus.Member{{Name: "fra"}}, formats: map[string]int{"fra": events.Format}}, "on fra"},
-		"one of its processes is older": {signs{members: []bus.Member{tokyo}, present: []events.Presence{{Node: "tokyo"}}}, "on tokyo"},
+		"all are new":                   {signs{members: []bus.Member{tokyo}}, "", false},
+		"one has the last release":      {signs{members: []bus.Member{tokyo, {Name: "fra", Format: LastFormat}}}, "", false},
+		"one has the release before":    {signs{members: []bus.Member{tokyo, {Name: "fra", Format: LastFormat - 1}}}, "fra", true},
+		"an old one embeds no bus":      {signs{present: []events.Presence{{Node: "fra", Arbiter: true}}}, "fra", true},
+		"an old remote prober":          {signs{present: []events.Presence{{Node: "fra"}}}, "fra", false},
+		"an old one is stopped":         {signs{members: []bus.Member{listing}, formats: map[string]int{"fra": 5}}, "", false},
+		"one died before the upgrade":   {signs{troubles: gone}, "", false},
+		"it went back to the old one":   {signs{members: []bus.Member{{Name: "fra"}}, formats: map[string]int{"fra": events.Format}}, "fra", true},
+		"one of its processes is older": {signs{members: []bus.Member{tokyo}, present: []events.Presence{{Node: "tokyo"}}}, "tokyo", true},
 	} {
-		problems := Refused(&applied, nil, c.nodes())
-		if (len(problems) > 0) != (c.want != "") || c.want != "" && !strings.Contains(problems[0].String(), c.want) {
-			t.Errorf("%s: %v, want %q", name, problems, c.want)
+		got := tooOld(c.nodes())
+		p, isNamed := got[c.want]
+		if c.want == "" && len(got) > 0 {
+			t.Errorf("%s: got %+v, want no problem", name, got)
+		}
+		if c.want != "" && (len(got) != 1 || !isNamed || p.Urgent != c.urgent || !strings.HasPrefix(p.Remedy, "upgrade "+c.want)) {
+			t.Errorf("%s: got %+v, want one problem about %s, urgent: %t", name, got, c.want, c.urgent)
 		}
 	}
 }
 
-func TestAFeatureInUseStaysOn(t *testing.T) {
-	nodes := []Node{{Name: "fra", Format: 3}, {Name: "nyc", Format: 3, Down: true}, {Name: "tokyo", Format: events.Format}}
-	inForce := []events.Contribution{applied}
-	if problems := Refused(&applied, inForce, nodes); len(problems) > 0 {
-		t.Errorf("refused: %v", problems)
-	}
-	if got := Behind(inForce, nodes); len(got) != 1 || !got["fra"].Urgent || !strings.Contains(got["fra"].Text, "dmonitor apply") {
-		t.Errorf("problems: %+v", got)
-	}
-	if got := Behind([]events.Contribution{{Node: "tokyo"}}, nodes); len(got) > 0 {
-		t.Errorf("without a new feature: %+v", got)
+// A node that is down may come back with the last release, until it is forgotten.
+func TestFormatOfANodeThatIsDown(t *testing.T) {
+	t.Parallel()
+	tokyo := bus.Member{Name: "tokyo", Format: events.Format, Listed: []embed.Listed{{Addr: "fra:2929"}}, Known: map[string]string{"fra:2929": "fra"}}
+	for name, c := range map[string]struct {
+		signs
+		want int
+	}{
+		"it was never seen":           {signs{}, LastFormat},
+		"it was upgraded":             {signs{formats: map[string]int{"fra": events.Format}}, events.Format},
+		"it is forgotten, but listed": {signs{troubles: map[string]events.Trouble{"fra": {Event: events.Ended, Retired: true}}}, events.Format},
+	} {
+		c.members = []bus.Member{tokyo}
+		if got := (&Watch{nodes: c.nodes()}).Oldest(); got != c.want {
+			t.Errorf("%s: the oldest format is %d, want %d", name, got, c.want)
+		}
 	}
 }

@@ -12,21 +12,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-// Check is Refused for the nodes on a bus. It takes up to two seconds if next begins to use a feature, and no time otherwise.
-func Check(ctx context.Context, b *bus.Bus, next *events.Contribution, inForce []events.Contribution, programs ...string) (confdir.Problems, error) {
-	if !Begins(next, inForce...) {
-		return nil, nil
-	}
-	nodes, err := Nodes(ctx, b)
-	if err != nil {
-		return nil, err
-	}
-	return Refused(next, inForce, WithPrograms(nodes, programs)), nil
-}
 
 // Nodes returns the nodes and probers that are up, and those that may come back, sorted. It takes up to two seconds.
 func Nodes(ctx context.Context, b *bus.Bus) ([]Node, error) {
@@ -78,7 +65,8 @@ func glance(ctx context.Context, b *bus.Bus) (s signs, err error) {
 func (s signs) nodes() []Node {
 	all := map[string]Node{}
 	down := func(name string, prober bool) {
-		all[name] = Node{Name: name, Format: cmp.Or(s.formats[name], unsaid), Prober: prober, Down: true}
+		format := max(s.formats[name], LastFormat) // An older one must be upgraded before it comes back.
+		all[name] = Node{Name: name, Format: format, Prober: prober, Down: true}
 	}
 	names, _ := bus.Listed(s.members)
 	for _, name := range names { // It takes a while until a node is reported as gone.

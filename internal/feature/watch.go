@@ -3,13 +3,11 @@ package feature
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -22,31 +20,22 @@ const (
 	otherwise  = 5 * time.Minute
 )
 
-// Problems collects the problems of a process.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // Watch stores the format of each node for the time when it is down, and the names of the remote probers for a restore. It reports nodes
-// that lack a feature in use.
+// that are too old.
 type Watch struct {
 	bus      *bus.Bus
-	problems Problems
-	programs []string // see WithPrograms
+	problems problem.Reporter
 	due      chan struct{}
-	changed  chan struct{}
 	reported map[string]events.Problem // by node
-	told     bool                      // changed has had a value for nodes
 
 	mu    sync.Mutex
 	heard map[string]int // the format in each node's last presence
 	nodes []Node
 }
 
-// NewWatch returns a watch. Problems may be nil. programs are the folders with this node's programs.
-func NewWatch(b *bus.Bus, problems Problems, programs ...string) *Watch {
-	return &Watch{bus: b, problems: problems, programs: programs, due: make(chan struct{}, 1), changed: make(chan struct{}, 1), heard: map[string]int{}}
+// NewWatch returns a watch. Problems may be nil.
+func NewWatch(b *bus.Bus, problems problem.Reporter) *Watch {
+	return &Watch{bus: b, problems: problems, due: make(chan struct{}, 1), heard: map[string]int{}}
 }
 
 // HandlePresence makes the watch look again if a node is new, or has another format.
@@ -55,15 +44,8 @@ func (w *Watch) HandlePresence(p events.Presence) {
 	defer w.mu.Unlock()
 	if format, ok := w.heard[p.Node]; !ok || format != p.Format {
 		w.heard[p.Node] = p.Format
-		w.Again()
+		w.again()
 	}
-}
-
-// Nodes returns the nodes as the watch saw them last.
-func (w *Watch) Nodes() []Node {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.nodes
 }
 
 // Stamped returns a copy of an event that opens an outage, with the oldest format among the nodes (events.Outage.Format). It returns
@@ -98,24 +80,17 @@ func (w *Watch) Oldest() int {
 	return format
 }
 
-// Changed returns a channel that gets a value when the nodes have changed, and after Again.
-func (w *Watch) Changed() <-chan struct{} { return w.changed }
-
-// Again makes the watch look again.
-func (w *Watch) Again() {
-	signal(w.due)
-}
-
-func signal(ch chan<- struct{}) {
+// again makes the watch look again.
+func (w *Watch) again() {
 	select {
-	case ch <- struct{}{}:
+	case w.due <- struct{}{}:
 	default:
 	}
 }
 
 // Run works until ctx ends.
 func (w *Watch) Run(ctx context.Context) error {
-	w.bus.OnReconnect(w.Again)
+	w.bus.OnReconnect(w.again)
 	for {
 		pause := otherwise
 		if calm := w.look(ctx); !calm {
@@ -125,7 +100,6 @@ func (w *Watch) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-w.due:
-			w.told = false
 		case <-time.After(pause):
 		}
 	}
@@ -139,24 +113,13 @@ func (w *Watch) look(ctx context.Context) (calm bool) {
 	if err != nil {
 		return false
 	}
-	all := WithPrograms(s.nodes(), w.programs)
+	all := s.nodes()
 	w.mu.Lock()
-	if !w.told || !slices.Equal(all, w.nodes) {
-		w.nodes, w.told = all, true
-		signal(w.changed)
-	}
+	w.nodes = all
 	w.mu.Unlock()
 	up := slices.DeleteFunc(slices.Clone(all), func(n Node) bool { return n.Down })
 	calm = !slices.ContainsFunc(all, func(n Node) bool { return n.Format < events.Format })
-	var inForce []events.Contribution
-	if !calm && w.problems != nil {
-		if inForce, err = bus.RawOf(w.bus).Sources(ctx); err != nil {
-			return false
-		}
-	}
-	problems := withoutNet(all)
-	maps.Copy(problems, Behind(inForce, up))
-	w.report(problems)
+	w.report(tooOld(all))
 	for _, n := range up {
 		if s.formats[n.Name] != n.Format && store.NewFormats(w.bus).Put(ctx, n.Name, n.Format) != nil {
 			return false
@@ -164,22 +127,6 @@ func (w *Watch) look(ctx context.Context) (calm bool) {
 	}
 	err = store.NewProbers(bus.RawOf(w.bus)).Change(ctx, s.probers)
 	return calm && err == nil
-}
-
-// withoutNet returns a problem for each node that keeps the safety net switched off, by the node's name.
-func withoutNet(nodes []Node) map[string]events.Problem {
-	all := map[string]events.Problem{}
-	for _, n := range nodes {
-		if n.Prober || n.Format >= reach.NetFormat {
-			continue
-		}
-		all[n.Name] = problem.New(problem.SafetyNetWaits, events.Problem{
-			Subject: n.Name,
-			Node:    n.Name, Remedy: "upgrade " + n.Name + "; if it is gone for good: dmonitor nodes forget " + n.Name,
-			Text: "until " + n.Name + " is upgraded, an outage without recipients doesn't go to the operators, and dmonitor doesn't notice one that reaches nobody",
-		})
-	}
-	return all
 }
 
 func (w *Watch) report(now map[string]events.Problem) {

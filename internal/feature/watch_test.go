@@ -14,7 +14,7 @@ func TestOutagesGetTheOldestFormat(t *testing.T) {
 		want  int
 	}{
 		"all are upgraded":               {[]Node{today}, []int{events.Format}, events.Format},
-		"an older node is down":          {[]Node{today, {Name: "nyc", Format: 5, Down: true}}, nil, 5},
+		"an older node is down":          {[]Node{today, {Name: "nyc", Format: LastFormat, Down: true}}, nil, LastFormat},
 		"only a remote prober is older":  {[]Node{today, {Name: "home", Format: 5, Prober: true}}, []int{5}, events.Format},
 		"at the start, nothing is known": {nil, nil, events.Format},
 		"at the start, presences count":  {nil, []int{0}, unsaid},
@@ -23,9 +23,6 @@ func TestOutagesGetTheOldestFormat(t *testing.T) {
 		w.nodes = c.nodes
 		for _, format := range c.heard {
 			w.HandlePresence(events.Presence{Node: "other", Format: format})
-		}
-		if off := len(withoutNet(c.nodes)) > 0; c.nodes != nil && off != (c.want < events.Format) {
-			t.Errorf("%s: a problem says that the safety net is off: %v", name, off)
 		}
 		opened := events.Outage{Event: events.Opened}
 		if got := w.Stamped(&opened).Format; got != c.want || opened.Format != 0 {

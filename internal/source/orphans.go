@@ -1,11 +1,11 @@
 package source
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -121,14 +121,10 @@ func wantsEverything(r events.Recipient) bool {
 
 // likewise names the first of the other files with the same flaw, and counts the rest.
 func likewise(others []string) string {
-	switch {
-	case len(others) == 0:
+	if len(others) == 0 {
 		return ""
-	case len(others) <= mostOrphans:
-		return " (likewise " + strings.Join(others, ", ") + ")"
-	default:
-		return fmt.Sprintf(" (likewise %s and %d more)", strings.Join(others[:mostOrphans], ", "), len(others)-mostOrphans)
 	}
+	return " (likewise " + phrase.Few(others, mostOrphans) + ")"
 }
 
 // NoOperators returns the note on a configuration with checks and without any file in alert.d. Its checks may still name recipients.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
@@ -101,10 +102,8 @@ func (s Shelf) awaitPing(ctx context.Context) ([]events.Contribution, error) {
 	ctx, stop := context.WithTimeout(ctx, publishWait)
 	defer stop()
 	for {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, publishPoll) {
 			return nil, ErrUnpublished
-		case <-time.After(publishPoll):
 		}
 		if all, err := s.Sources(ctx); err == nil && pingsecret.IsIn(all) {
 			return all, nil

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -64,9 +65,7 @@ func (s Incidents) catchUp(ctx context.Context, stream, pattern string) error {
 		if err != nil || has {
 			return err
 		}
-		select {
-		case <-time.After(again):
-		case <-ctx.Done():
+		if !sleep.For(ctx, again) {
 			return fmt.Errorf("this node's copy of the stream %s is behind", stream)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -50,9 +51,7 @@ func (c *listRecords) catchUp(ctx context.Context, raw bus.Raw) error {
 		c.reset()
 	}
 	for pause := time.Duration(0); c.position() < newest.Seq; pause = again {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return fmt.Errorf("this node's copy of the stream %s is behind", events.StreamRecords)
 		}
 		var found []Stored[[]byte]

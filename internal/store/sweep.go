@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/retention"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 )
@@ -39,10 +40,8 @@ func NewSweeper(b *bus.Bus, log zerolog.Logger) *Sweeper {
 func (s *Sweeper) Run(ctx context.Context, clock *bus.Clock) {
 	_, _, _ = s.count(ctx, clock.Now(), 0) // A new cluster gets its counted time before any clock can go wrong. Sweep tries again.
 	for pause := firstSweep; ; {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return
-		case <-time.After(pause):
 		}
 		err := s.Sweep(ctx, clock.Now(), pause)
 		pause = sweepEvery

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -55,10 +56,8 @@ type DrillWatcher struct {
 func FollowDrill(ctx context.Context, b *bus.Bus, d drill.Drill, now func() time.Time, w DrillWatcher) (drill.Drill, error) {
 	lost := false
 	for !d.Settled() {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, drillPoll) {
 			return d, ctx.Err()
-		case <-time.After(drillPoll):
 		}
 		reading, cancel := context.WithTimeout(ctx, drillRead)
 		r, err := store.NewDrills(b).Nearest(reading, d.Person)

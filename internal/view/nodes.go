@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -199,10 +200,7 @@ func listen(ctx context.Context, b *bus.Bus) ([]events.Presence, error) {
 		return nil, fmt.Errorf("listen for nodes: %w", err)
 	}
 	defer sub.Stop()
-	select {
-	case <-time.After(listenFor):
-	case <-ctx.Done():
-	}
+	sleep.For(ctx, listenFor)
 	mu.Lock()
 	defer mu.Unlock()
 	var nodes []events.Presence

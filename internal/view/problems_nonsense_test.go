@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -27,7 +28,7 @@ func TestNonsenseInProblemsChangesNoLine(t *testing.T) {
 		},
 	}
 	sensible := func(p events.Problem) string { return p.Code + " of " + p.Subject + " because of " + p.Cause }
-	for _, code := range problem.Codes() {
+	for _, code := range problemtest.Codes(t) {
 		for _, lost := range []bool{false, true} {
 			want := linesWithoutWords(healthWith(code, sensible, now), lost, now)
 			if strings.Contains(want, "the same for") != code.Row().Grouped {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"iter"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // A node may run each service as a process of its own, so no list says how many answers a question gets. But each member knows how many
@@ -56,7 +58,7 @@ func (b *Bus) awaitListeners(ctx context.Context, subject string, answered <-cha
 		}
 	}
 	if !exact {
-		_ = sleep(ctx, uncountedWait-time.Since(began))
+		sleep.For(ctx, uncountedWait-time.Since(began))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -92,7 +93,7 @@ func (m *member) awaitWhole(ctx context.Context, past *jetstream.StreamInfo, con
 	var before uint64
 	for looked := time.Now(); ; {
 		err := m.whole(ctx, past, consumers)
-		if err == nil || sleep(ctx, catchUpTry) != nil {
+		if err == nil || !sleep.For(ctx, catchUpTry) {
 			return err
 		}
 		if time.Since(looked) < restoreTry {

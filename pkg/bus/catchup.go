@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // CatchUp waits until this member's own copies of the streams have all that the others have, as far as the streams have leaders
@@ -21,7 +23,7 @@ func (m *member) catchUp(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		if sleep(ctx, readyTry) != nil {
+		if !sleep.For(ctx, readyTry) {
 			return fmt.Errorf("wait for this node's copies: %w", err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -88,7 +89,7 @@ func (m *member) repair(request *nats.Msg) {
 	}
 	m.log.Warn().Msg("an operator asked to repair this node: it sets its copy of the history aside, and gets a new one from the others")
 	m.answer(request, repaired{Repairs: true})
-	_ = sleep(m.closing, readyTry) // The answer is on its way.
+	sleep.For(m.closing, readyTry) // The answer is on its way.
 	m.startAgainEmpty()
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
 )
@@ -287,8 +288,8 @@ func (b *Bus) readConfigSince(ctx context.Context, version configVersion, want u
 		case time.Now().After(until):
 			return read, errBehind
 		}
-		if err := sleep(ctx, catchUpTry); err != nil {
-			return configRead{}, err
+		if !sleep.For(ctx, catchUpTry) {
+			return configRead{}, ctx.Err()
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -73,7 +74,7 @@ func (b *Bus) readConfig(ctx context.Context, version configVersion, want uint64
 			return configRead{}, fmt.Errorf("read the configuration: %w", err)
 		}
 		read, err := b.joinConfig()
-		if !errors.Is(err, errPieces) || try == pieceTries || sleep(ctx, catchUpTry) != nil {
+		if !errors.Is(err, errPieces) || try == pieceTries || !sleep.For(ctx, catchUpTry) {
 			return read, err
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/cenkalti/backoff/v5"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // How long a pull waits for a message. The servers replicate each pull, and write it to disk when it begins and when it ends, so a
@@ -102,7 +104,7 @@ func (b *Bus) keepPulling(ctx context.Context, from durable, pull func(context.C
 		if ctx.Err() == nil && b.slow.due(time.Now()) {
 			b.log.Debug().Err(err).Msgf("can't take messages of stream %s; trying again", from.stream)
 		}
-		_ = sleep(ctx, pause.NextBackOff()) // the loop sees that ctx has ended
+		sleep.For(ctx, pause.NextBackOff()) // the loop sees that ctx has ended
 	}
 	return ctx.Err()
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 )
 
@@ -76,7 +77,7 @@ func (c *ownCopies) state(ctx context.Context, stream string) embed.Readable {
 		case own.Current:
 			return own
 		case maxAge > 0: // It may have caught up since that look.
-		case !answers, behindFor > copyWait, sleep(ctx, copyTry) != nil:
+		case !answers, behindFor > copyWait, !sleep.For(ctx, copyTry):
 			return own
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -95,8 +96,8 @@ func (b *Bus) readDirect(ctx context.Context, stream string, req directReq, hand
 			if failures == pageTries {
 				return fmt.Errorf("read stream %s: %w", stream, err)
 			}
-			if err := sleep(ctx, readyTry); err != nil {
-				return fmt.Errorf("read stream %s: %w", stream, err)
+			if !sleep.For(ctx, readyTry) {
+				return fmt.Errorf("read stream %s: %w", stream, ctx.Err())
 			}
 		}
 	}
@@ -272,15 +273,3 @@ func (m stored) deleted() bool {
 
 // key returns the key of a value in a bucket.
 func (m stored) key(bucket string) string { return strings.TrimPrefix(m.subject, kvKey(bucket, "")) }
-
-// sleep waits, or returns the context's error.
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-t.C:
-		return nil
-	}
-}

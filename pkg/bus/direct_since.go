@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // readSince passes each message that matches a pattern to handle, from a time on (the zero time: from the first). If a clock has been wrong,
@@ -52,8 +53,8 @@ func (b *Bus) search(ctx context.Context, stream string, since time.Time) (seq u
 		if err == nil || tries == pageTries {
 			return seq, err
 		}
-		if err := sleep(ctx, readyTry); err != nil {
-			return 0, err
+		if !sleep.For(ctx, readyTry) {
+			return 0, ctx.Err()
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
@@ -205,7 +206,7 @@ func (m *member) watchDisk() {
 			return
 		case <-m.disk.suspect:
 			suspect = true
-			_ = sleep(m.closing, readyTry) // Many such signals cause one check.
+			sleep.For(m.closing, readyTry) // Many such signals cause one check.
 		case <-time.After(ticker.Until(pause)):
 		}
 	}
@@ -311,7 +312,7 @@ func (m *member) prepareAgain() {
 			m.reconnected("the stores are open again")
 			return
 		}
-		if sleep(m.closing, readyTry) != nil {
+		if !sleep.For(m.closing, readyTry) {
 			return
 		}
 	}

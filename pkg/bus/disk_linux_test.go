@@ -6,39 +6,19 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// problems records what a member reports.
-type problems struct {
-	mu  sync.Mutex
-	all map[string]events.Problem
-}
-
-func (p *problems) Report(key string, problem events.Problem) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.all[key] = problem
-}
-
-func (p *problems) Resolve(key string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.all, key)
-}
-
-func (p *problems) urgent() (texts string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, x := range p.all {
+func urgent(reported *problemtest.List) (texts string) {
+	for _, x := range reported.All() {
 		if x.Urgent {
 			texts += x.Text
 		}
@@ -57,7 +37,7 @@ func TestFullDiskIsOutlived(t *testing.T) {
 		t.Skipf("no disk can be mounted here: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
-	reported := &problems{all: map[string]events.Problem{}}
+	reported := &problemtest.List{}
 	b, err := bus.Open(within(t), bus.Options{
 		Node: "n0", Data: dir, ClientListen: "127.0.0.1:0", Problems: reported, Log: zerolog.New(zerolog.NewTestWriter(t)).Level(zerolog.WarnLevel),
 	})
@@ -82,7 +62,7 @@ func TestFullDiskIsOutlived(t *testing.T) {
 		stop()
 		stored = err == nil
 	}
-	eventually(t, "a report that the disk is full", func() bool { return strings.Contains(reported.urgent(), dir+" is full") })
+	eventually(t, "a report that the disk is full", func() bool { return strings.Contains(urgent(reported), dir+" is full") })
 	eventually(t, "it to be no majority", func() bool { return b.Majority(within(t)) != nil })
 	got := make(chan events.Presence, 1)
 	_, err = bus.Subscribe(b, events.AllPresence, func(p events.Presence) { got <- p })
@@ -92,7 +72,7 @@ func TestFullDiskIsOutlived(t *testing.T) {
 
 	must(t, os.Remove(other))
 	propose(t, b, opened(check("after"), "n0"), 0)
-	eventually(t, "the report to be withdrawn", func() bool { return reported.urgent() == "" })
+	eventually(t, "the report to be withdrawn", func() bool { return urgent(reported) == "" })
 	must(t, b.Majority(within(t)))
 	last, err := b.LastOutages(within(t))
 	must(t, err)

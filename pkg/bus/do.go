@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -201,8 +202,8 @@ func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(even
 		if r.cause(o.Kind) != causeBusy || !mayWait {
 			return r.done(o)
 		}
-		if err := sleep(ctx, busyPause); err != nil {
-			return Done{}, err
+		if !sleep.For(ctx, busyPause) {
+			return Done{}, ctx.Err()
 		}
 	}
 }

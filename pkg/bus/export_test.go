@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -48,8 +49,8 @@ func (slowMember) alone() bool { return false }
 
 func (m slowMember) write(ctx context.Context, msg *nats.Msg, opts ...jetstream.PublishOpt) (*jetstream.PubAck, error) {
 	ack, err := m.membership.write(ctx, msg, opts...)
-	if late := sleep(ctx, m.wait); late != nil {
-		return nil, late
+	if !sleep.For(ctx, m.wait) {
+		return nil, ctx.Err()
 	}
 	return ack, err
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -146,7 +147,7 @@ func (b *Bus) DropFormer(ctx context.Context, dropped func()) {
 			} else if ctx.Err() == nil {
 				b.log.Debug().Err(err).Msgf("can't delete the configuration of this node's former name %s; trying again", name)
 			}
-			_ = sleep(ctx, dropAgain) // the loop sees that ctx has ended
+			sleep.For(ctx, dropAgain) // the loop sees that ctx has ended
 		}
 	}
 	if ctx.Err() == nil {

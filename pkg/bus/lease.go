@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
 )
@@ -180,7 +181,8 @@ func (l *lease) wait(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-l.freed:
-		return sleep(ctx, commitWait)
+		sleep.For(ctx, commitWait)
+		return ctx.Err()
 	case <-time.After(pause):
 		return nil
 	}

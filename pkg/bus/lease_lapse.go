@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -65,12 +66,12 @@ func (w *lapse) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		heard := w.heard.Load()
 		if left := w.ttl - w.ttl/askPart - time.Since(*heard); left > 0 {
-			_ = sleep(ctx, left)
+			sleep.For(ctx, left)
 			continue
 		}
 		switch t, err := w.read(ctx); {
 		case err != nil:
-			_ = sleep(ctx, quietTTL/retryPart)
+			sleep.For(ctx, quietTTL/retryPart)
 		case t.held && t.quiet:
 			w.end(ctx, t, heard)
 		default: // A write that was heard may still be stored, after an election.
@@ -92,7 +93,7 @@ func (w *lapse) end(ctx context.Context, t leaseState, heard *time.Time) {
 		return
 	}
 	// If nobody is subscribed, the question fails at once.
-	if sleep(ctx, w.ttl-time.Since(*heard)) == nil && w.heard.Load() == heard && w.free(ctx, t.rev) != nil {
-		_ = sleep(ctx, quietTTL/retryPart)
+	if sleep.For(ctx, w.ttl-time.Since(*heard)) && w.heard.Load() == heard && w.free(ctx, t.rev) != nil {
+		sleep.For(ctx, quietTTL/retryPart)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // Newest returns the newest message that matches a pattern; one with the sequence 0 if there is none. It asks the stream's leader, so it
@@ -31,8 +33,8 @@ func (r Raw) LastOfEach(ctx context.Context, stream, pattern string, newest uint
 		case time.Now().After(until):
 			return nil, errors.New("the copy of the log at hand is behind")
 		}
-		if err := sleep(ctx, catchUpTry); err != nil {
-			return nil, err
+		if !sleep.For(ctx, catchUpTry) {
+			return nil, ctx.Err()
 		}
 	}
 }

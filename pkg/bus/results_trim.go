@@ -6,6 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -19,7 +20,7 @@ const farResultsBytes = 16 * replica.Window
 
 // trimResults runs once, when this member has started.
 func (m *member) trimResults() {
-	for done := false; !done && sleep(m.closing, readyTry) == nil; {
+	for done := false; !done && sleep.For(m.closing, readyTry); {
 		done = m.tryTrimResults()
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -106,7 +107,7 @@ func (r *restoring) send(ctx context.Context, piece []byte) error {
 		msg, err = r.nc.RequestWithContext(wait, r.subject, piece)
 		stop()
 		if errors.Is(err, nats.ErrNoResponders) && !r.begun {
-			if sleep(ctx, reachPause) == nil {
+			if sleep.For(ctx, reachPause) {
 				continue
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,7 +51,7 @@ func (b *Bus) storeWithin(ctx context.Context, patience time.Duration, msg *nats
 		case codeWrongLast, codeWrongLastConstant:
 			return 0, fmt.Errorf("%w (%s)", ErrConflict, why)
 		case codeIDInProcess: // The outcome is known in a moment.
-			if sleep(ctx, pause) == nil {
+			if sleep.For(ctx, pause) {
 				continue
 			}
 			return 0, ctx.Err()
@@ -74,7 +75,7 @@ func (b *Bus) storeOnce(ctx context.Context, msg *nats.Msg, id string) error {
 		if code, _ := refusal(err); err == nil || code != 0 {
 			return err // If the log refuses a message, because it is full for example, another attempt now wouldn't help.
 		}
-		if sleep(ctx, readyTry) != nil {
+		if !sleep.For(ctx, readyTry) {
 			return err
 		}
 	}

@@ -11,7 +11,9 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/progress"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -261,7 +263,7 @@ func laterBy(ctx context.Context, delivered uint64) time.Duration {
 	if ctx.Err() != nil {
 		return 0
 	}
-	return min(firstAgain<<min(delivered-1, 8), time.Minute)
+	return moment.Doubled(firstAgain, int(min(delivered-1, 8)), time.Minute)
 }
 
 // acknowledge tries until the server has confirmed it, or ctx ends. It makes one attempt even if ctx has ended: what was done
@@ -277,7 +279,7 @@ func acknowledge(ctx context.Context, line *progress.Line, msg jetstream.Msg) er
 		if err == nil || errors.Is(err, jetstream.ErrMsgAlreadyAckd) {
 			return nil
 		}
-		if sleep(ctx, readyTry) != nil {
+		if !sleep.For(ctx, readyTry) {
 			return err
 		}
 	}

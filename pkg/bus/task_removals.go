@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -90,7 +91,7 @@ func (t *Task) awaitRemoval() bool {
 		if m.seq != t.place && !isTimeout(err) {
 			return err == nil || errors.Is(err, ErrNotFound)
 		}
-		_ = sleep(ctx, pause)
+		sleep.For(ctx, pause)
 	}
 	return false
 }

@@ -1,6 +1,7 @@
 package key
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"crypto/tls"
 	"crypto/x509"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 )
 
 var patience = testrun.Patience()
@@ -107,24 +109,11 @@ type stranger struct {
 	conf *tls.Config
 }
 
-// selfMade is a certificate that somebody signed with a key of their own, if parent is nil as its own authority.
-func selfMade(t *testing.T, template x509.Certificate, parent *x509.Certificate) tls.Certificate {
-	t.Helper()
-	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template.SerialNumber = big.NewInt(5)
+// selfMade is a certificate that somebody signed with a key of their own.
+func selfMade(template x509.Certificate) tls.Certificate {
+	_, private, _ := ed25519.GenerateKey(nil) // It never fails.
 	template.NotBefore, template.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
-	if parent == nil {
-		parent = &template
-	}
-	der, err := x509.CreateCertificate(nil, &template, parent, public, private)
-	if err != nil {
-		// CreateCertificate notices that the parent isn't ours; then nothing can be shown.
-		t.Fatal(err)
-	}
-	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}
+	return testcert.WithKey(&template, private, nil).TLS()
 }
 
 // shows is a configuration that shows a certificate and trusts everybody.
@@ -156,17 +145,14 @@ func strangers(t *testing.T) []stranger {
 	if err != nil {
 		t.Fatal(err)
 	}
-	below, err := x509.CreateCertificate(nil, &x509.Certificate{
+	below := testcert.WithKey(&x509.Certificate{
 		SerialNumber: big.NewInt(7), Subject: pkix.Name{CommonName: "tokyo-1"}, NotBefore: time.Now(), NotAfter: time.Now().Add(time.Hour),
 		ExtKeyUsage: node.ExtKeyUsage,
-	}, member.Leaf, public, member.PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
+	}, private, &testcert.Cert{Certificate: member.Leaf, Key: member.PrivateKey.(crypto.Signer)}).Raw
 	return []stranger{
 		{"without a certificate", shows()},
-		{"self-signed, in our name", shows(selfMade(t, node, nil))},
-		{"an authority of their own in our authority's name", shows(selfMade(t, ca, nil))},
+		{"self-signed, in our name", shows(selfMade(node))},
+		{"an authority of their own in our authority's name", shows(selfMade(ca))},
 		{"a member of another cluster", RouteTLS(always(ringOf(t, 2)), "tokyo-1", nil)},
 		{"with a certificate of the clients' port", shows(*client)},
 		{"with a certificate of clients', beside the routes' authority", shows(tls.Certificate{
@@ -338,7 +324,7 @@ func TestFalseClientPort(t *testing.T) {
 	for name, server := range map[string]*tls.Config{
 		"a route's certificate":   shows(*member),
 		"another cluster":         ClientPortTLS(always(ringOf(t, 2)), "tokyo-1", nil),
-		"a certificate of nobody": shows(selfMade(t, x509.Certificate{Subject: pkix.Name{CommonName: "dmonitor"}, DNSNames: []string{"dmonitor"}}, nil)),
+		"a certificate of nobody": shows(selfMade(x509.Certificate{Subject: pkix.Name{CommonName: "dmonitor"}, DNSNames: []string{"dmonitor"}})),
 	} {
 		for who, client := range map[string]*tls.Config{"credentials": creds.TLS(), "a key holder": r.DialTLS()} {
 			if _, _, _, cerr := meet(t, server, client); !errors.Is(cerr, ErrOtherKey) {

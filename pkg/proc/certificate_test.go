@@ -2,12 +2,8 @@ package proc
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"io"
 	"math/big"
 	"net/http"
@@ -21,26 +17,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // issue returns a certificate for localhost and other names with its key, both in PEM.
 func issue(t *testing.T, serial int64, from, until time.Time, names ...string) (chain, secret []byte) {
 	t.Helper()
-	k, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
 	template := &x509.Certificate{SerialNumber: big.NewInt(serial), NotBefore: from, NotAfter: until, DNSNames: append(names, "localhost")}
-	cert, err := x509.CreateCertificate(rand.Reader, template, template, k.Public(), k)
-	if err != nil {
-		t.Fatal(err)
-	}
-	der, err := x509.MarshalPKCS8PrivateKey(k)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})
+	cert := testcert.New(template, nil)
+	return cert.PEM(), cert.KeyPEM()
 }
 
 // certFiles are the files of a certificate.

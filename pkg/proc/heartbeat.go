@@ -10,7 +10,9 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -93,9 +95,7 @@ func (p *Process) beat(ctx context.Context) error {
 		return nil
 	}
 	for {
-		select {
-		case <-time.After(h.step(ctx)):
-		case <-ctx.Done():
+		if !sleep.For(ctx, h.step(ctx)) {
 			return nil
 		}
 	}
@@ -147,7 +147,7 @@ func (h *heartbeat) once(ctx context.Context) time.Duration {
 	}
 	if err := h.send(ctx); err != nil {
 		h.fail(err)
-		return min(beatRetry<<min(h.failed-1, 8), beatInterval)
+		return moment.Doubled(beatRetry, h.failed-1, beatInterval)
 	}
 	h.clearFailures()
 	h.logChange(zerolog.InfoLevel, "sending a heartbeat to "+h.to+" each minute", nil)

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -87,10 +87,7 @@ func (p *Process) keepPort(ctx context.Context, addr, key string, serve func(net
 				Remedy: "free the port, or set " + key + " in cluster.yaml; ports below 1024 need CAP_NET_BIND_SERVICE, which the package's unit has",
 			}))
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(httpRetry):
-		}
+		sleep.For(ctx, httpRetry)
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -135,10 +136,7 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 				Text:  "this node can't serve the web page and the metrics: " + err.Error(), Remedy: remedyHTTP(err),
 			}))
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(httpRetry):
-		}
+		sleep.For(ctx, httpRetry)
 	}
 	return nil
 }

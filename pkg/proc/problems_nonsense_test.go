@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -21,7 +22,7 @@ func TestNonsenseInProblemsKeepsReadiness(t *testing.T) {
 		ready, listed, unheard bool
 		since                  time.Time
 	}
-	for _, code := range problem.Codes() {
+	for _, code := range problemtest.Codes(t) {
 		for _, urgent := range []bool{false, true} {
 			p := &Process{Problems: newProblems(prometheus.NewRegistry())}
 			report := func(words string, since time.Time) effect {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net"
 	"sync"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -73,10 +73,7 @@ func (p *Process) servePublic(ctx context.Context, address string, cert *pageCer
 				Text: "this node can't receive beats: " + err.Error(), Remedy: "free the address, or change " + setting,
 			}))
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(httpRetry):
-		}
+		sleep.For(ctx, httpRetry)
 	}
 }
 

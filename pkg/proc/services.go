@@ -3,9 +3,9 @@ package proc
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -33,10 +33,8 @@ func (p *Process) watchServices(ctx context.Context, parts []Part) {
 	}
 	wasMissing := map[string]bool{}
 	for {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, p.patience) {
 			return
-		case <-time.After(p.patience):
 		}
 		all, _ := p.Bus.AskHealth(ctx) // Without a connection, the process isn't ready anyway.
 		for _, service := range lacks {

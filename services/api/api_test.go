@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -30,11 +31,6 @@ const (
 )
 
 var backup = events.Check{Host: "db", Test: "backup"}
-
-type problems struct{ sync.Map }
-
-func (p *problems) Report(key string, problem events.Problem) { p.Store(key, problem) }
-func (p *problems) Resolve(key string)                        { p.Delete(key) }
 
 // configure publishes heartbeat checks of the host db, with their ids by test.
 func configure(t *testing.T, b *bus.Bus, ids map[string]string) {
@@ -66,7 +62,7 @@ func configure(t *testing.T, b *bus.Bus, ids map[string]string) {
 func start(t *testing.T, b *bus.Bus, node, data string) (k *Keeper, stop func()) {
 	t.Helper()
 	k = New(Options{
-		Bus: b, Node: node, Data: data, Now: time.Now, Problems: &problems{}, Reachable: func() bool { return b.Alone() || len(b.Members()) > 0 },
+		Bus: b, Node: node, Data: data, Now: time.Now, Problems: &problemtest.List{}, Reachable: func() bool { return b.Alone() || len(b.Members()) > 0 },
 		Secret: func(events.Catalog) (events.SecretValue, error) { return events.NewSecretValue(secret), nil },
 	})
 	ctx, cancel := context.WithCancel(context.Background())
@@ -97,7 +93,7 @@ func verdict(k *Keeper, c events.Check) string {
 // The hint names a check for which the command creates the secret: one without an id.
 func TestTheHintForAMissingPingNamesACommand(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
-		b, reported := faketime.Member(t).Bus(0), &problems{}
+		b, reported := faketime.Member(t).Bus(0), &problemtest.List{}
 		configure(t, b, map[string]string{"archive": uuid, "backup": "", "export": ""})
 		k := New(Options{
 			Bus: b, Node: "fra", Data: t.TempDir(), Now: time.Now, Problems: reported, Reachable: func() bool { return true },
@@ -108,7 +104,7 @@ func TestTheHintForAMissingPingNamesACommand(t *testing.T) {
 			t.Fatal(err)
 		}
 		k.read(c)
-		if p, _ := reported.Load(problem.KindBeats + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
+		if p, _ := reported.Get(problem.KindBeats + " secret"); !strings.Contains(fmt.Sprint(p), "dmonitor checks db/backup") {
 			t.Errorf("reported: %v", p)
 		}
 	})
@@ -274,7 +270,7 @@ func TestNodeThatCannotStoreIsNotListening(t *testing.T) {
 			t.Fatal(err)
 		}
 		k, _ := start(t, b, "a", data)
-		reported := func() bool { _, ok := k.o.Problems.(*problems).Load("beats journal"); return ok }
+		reported := func() bool { _, ok := k.o.Problems.(*problemtest.List).Get("beats journal"); return ok }
 		if w := request(k, "GET", "/ping/"+uuid, nil); w.Code != http.StatusServiceUnavailable {
 			t.Error(w.Code)
 		}

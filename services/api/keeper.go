@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -29,12 +30,6 @@ const (
 	hangUpWait = 250 * time.Millisecond
 )
 
-// Problems collects the problems that a part of a process has.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // Options of a Keeper. All but Off, Entrance, Log and Metrics are needed.
 type Options struct {
 	Bus       *bus.Bus
@@ -45,7 +40,7 @@ type Options struct {
 	Secret    func(events.Catalog) (events.SecretValue, error)
 	Reachable func() bool // reports whether jobs and other nodes can reach the node
 	Now       func() time.Time
-	Problems  Problems
+	Problems  problem.Reporter
 	Log       zerolog.Logger
 	Metrics   prometheus.Registerer
 }

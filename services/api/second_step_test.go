@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -51,7 +52,7 @@ func TestOrdinaryAlertIsAProblem(t *testing.T) {
 		configure(t, b, map[string]string{"backup": uuid})
 		k, _ := start(t, b, "a", t.TempDir())
 		const key, disk = "beats alerts db/backup", `{"labels":{"alertname":"DiskFull","severity":"critical","instance":"db1"}}`
-		reported := func() bool { _, ok := k.o.Problems.(*problems).Load(key); return ok }
+		reported := func() bool { _, ok := k.o.Problems.(*problemtest.List).Get(key); return ok }
 		for _, c := range []struct {
 			status, alerts string
 			problem        bool

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -209,10 +210,7 @@ func (k *Keeper) sendBacklog(ctx context.Context) {
 			await(ctx, k.unsent, false)
 		default:
 			k.locked(func() { k.backlog.drop(lines[len(lines)-1].Seq) })
-			select {
-			case <-time.After(min(storeRests*time.Since(began), retryAfter)):
-			case <-ctx.Done():
-			}
+			sleep.For(ctx, min(storeRests*time.Since(began), retryAfter))
 		}
 		if ctx.Err() != nil {
 			return

@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/time/rate"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -46,16 +47,10 @@ type Options struct {
 	Metrics prometheus.Registerer
 	// Key returns the cluster key, which proves at which site a node is; nil, or returning nil: there is none, and every node is believed.
 	Key      key.Source
-	Problems Problems      // where the arbiter reports nodes without that proof; nil: nowhere
-	Clock    *bus.Clock    // knows whether this node's clock is wrong; nil: it is right
-	Pulse    *proc.Pulse   // beats while the arbiter judges; nil: nobody wants to know
-	Rules    trouble.Rules // when operators are notified of problems of dmonitor itself; zero: trouble.DefaultRules
-}
-
-// Problems is the process's list of problems.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
+	Problems problem.Reporter // where the arbiter reports nodes without that proof; nil: nowhere
+	Clock    *bus.Clock       // knows whether this node's clock is wrong; nil: it is right
+	Pulse    *proc.Pulse      // beats while the arbiter judges; nil: nobody wants to know
+	Rules    trouble.Rules    // when operators are notified of problems of dmonitor itself; zero: trouble.DefaultRules
 }
 
 // Arbiter declares outages. Every node can have one.
@@ -66,7 +61,7 @@ type Arbiter struct {
 	log  zerolog.Logger
 
 	key      key.Source
-	problems Problems
+	problems problem.Reporter
 	pulse    *proc.Pulse
 	clock    *bus.Clock
 

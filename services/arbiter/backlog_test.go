@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 )
 
 // allWriters is more than an arbiter has. While so many count as busy, it writes nothing.
 const allWriters = 1000
 
 func TestBacklogShowsAfterAMinuteAndIsUrgentAfterFive(t *testing.T) {
-	problems := reportedProblems{}
+	problems := &problemtest.List{}
 	a := &Arbiter{problems: problems}
 	for _, step := range []struct {
 		waited time.Duration
@@ -24,7 +25,7 @@ func TestBacklogShowsAfterAMinuteAndIsUrgentAfterFive(t *testing.T) {
 		{0, "", false},
 	} {
 		a.reportBacklog(step.waited)
-		if p := problems["decisions wait"]; problem.Code(p.Code) != step.code || p.Urgent != step.urgent {
+		if p := problems.At("decisions wait"); problem.Code(p.Code) != step.code || p.Urgent != step.urgent {
 			t.Errorf("after %v: %+v", step.waited, p)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // giveWay is how long an arbiter whose clock is in doubt waits before it writes an event. Another arbiter is first then, or the others have
@@ -26,7 +27,7 @@ func (a *Arbiter) awaitClock(ctx context.Context) bool {
 		return false
 	}
 	for until := time.Now().Add(giveWay); time.Now().Before(until) && (ahead != 0 || a.clock.Unsettled()); {
-		if !pause(ctx, giveWay/30) {
+		if !sleep.For(ctx, giveWay/30) {
 			return false
 		}
 	}

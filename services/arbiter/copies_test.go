@@ -6,20 +6,15 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-type problemList map[string]events.Problem
-
-func (l problemList) Report(key string, p events.Problem) { l[key] = p }
-func (l problemList) Resolve(key string)                  { delete(l, key) }
 
 // The arbiter remembers since when copies are missing, and forgets that when they are complete.
 func TestReportCopies(t *testing.T) {
-	problems := problemList{}
+	problems := &problemtest.List{}
 	a := &Arbiter{problems: problems, metrics: newMetrics(nil)}
 	var since time.Time
 	for i, step := range []struct {
@@ -28,7 +23,7 @@ func TestReportCopies(t *testing.T) {
 	}{{1, ""}, {2, "adding copies"}, {2, "too few copies"}, {1, ""}, {2, "adding copies"}} {
 		members := []bus.Member{{Name: "a", Holders: map[string]embed.Holders{"OUTAGES": {Want: step.want, On: []string{"a"}}}}}
 		since = a.reportCopies(members, since, time.Unix(0, 0).Add(time.Duration(i)*copies.Patience))
-		if got, _, _ := strings.Cut(problems[problem.KindCopies].Text, ":"); got != step.text {
+		if got, _, _ := strings.Cut(problems.At(problem.KindCopies).Text, ":"); got != step.text {
 			t.Errorf("step %d: %q, want %q", i, got, step.text)
 		}
 	}

@@ -78,7 +78,7 @@ func (a *runningArbiter) view(c events.Check) round.View {
 	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
 	var v round.View
-	if err := a.do(ctx, func() { v, _ = round.ViewOf(a.state, c) }); err != nil {
+	if err := a.do(ctx, func() { v, _ = viewOf(a.state, c) }); err != nil {
 		a.t.Fatal(err)
 	}
 	return v
@@ -281,4 +281,14 @@ func (p *standIn) publish(c events.Check, confirms string) {
 	if ok {
 		_ = p.bus.Publish(r) // While there is no connection, a prober can't publish either.
 	}
+}
+
+// viewOf returns the view of one check; false if the check is unknown.
+func viewOf(s *round.State, c events.Check) (round.View, bool) {
+	for _, v := range round.Overview(s) {
+		if v.Check == c {
+			return v, true
+		}
+	}
+	return round.View{}, false
 }

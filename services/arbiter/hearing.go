@@ -10,6 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -30,7 +32,7 @@ type hearing struct {
 	log      zerolog.Logger
 	now      func() time.Time // on which the nodes agree
 	key      key.Source
-	problems Problems
+	problems problem.Reporter
 	gauge    prometheus.Gauge
 	majority chan bool
 
@@ -109,7 +111,7 @@ func (h *hearing) run(ctx context.Context) {
 
 // rest waits after a judgement that has taken long, and drops the request that has grown old meanwhile.
 func (h *hearing) rest(ctx context.Context) {
-	if d := restAfter(h.took); d > majorityEvery && pause(ctx, d) {
+	if d := restAfter(h.took); d > majorityEvery && sleep.For(ctx, d) {
 		select {
 		case <-h.majority:
 		default:

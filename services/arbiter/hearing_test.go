@@ -8,18 +8,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
 )
-
-// reportedProblems is a list of problems for one goroutine.
-type reportedProblems map[string]events.Problem
-
-func (r reportedProblems) Report(key string, p events.Problem) { r[key] = p }
-func (r reportedProblems) Resolve(key string)                  { delete(r, key) }
 
 // hearingLab has the logs of a real bus, and a clock of its own.
 type hearingLab struct {
@@ -28,7 +23,7 @@ type hearingLab struct {
 	bus      *bus.Bus
 	clock    time.Time
 	outage   events.Outage
-	problems reportedProblems
+	problems *problemtest.List
 }
 
 func newHearingLab(t *testing.T) *hearingLab {
@@ -40,7 +35,7 @@ func newHearingLab(t *testing.T) *hearingLab {
 
 // start replaces the hearing by one that knows only the configuration and the outage.
 func (l *hearingLab) start() {
-	l.problems = reportedProblems{}
+	l.problems = &problemtest.List{}
 	l.hearing = newHearing(Options{Bus: l.bus, Log: zerolog.Nop(), Problems: l.problems})
 	l.now = func() time.Time { return l.clock }
 	l.configure(events.Catalog{Checks: map[events.Check]events.Definition{l.outage.Check: {}}, Recipients: []events.Recipient{{Address: "twilio/ann"}}})
@@ -53,7 +48,7 @@ func (l *hearingLab) after(d time.Duration, what string, problems int) {
 	l.judge(l.t.Context(), true)
 	l.clock = l.clock.Add(d)
 	l.judge(l.t.Context(), true)
-	if len(l.problems) != problems {
+	if len(l.problems.All()) != problems {
 		l.t.Fatalf("%s: the problems are %+v, want %d", what, l.problems, problems)
 	}
 }

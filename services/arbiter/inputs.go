@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -168,20 +169,8 @@ func (a *Arbiter) readHistory(ctx context.Context, gap round.Slept) {
 			a.log.Warn().Err(err).Msg("can't read the latest results; continuing with new ones")
 			return
 		}
-		if !pause(ctx, time.Second) {
+		if !sleep.For(ctx, time.Second) {
 			return
 		}
-	}
-}
-
-// pause waits for d. It returns false if ctx has ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -30,7 +31,7 @@ const (
 // watchMembers reports to the state machine which nodes run a member of the bus.
 func (a *Arbiter) watchMembers(ctx context.Context) {
 	var short time.Time // since when copies are missing
-	for pause(ctx, ticker.Until(membersEvery)) {
+	for sleep.For(ctx, ticker.Until(membersEvery)) {
 		members, err := a.bus.AskMembers(ctx)
 		if err != nil {
 			continue // There is no connection, and the bus logs that.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -114,7 +115,7 @@ func (a *Arbiter) stayAlive(ctx context.Context) {
 			a.log.Warn().Err(err).Msg("recoveries while dmonitor is down won't be reported as late")
 		}
 		reported = err != nil
-		if !pause(ctx, ticker.Until(aliveEvery)) {
+		if !sleep.For(ctx, ticker.Until(aliveEvery)) {
 			_ = markAlive(a.data, a.aliveAt()) // Without it, the gap only seems to begin a few seconds earlier.
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -38,7 +39,7 @@ func (a *Arbiter) adoptLog(ctx context.Context) {
 			a.messages.started(round.Overview(a.state), trouble.Open(a.troubles))
 			return
 		}
-		if !pause(try, time.Second) {
+		if !sleep.For(try, time.Second) {
 			if ctx.Err() == nil {
 				a.log.Warn().Err(err).Msg("can't read the log of outages yet; continuing without it and retrying")
 			}

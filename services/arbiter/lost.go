@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
@@ -21,7 +22,7 @@ func (a *Arbiter) findLost(ctx context.Context, read map[events.Check]bus.Commit
 	if !askLeader(ctx, leader, missing, read) {
 		return nil
 	}
-	if missing = a.missingIn(ctx, read); len(missing) == 0 || !pause(ctx, apart) || !askLeader(ctx, leader, missing, read) {
+	if missing = a.missingIn(ctx, read); len(missing) == 0 || !sleep.For(ctx, apart) || !askLeader(ctx, leader, missing, read) {
 		return nil
 	}
 	for check, seq := range a.missingIn(ctx, read) {

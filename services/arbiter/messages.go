@@ -7,6 +7,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
@@ -64,12 +65,11 @@ func (m *messages) blind(state string, level zerolog.Level, kind round.Kind, dec
 		}
 		return
 	}
-	names := make([]string, maxLines)
-	for i := range names {
-		names[i] = all[i].Check.String()
+	var names []string
+	for _, d := range all {
+		names = append(names, d.Check.String())
 	}
-	m.log.WithLevel(level).Int("checks", len(all)).
-		Msg(fmt.Sprintf("%s: %s and %d more: %s", state, strings.Join(names, ", "), len(all)-maxLines, all[0].Reason))
+	m.log.WithLevel(level).Int("checks", len(all)).Msg(state + ": " + phrase.Few(names, maxLines) + ": " + all[0].Reason)
 }
 
 func (m *messages) about(e *zerolog.Event, d round.Decision) *zerolog.Event {
@@ -112,12 +112,7 @@ func (m *messages) started(views []round.View, troubles []events.Trouble) {
 		e.Msg("read the log of outages: nothing is down")
 		return
 	}
-	more := ""
-	if n := len(open) - maxLines; n > 0 {
-		more = fmt.Sprintf(" and %d more", n)
-		open = open[:maxLines]
-	}
-	e.Msg("read the log of outages: down: " + strings.Join(open, ", ") + more)
+	e.Msg("read the log of outages: down: " + phrase.Few(open, maxLines))
 }
 
 // lone logs once, when checks are configured, if there are too few sites to declare any outage.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -108,7 +109,7 @@ func (s *statistics) followPlanned(ctx context.Context) {
 		case <-s.planned.edited:
 		case <-changed:
 			read = time.Time{}
-			pause(ctx, time.Second) // The silence may not be stored yet.
+			sleep.For(ctx, time.Second) // The silence may not be stored yet.
 		case <-ctx.Done():
 		}
 		next.Stop()

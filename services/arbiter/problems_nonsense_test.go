@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -12,7 +13,7 @@ import (
 func TestNonsenseInProblemsKeepsTroubles(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	for _, code := range problem.Codes() {
+	for _, code := range problemtest.Codes(t) {
 		var all []events.Health
 		for _, node := range []string{"fra", "nyc", "sgp"} {
 			h := events.Health{Node: node}

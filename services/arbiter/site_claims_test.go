@@ -1,6 +1,10 @@
 package arbiter
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+)
 
 // Without a proof, a node votes only for a site that no other node proves to be at.
 func TestSiteClaims(t *testing.T) {
@@ -40,13 +44,13 @@ func TestSiteClaims(t *testing.T) {
 // The problem is that of the node without a proof, not that of the member that reports it.
 func TestSiteProblemNamesItsNode(t *testing.T) {
 	t.Parallel()
-	problems := problemList{}
+	problems := &problemtest.List{}
 	a := &Arbiter{node: "fra", problems: problems}
 	a.claims.members = map[string]string{"fra": ""}
 	a.claims.record("fra", "eu", true)
 	a.claims.record("far", "eu", false)
 	a.reportSites()
-	if p := problems["site far"]; p.Node != "far" {
+	if p := problems.At("site far"); p.Node != "far" {
 		t.Errorf("%+v", problems)
 	}
 }

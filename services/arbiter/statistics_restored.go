@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -18,7 +19,7 @@ const restoredAgain = 2 * time.Second
 // a function in the goroutine that judges.
 func (s *statistics) adoptRestored(ctx context.Context, do func(context.Context, func()) error) {
 	hours, err := bus.RestoredHours(ctx, s.bus)
-	for err != nil && pause(ctx, restoredAgain) {
+	for err != nil && sleep.For(ctx, restoredAgain) {
 		hours, err = bus.RestoredHours(ctx, s.bus)
 	}
 	// The newest comes first, so that no day is added up without it.

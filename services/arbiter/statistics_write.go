@@ -6,6 +6,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -134,7 +135,7 @@ func (s *statistics) writeHour(ctx context.Context, h savedHour, last bool) erro
 	if err != nil || !last {
 		return err
 	}
-	if added == 0 && !pause(ctx, s.delay(0)) { // The arbiter that wrote the hour also writes the day.
+	if added == 0 && !sleep.For(ctx, s.delay(0)) { // The arbiter that wrote the hour also writes the day.
 		return ctx.Err()
 	}
 	return s.writeDay(ctx, h.from, parts)
@@ -176,7 +177,7 @@ func (s *statistics) writeBook(ctx context.Context, b *summary.Book) (parts, add
 			return parts, added, err
 		}
 		added++
-		if !pause(ctx, putEvery) {
+		if !sleep.For(ctx, putEvery) {
 			return parts, added, ctx.Err()
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
 
@@ -67,7 +68,7 @@ func (a *Arbiter) writeRounds(ctx context.Context) {
 }
 
 func (a *Arbiter) writeRound(ctx context.Context, e endedRound) {
-	pause(ctx, time.Until(e.due))
+	sleep.For(ctx, time.Until(e.due))
 	ctx, stop := context.WithTimeout(ctx, roundPatience)
 	defer stop()
 	r := e.Round()

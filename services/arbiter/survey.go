@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -72,7 +73,7 @@ func (a *Arbiter) answerStates(ctx context.Context, r events.StatesRequest, send
 			return err
 		}
 	}
-	if s.pending && len(first.Present) > 1 && !pause(ctx, pendingWait) {
+	if s.pending && len(first.Present) > 1 && !sleep.For(ctx, pendingWait) {
 		return ctx.Err()
 	}
 	return send(s.finish(), false)

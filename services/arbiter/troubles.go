@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -39,7 +40,7 @@ func (a *Arbiter) watchMajority(ctx context.Context) {
 		a.alerts.Majority(in.There)
 		a.hearing.sawMajority(in.There)
 		a.putTrouble(ctx, in)
-		if !pause(ctx, ticker.Until(majorityEvery)) {
+		if !sleep.For(ctx, ticker.Until(majorityEvery)) {
 			return
 		}
 	}

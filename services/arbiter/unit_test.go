@@ -261,7 +261,7 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 			a.handleInput(ctx, input{in: round.CatalogChanged{Checks: []events.Definition{def}}, at: at})
 			r := &events.Result{ID: "1", Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
 			a.handleInput(ctx, input{in: round.Arrived{Result: r}, at: at})
-			v, _ := round.ViewOf(a.state, check)
+			v, _ := viewOf(a.state, check)
 			if v.Pending != nil || v.Round != "" || len(v.Words) != 1 {
 				t.Errorf("an old result led to %+v", v)
 			}

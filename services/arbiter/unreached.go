@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
@@ -24,7 +25,7 @@ const (
 // watchRecipients reports to the state machine who can't be notified, which certificates fail, which senders are refused, and which
 // nodes keep dying.
 func (a *Arbiter) watchRecipients(ctx context.Context) {
-	for pause(ctx, unreachedEvery) {
+	for sleep.For(ctx, unreachedEvery) {
 		all, err := a.bus.AskHealth(ctx)
 		if err == nil && len(all) > 0 {
 			a.putTrouble(ctx, trouble.Unreached{Recipients: unreached(all, time.Now())})

@@ -33,12 +33,6 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 	ofHost := map[events.OrderKind]func(http.ResponseWriter, *http.Request, string, string){
 		events.OrderAcknowledge: d.acknowledgeHost, events.OrderRemind: d.acknowledgeHost, events.OrderUnacknowledge: d.unacknowledgeHost,
 	}[events.OrderKind(r.PathValue("order"))]
-	if events.OrderKind(r.PathValue("order")) == events.OrderRemind {
-		if code, why := d.mayRemind(r); why != "" {
-			d.fail(w, r, code, why)
-			return
-		}
-	}
 	if host := r.PostFormValue("host"); host != "" && ofHost != nil {
 		if !d.refused(w, r, d.person(r).MaySilence(host, "")) {
 			ofHost(w, r, who.Name, host)
@@ -53,7 +47,7 @@ func (d *Dashboard) do(w http.ResponseWriter, r *http.Request, who access.Person
 		d.fail(w, r, http.StatusBadRequest, "This order is not valid: "+err.Error())
 		return
 	}
-	if !d.mayOrder(w, r, o) || !d.nodesKnow(w, r, o) {
+	if !d.mayOrder(w, r, o) {
 		return
 	}
 	customers, asked := d.foresee(w, r, o)

@@ -42,12 +42,6 @@ func (d *Dashboard) acknowledgeShown(w http.ResponseWriter, r *http.Request, who
 		d.fail(w, r, http.StatusBadRequest, "This order is not valid: "+err.Error())
 		return
 	}
-	if o.Kind == events.OrderRemind {
-		if code, why := d.mayRemind(r); why != "" {
-			d.fail(w, r, code, why)
-			return
-		}
-	}
 	ids := d.shownOutages(r.Context(), r.PostFormValue("shown"))
 	if ids == nil {
 		d.fail(w, r, http.StatusConflict, "That page is out of date, so nothing was changed. Open the overview, and press the button again.")
@@ -148,7 +142,7 @@ func (d *Dashboard) silenceMany(w http.ResponseWriter, r *http.Request, who acce
 			return
 		}
 		o.By = who.Name
-		if !d.mayOrder(w, r, o) || !d.nodesKnow(w, r, o) {
+		if !d.mayOrder(w, r, o) {
 			return
 		}
 		orders = append(orders, o)

@@ -35,9 +35,6 @@ func (d *Dashboard) answeredForm(r *http.Request, catalog events.Catalog, a key.
 		return d.answeredOwn(r, a, given)
 	}
 	if strings.HasPrefix(r.URL.Path, remindPath) {
-		if code, why := d.mayRemind(r); why != "" {
-			return unanswered(code, why)
-		}
 		given.For = time.Hour
 	}
 	switch {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
@@ -59,16 +60,10 @@ type Options struct {
 	// Settings returns the settings of a recipient, with their secrets; nil: no key that is pressed during a call counts.
 	Settings func(c *events.Catalog, recipient string) (events.ChannelSettings, error)
 	// Problems receives the problems of the page itself; nil: they are only logged.
-	Problems Problems
+	Problems problem.Reporter
 	// Now returns the corrected time, with the machine's monotonic reading; nil: time.Now.
 	Now func() time.Time
 	Log zerolog.Logger
-}
-
-// Problems collects the problems that a part of a process has.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
 }
 
 // Dashboard serves the page of a cluster. Create it with New.
@@ -172,10 +167,7 @@ func (d *Dashboard) Run(ctx context.Context) error {
 			Cause: err.Error(),
 			Text:  "The page can't follow the bus: " + err.Error(), Remedy: "It is tried again. `dmonitor status` shows the same as the page.",
 		}))
-		select {
-		case <-ctx.Done():
-		case <-time.After(leaseEvery):
-		}
+		sleep.For(ctx, leaseEvery)
 		if d.o.Problems != nil {
 			d.o.Problems.Resolve(problem.KindPage + " bus")
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
@@ -189,10 +190,8 @@ func (d *Dashboard) awaitBoard(ctx context.Context, c events.Check, runs bool) {
 		if known == runs {
 			return
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, boardWait/100) {
 			return
-		case <-time.After(boardWait / 100):
 		}
 	}
 }

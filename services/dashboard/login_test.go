@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -164,10 +165,10 @@ func TestFormsOfBrowsers(t *testing.T) {
 // A wrong setting disables a part of the page, and is reported. It stops nothing else, and gives nobody more access.
 func TestWrongSettings(t *testing.T) {
 	t.Parallel()
-	reported := problems{}
+	reported := &problemtest.List{}
 	s := newStage(t, Options{Public: []string{" www.*", "[", ""}, Names: []string{"monitor example"}, Problems: reported})
 	for _, setting := range []string{"DMONITOR_HTTP_PUBLIC", "DMONITOR_HTTP_NAMES"} {
-		if p := reported["page "+setting]; !strings.Contains(p.Text, setting) || p.Remedy == "" || p.Urgent {
+		if p := reported.At("page " + setting); !strings.Contains(p.Text, setting) || p.Remedy == "" || p.Urgent {
 			t.Errorf("%s: reported as %+v", setting, p)
 		}
 	}
@@ -178,12 +179,6 @@ func TestWrongSettings(t *testing.T) {
 		t.Errorf("a name was set, and strangers see everything: %d to %s", got.code, got.to)
 	}
 }
-
-// problems collects the problems that a dashboard reports, by key.
-type problems map[string]events.Problem
-
-func (p problems) Report(key string, problem events.Problem) { p[key] = problem }
-func (p problems) Resolve(key string)                        { delete(p, key) }
 
 // Other sites may only read the public status.
 func TestOtherSites(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
@@ -246,10 +247,7 @@ func (w *watcher) askNodes(ctx context.Context, asked chan struct{}) {
 		})
 		both.Wait()
 		once()
-		select {
-		case <-ctx.Done():
-		case <-time.After(askEvery):
-		}
+		sleep.For(ctx, askEvery)
 	}
 }
 

@@ -1,10 +1,6 @@
 package dashboard
 
 import (
-	"errors"
-	"net/http"
-
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -15,17 +11,6 @@ type remindForm struct {
 	Pattern string // a check, or a host
 	OfHost  bool
 	Back    string
-}
-
-// mayRemind returns why an acknowledgement can't have an end now; empty if it can.
-func (d *Dashboard) mayRemind(r *http.Request) (code int, why string) {
-	switch err := feature.MayRemind(r.Context(), d.bus); {
-	case errors.Is(err, feature.ErrOlder):
-		return http.StatusConflict, "Nothing was acknowledged: " + err.Error() + ". Use Acknowledge until the upgrade is finished."
-	case err != nil:
-		return http.StatusServiceUnavailable, cantStore
-	}
-	return http.StatusOK, ""
 }
 
 // aboutReminders says what an acknowledgement does to the reminders of what.

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -27,7 +26,6 @@ func TestRemindMe(t *testing.T) {
 	t.Parallel()
 	ring := bustest.NewRing(t)
 	s := newStage(t, Options{Key: func() *key.Ring { return ring }})
-	must(t, store.NewFormats(s.bus).Put(t.Context(), "fra", events.Format))
 	all := []events.Check{{Host: "a", Test: "ssh"}, {Host: "b", Test: "ssh"}, {Host: "b", Test: "http"}, {Host: "c", Test: "ssh"}, {Host: "d", Test: "ssh"}}
 	s.configure(all...)
 	var down []events.Outage
@@ -77,28 +75,5 @@ func TestRemindMe(t *testing.T) {
 		want("behind the link", time.Hour, down[3+i])
 		s.send(http.MethodPost, link, nil)
 		want("for good, behind the link", 0, down[3+i], down[1])
-	}
-}
-
-// An older node would never end the acknowledgement, so there is none.
-func TestRemindMeWaitsForTheLastNode(t *testing.T) {
-	t.Parallel()
-	ring := bustest.NewRing(t)
-	s := newStage(t, Options{Key: func() *key.Ring { return ring }})
-	ssh := events.Check{Host: "a", Test: "ssh"}
-	s.configure(ssh)
-	o := s.open(ssh, "no route")
-	s.until("/", "1 DOWN")
-	k, at := events.TroubleKey{Kind: events.TroubleNode, Node: "old"}, time.Now() // It is down, and has never said its format.
-	gone := events.Trouble{Trouble: events.TroubleID(k, at), Step: 1, TroubleKey: k, Event: events.Began, Time: at, Began: at, Reason: "gone", By: "fra"}
-	gone.ID = events.TroubleEventID(gone.Trouble, gone.Step)
-	_, err := s.bus.ProposeTrouble(t.Context(), gone, 0)
-	must(t, err)
-	remind := remindPath + ring.AnswerToken(key.Answer{Recipient: "ops@example.com", Outage: o.Outage, Expires: time.Now().Add(time.Hour)})
-	if got := s.send(http.MethodPost, remind, nil); got.code != http.StatusConflict || !strings.Contains(got.body, "needs a newer dmonitor on") {
-		t.Errorf("got %d\n%s", got.code, got.body)
-	}
-	if res := s.post("/do/remind", url.Values{"check": {"a/ssh"}, "for": {"1h"}}, s.logIn(token(t, ring, "ann", time.Now()))); res.code != http.StatusConflict || s.lasts(o) != -1 {
-		t.Errorf("got %d, and it is acknowledged for %v", res.code, s.lasts(o))
 	}
 }

@@ -2,13 +2,11 @@ package dashboard
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -82,18 +80,6 @@ func (d *Dashboard) silences(r *http.Request) (any, error) {
 	data.MoreWindows = max(0, len(data.Maintenance)-perPage)
 	data.Maintenance = data.Maintenance[:len(data.Maintenance)-data.MoreWindows]
 	return data, nil
-}
-
-// nodesKnow reports whether all nodes would keep to the silence in an order. Otherwise it answers the request.
-func (d *Dashboard) nodesKnow(w http.ResponseWriter, r *http.Request, o events.Order) bool {
-	err := feature.MaySilence(r.Context(), d.bus, o.Pattern)
-	switch {
-	case errors.Is(err, feature.ErrOlder):
-		d.fail(w, r, http.StatusConflict, "Nothing was silenced: "+err.Error()+". Silence the hosts until the upgrade is finished.")
-	case err != nil:
-		d.failWith(w, r, err)
-	}
-	return err == nil
 }
 
 // maintenanceOf lists the windows that aren't over. Those of a group are listed once.

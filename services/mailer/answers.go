@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -99,7 +100,7 @@ func (a *answers) run(ctx context.Context) error {
 				return err
 			}
 		}
-		if !a.pause(ctx, ticker.Until(a.m.timing.answers)) {
+		if !sleep.For(ctx, ticker.Until(a.m.timing.answers)) {
 			return ctx.Err()
 		}
 	}
@@ -110,7 +111,7 @@ func (a *answers) compete(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go func() {
-		for len(a.sources()) > 0 && a.pause(ctx, a.m.timing.answers) {
+		for len(a.sources()) > 0 && sleep.For(ctx, a.m.timing.answers) {
 		}
 		stop()
 	}()
@@ -118,16 +119,6 @@ func (a *answers) compete(ctx context.Context) error {
 		a.readAll(ctx)
 		return nil
 	})
-}
-
-// pause waits, and reports whether ctx is still valid.
-func (a *answers) pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // readAll reads all sources until ctx ends, and follows the configuration.
@@ -150,7 +141,7 @@ func (a *answers) readAll(ctx context.Context) {
 				all.Go(func() { defer stop(); a.follow(one, id, s) })
 			}
 		}
-		if !a.pause(ctx, a.m.timing.answers) {
+		if !sleep.For(ctx, a.m.timing.answers) {
 			return
 		}
 	}
@@ -185,7 +176,7 @@ func (a *answers) follow(ctx context.Context, id string, s source) {
 			}
 			a.failed(id, s, f, time.Now())
 		}
-		a.pause(ctx, wait)
+		sleep.For(ctx, wait)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -22,7 +23,7 @@ type slackTeam struct {
 	t     *testing.T
 	b     *bus.Bus
 	m     *Mailer
-	found *list
+	found *problemtest.List
 }
 
 func newSlackTeam(t *testing.T, settings ...string) *slackTeam {
@@ -30,7 +31,7 @@ func newSlackTeam(t *testing.T, settings ...string) *slackTeam {
 }
 
 func newSlackTeamOn(t *testing.T, b *bus.Bus, settings ...string) *slackTeam {
-	s := &slackTeam{t: t, b: b, found: &list{all: map[string]events.Problem{}}}
+	s := &slackTeam{t: t, b: b, found: &problemtest.List{}}
 	s.Server = slacktest.New(t, map[string]string{"ann@example.com": "UANN", "bob@example.com": "UBOB"})
 	ring := bustest.NewRing(t)
 	s.m, _ = startMailer(t, defaultTiming, s.b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
@@ -171,13 +172,13 @@ func TestSlackProblems(t *testing.T) {
 		s.Fail("apps.connections.open", "missing_scope")
 		addRecipients(t, s.b, "slack/ops")
 		for name, want := range map[string]string{"mention slack/ops": "users:read.email", "answers slack/ops": "connections:write"} {
-			testkit.Eventually(t, name, func() bool { p, _ := s.found.get(name); return strings.Contains(p.Text, want) && !p.Urgent })
+			testkit.Eventually(t, name, func() bool { p, _ := s.found.Get(name); return strings.Contains(p.Text, want) && !p.Urgent })
 		}
 
 		a := newAnswers(s.m) // A second connection is only reported if it stays.
 		for _, after := range []time.Duration{0, time.Hour} {
 			a.shared("app", source{recipients: []string{"slack/web"}}, time.Now().Add(after))
-			if p, reported := s.found.get("answers slack/web"); reported != (after > 0) {
+			if p, reported := s.found.Get("answers slack/web"); reported != (after > 0) {
 				t.Errorf("after %s: got %+v", after, p)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/testrun"
@@ -95,7 +96,7 @@ func (s *ntfyServer) wantStreams(t *testing.T, opened int) {
 }
 
 // read makes a mailer read the answers of ntfy/oncall.
-func (s *ntfyServer) read(ring *key.Ring, found *list) func(*Options) {
+func (s *ntfyServer) read(ring *key.Ring, found *problemtest.List) func(*Options) {
 	return func(o *Options) {
 		o.Key, o.Problems = func() *key.Ring { return ring }, found
 		o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
@@ -122,7 +123,7 @@ func TestButtonAcknowledges(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, s, ring := faketime.Member(t).Bus(0), newNtfyServer(t), bustest.NewRing(t)
 		addRecipients(t, b, "ntfy/oncall", "ntfy/others")
-		found := &list{all: map[string]events.Problem{}}
+		found := &problemtest.List{}
 		stop := map[string]func(){}
 		for _, name := range []string{"mailer-1", "mailer-2"} {
 			stop[name] = start(t, b, name, transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, s.read(ring, found))
@@ -167,17 +168,17 @@ func TestUnreadableAnswers(t *testing.T) {
 		b, s := faketime.Member(t).Bus(0), newNtfyServer(t)
 		s.broken = true
 		addRecipients(t, b, "ntfy/oncall")
-		found, keyless := &list{all: map[string]events.Problem{}}, &list{all: map[string]events.Problem{}}
+		found, keyless := &problemtest.List{}, &problemtest.List{}
 		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, s.read(bustest.NewRing(t), found))
 		start(t, b, "mailer-2", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, s.read(nil, keyless))
 		testkit.Eventually(t, "the failure is reported", func() bool {
-			p, ok := found.get("answers ntfy/oncall")
+			p, ok := found.Get("answers ntfy/oncall")
 			return ok && strings.Contains(p.Text, "have no effect, because the answers can't be read: HTTP 403") && strings.Contains(p.Remedy, "alert.d/ntfy/oncall")
 		})
 		s.with(func() { s.broken = false })
-		testrun.Await(t, refusedPause*defaultTiming.answers, "the report is gone", func() bool { _, ok := found.get("answers ntfy/oncall"); return !ok })
+		testrun.Await(t, refusedPause*defaultTiming.answers, "the report is gone", func() bool { _, ok := found.Get("answers ntfy/oncall"); return !ok })
 		testkit.Eventually(t, "the other one lacks a key", func() bool {
-			p, ok := keyless.get("notify ntfy/oncall")
+			p, ok := keyless.Get("notify ntfy/oncall")
 			return ok && strings.Contains(p.Text, "there is no cluster key")
 		})
 	})
@@ -242,7 +243,7 @@ func TestRefusedReadersWait(t *testing.T) {
 		tokens := map[string]string{"a": "dead1", "b": "dead1", "c": "dead2", "d": "good1", "e": "good1", "f": "good2", "g": "good2"}
 		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
 		addRecipients(t, b, "ntfy/a", "ntfy/b", "ntfy/c", "ntfy/d", "ntfy/e", "ntfy/f", "ntfy/g")
-		found := &list{all: map[string]events.Problem{}}
+		found := &problemtest.List{}
 		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
 			o.Key, o.Problems = func() *key.Ring { return ring }, found
 			o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
@@ -260,7 +261,7 @@ func TestRefusedReadersWait(t *testing.T) {
 		if fmt.Sprint(streams) != "map[/d-answers,e-answers/json:true /f-answers/json:true]" || failed[2].Sub(failed[0]) < refusedPause*defaultTiming.answers {
 			t.Errorf("the streams are %v, and logins failed at %v", streams, failed)
 		}
-		if p, _ := found.get("answers ntfy/a"); !strings.Contains(p.Text, "ntfy/a, ntfy/b") || !strings.Contains(p.Remedy, "token") {
+		if p, _ := found.Get("answers ntfy/a"); !strings.Contains(p.Text, "ntfy/a, ntfy/b") || !strings.Contains(p.Remedy, "token") {
 			t.Errorf("got %+v", p)
 		}
 	})

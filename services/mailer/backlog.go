@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
@@ -35,7 +36,7 @@ func (m *Mailer) awaitRoom(ctx context.Context) {
 	m.intake.taken++
 	for m.intake.taken%eventsAtOnce == 0 && ctx.Err() == nil && m.isBusy(ctx) {
 		m.input(outbox.Busy{})
-		pause(ctx, lookAgain)
+		sleep.For(ctx, lookAgain)
 	}
 }
 
@@ -55,6 +56,6 @@ func (m *Mailer) isBusy(ctx context.Context) bool {
 // awaitBacklog returns when no events are parked. The second consumer only repeats the work of the first one, so it lets that one finish.
 func (m *Mailer) awaitBacklog(ctx context.Context) {
 	for m.intake.backlog.Load() && ctx.Err() == nil {
-		pause(ctx, lookAgain)
+		sleep.For(ctx, lookAgain)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -69,7 +70,7 @@ func (m *Mailer) runBulletins(ctx context.Context) error {
 		case <-ctx.Done():
 		case <-timer.C:
 		case <-m.configured:
-			pause(ctx, bulletinPause) // In a storm there are thousands of changes, and each source reads much.
+			sleep.For(ctx, bulletinPause) // In a storm there are thousands of changes, and each source reads much.
 			clear(due)
 		}
 		timer.Stop()

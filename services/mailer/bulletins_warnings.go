@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -88,7 +89,7 @@ func (m *Mailer) followWarnings(ctx context.Context) error {
 			close(m.warned.complete)
 			break
 		}
-		pause(ctx, m.timing.bulletin)
+		sleep.For(ctx, m.timing.bulletin)
 	}
 	<-ctx.Done()
 	return nil

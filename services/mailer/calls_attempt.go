@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -40,8 +41,7 @@ func (a *attempt) prepare(ctx context.Context, s channels.Settings) (f *channels
 	a.need.Gather = a.m.timing.gather
 	a.need.Patience = a.m.timing.phone
 	a.need.Page = a.m.channels.keyPage(ctx, a.phone.Answers())
-	replyMayBeLost := a.need.Page == "" && !a.m.allAwaitReplies()
-	if a.phone.Answers() == "no" || replyMayBeLost {
+	if a.phone.Answers() == "no" {
 		a.need.Provable = false
 	}
 	if !a.need.Test {
@@ -77,7 +77,7 @@ func (a *attempt) run(ctx context.Context) *channels.Failure {
 		case (blocked || a.step.Action == phone.Later) && !a.need.Retries():
 			// The outbox tries again, with the words that are true then. To wait here would hold up the rest of the storm, and after a
 			// failure the outbox would try only one of its notifications.
-			pause(ctx, max(a.need.Gather, a.m.timing.due))
+			sleep.For(ctx, max(a.need.Gather, a.m.timing.due))
 			return errWithdrawn
 		case !a.step.Other:
 			a.need.Call = a.step.Call.ID
@@ -114,7 +114,7 @@ func (a *attempt) hasMajority(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), a.m.timing.call)
 	defer cancel()
 	for problem.UnlessSlow(a.m.bus.Majority(ctx)) != nil {
-		pause(ctx, a.m.timing.due)
+		sleep.For(ctx, a.m.timing.due)
 		if ctx.Err() != nil {
 			return false
 		}
@@ -136,7 +136,7 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 			a.m.metrics.calls.Inc()
 		}
 	case phone.Search:
-		pause(ctx, a.m.timing.due)
+		sleep.For(ctx, a.m.timing.due)
 		late := a.m.now().Sub(c.Dialed) > phone.Dialing // Before that, the request may still be on its way.
 		placed, f = a.phone.Search(ctx, c.Dialed)
 		never = late && placed.SID == "" && (f == nil || f.Fault != channels.Temporary)
@@ -147,7 +147,7 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 	case phone.HangUp:
 		placed = a.hangUp(ctx, &c)
 	default:
-		pause(ctx, a.m.timing.due)
+		sleep.For(ctx, a.m.timing.due)
 	}
 	if never {
 		a.log.change(context.WithoutCancel(ctx), func(l phone.Log) phone.Log { return l.Without(c.ID) })
@@ -159,13 +159,13 @@ func (a *attempt) take(ctx context.Context) (f *channels.Failure) {
 
 // ask returns the state of a call; nothing if Twilio doesn't say it now.
 func (a *attempt) ask(ctx context.Context, c *phone.Call) channels.Placed {
-	pause(ctx, a.m.timing.due)
+	sleep.For(ctx, a.m.timing.due)
 	if !a.log.mayAsk(time.Now()) {
 		return channels.Placed{}
 	}
 	placed, f := a.phone.Ask(ctx, c.SID)
 	if f != nil { // The phone rings all the same.
-		pause(ctx, a.m.timing.due)
+		sleep.For(ctx, a.m.timing.due)
 		return channels.Placed{}
 	}
 	return placed
@@ -207,7 +207,7 @@ func (c *channelSender) cancelLater(recipient, sid string) {
 	const longestQueued = 24 * time.Hour
 	c.followUps.add(func(ctx context.Context) {
 		for began := time.Now(); ctx.Err() == nil && time.Since(began) < longestQueued; {
-			pause(ctx, max(c.m.timing.answers, time.Since(began)/10))
+			sleep.For(ctx, max(c.m.timing.answers, time.Since(began)/10))
 			way, err := c.route(recipient)
 			if err != nil {
 				return

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
@@ -34,7 +35,7 @@ type night struct {
 	bus        *bus.Bus
 	ring       *key.Ring
 	fallback   *hook
-	found      *list
+	found      *problemtest.List
 	settings   []string
 	settingsOf map[string][]string // of the recipients that have others
 	gather     time.Duration
@@ -46,7 +47,7 @@ func newNight(t *testing.T, recipient string, settings ...string) *night {
 	t.Helper()
 	n := &night{Server: twiliotest.New(t), t: t, cluster: faketime.Member(t), ring: bustest.NewRing(t), fallback: newHook(t), settings: settings}
 	n.patience = phone.Patience{Queued: time.Hour, Key: time.Hour, Reply: time.Hour}
-	n.bus, n.found = n.cluster.Bus(0), &list{all: map[string]events.Problem{}}
+	n.bus, n.found = n.cluster.Bus(0), &problemtest.List{}
 	edited := time.Now().Add(-time.Hour)
 	c := events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: []events.Recipient{{Address: recipient, Else: []string{"webhook/bob"}, Edited: edited}}}
 	for _, host := range []string{"db.example.com", "www.example.com"} {
@@ -277,19 +278,6 @@ func TestRemindMeStartsNoSiren(t *testing.T) {
 	})
 }
 
-// TestNoCodeBesideAnOlderMailer: it may be the one that reads answers.
-func TestNoCodeBesideAnOlderMailer(t *testing.T) {
-	faketime.Test(t, func(t *testing.T) {
-		n := newNight(t, "twilio/ann", "answers", "sms")
-		m, _ := startMailer(t, func() timing { in := defaultTiming; in.lease = time.Hour; return in }(), n.bus, "mailer-1", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, n.options)
-		m.noteFormat(events.Presence{Node: "old", Arbiter: true, Format: 4})
-		o, _ := n.down("www.example.com", 0)
-		if code := n.codeFor(o); code != "" || len(n.Now().Messages) != 1 {
-			t.Errorf("got %+v", n.Now().Messages)
-		}
-	})
-}
-
 // TestMissedCall: the fallback is notified at once, and the phone doesn't ring again.
 func TestMissedCall(t *testing.T) {
 	for status, want := range map[string]string{"no-answer": "nobody answered", "busy": "line was busy", "failed": "did not get through"} {
@@ -505,7 +493,7 @@ func TestCodeOfAnSMS(t *testing.T) {
 
 		n.With(func(s *twiliotest.State) { s.Unreadable = true })
 		testkit.Eventually(t, "the failure is reported", func() bool {
-			p, _ := n.found.get("answers twilio/ann")
+			p, _ := n.found.Get("answers twilio/ann")
 			return strings.HasPrefix(p.Text, "Replies by SMS from twilio/ann have no effect")
 		})
 	})

@@ -61,10 +61,6 @@ func TestAnswerCountsWhereNobodyCanAcknowledge(t *testing.T) {
 			m.timing.phone.Reply = 0
 			n.cluster.Stop(0)
 		},
-		"a mailer of format 5 may read the replies": func(_ *night, m *Mailer, _ *outbox.Send) {
-			m.timing.lease = time.Hour
-			m.noteFormat(events.Presence{Node: "old", Arbiter: true, Format: 5})
-		},
 		"a problem of dmonitor itself": func(_ *night, _ *Mailer, s *outbox.Send) {
 			problem := &events.Trouble{Trouble: "t", Event: events.Began, TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}
 			s.Items[0].Outage, s.Items[0].Trouble = events.Outage{}, problem

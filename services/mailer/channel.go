@@ -164,7 +164,7 @@ func (c *channelSender) write(message *outbox.Send, r route, o letter.Options) e
 	if channels.Sounds(r.channel) {
 		n = forSleepers(message.Items, n)
 	}
-	if channels.ReadsReplies(r.channel, settings) && c.m.allReadReplies() {
+	if channels.ReadsReplies(r.channel, settings) {
 		n = c.m.withCode(n)
 	}
 	return n

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -60,13 +61,13 @@ func TestWrongSettingsOutweighAFailureThatMayPass(t *testing.T) {
 
 func TestChannelThatCannotWorkIsReportedAtTheFirstLook(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
-		found := &list{all: map[string]events.Problem{}}
+		found := &problemtest.List{}
 		m, log := idle(t, faketime.Member(t).Bus(0), "", func(o *Options) { o.Problems = found })
 		m.catalog.Store(new(catalogOf(events.Recipient{Address: "slack/ops"})))
 		once, stop := context.WithCancel(t.Context())
 		stop()
 		m.channels.watch(once)
-		if _, reported := found.get("notify slack/ops"); !reported || log.Count("slack/ops") == 0 {
+		if _, reported := found.Get("notify slack/ops"); !reported || log.Count("slack/ops") == 0 {
 			t.Errorf("it is reported: %t, and the log has:\n%s", reported, log)
 		}
 	})

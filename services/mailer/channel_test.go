@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
@@ -140,7 +141,7 @@ func TestBrokenChannelDelaysNobody(t *testing.T) {
 			return !works
 		}
 		addRecipients(t, b, "ops@example.com", "webhook/good", "webhook/bad")
-		found := &list{all: map[string]events.Problem{}}
+		found := &problemtest.List{}
 		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) {
 			o.Problems = found
 			o.Settings = func(r events.Recipient) (events.ChannelSettings, error) {
@@ -155,17 +156,17 @@ func TestBrokenChannelDelaysNobody(t *testing.T) {
 		h.wait(t, 1)
 		in.Wait(t, 1)
 		testkit.Eventually(t, "the broken one is reported", func() bool {
-			p, ok := found.get("notify webhook/bad")
+			p, ok := found.Get("notify webhook/bad")
 			return ok && p.Urgent && strings.HasPrefix(p.Text, "webhook/bad can't be notified: ") && !strings.Contains(p.Text+p.Remedy, "s3cret")
 		})
-		if _, ok := found.get("notify webhook/good"); ok {
+		if _, ok := found.Get("notify webhook/good"); ok {
 			t.Error("the good one is reported, too")
 		}
 		mu.Lock()
 		works = true
 		mu.Unlock()
 		broken.wait(t, 1)
-		testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.get("notify webhook/bad"); return !ok })
+		testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.Get("notify webhook/bad"); return !ok })
 	})
 }
 
@@ -208,42 +209,17 @@ func TestHangingServiceDelaysNobody(t *testing.T) {
 	})
 }
 
-// list is a list of problems.
-type list struct {
-	mu  sync.Mutex
-	all map[string]events.Problem
-}
-
-func (l *list) Report(key string, p events.Problem) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.all[key] = p
-}
-
-func (l *list) Resolve(key string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.all, key)
-}
-
-func (l *list) get(key string) (events.Problem, bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	p, ok := l.all[key]
-	return p, ok
-}
-
 // TestOnlyOneNodeCanSend: if only one node has the program of a channel, its mailer sends the notification, whichever mailer takes it out of
 // the queue. The others report what they lack before there is an outage.
 func TestOnlyOneNodeCanSend(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, h := faketime.Member(t).Bus(0), newHook(t)
 		addRecipients(t, b, "pager/ann")
-		found := &list{all: map[string]events.Problem{}}
+		found := &problemtest.List{}
 		sent := filepath.Join(t.TempDir(), "sent")
 		start(t, b, "without", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) { o.Problems = found })
 		testkit.Eventually(t, "the node without the program reports that", func() bool {
-			p, ok := found.get("notify pager/ann")
+			p, ok := found.Get("notify pager/ann")
 			return ok && !p.Urgent && strings.Contains(p.Text, `This node can't notify pager/ann: there is no channel "pager"`)
 		})
 		now := time.Now()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -44,7 +45,7 @@ func (c *chats) hear(r events.Remark) {
 // same quota as the next outage.
 func (c *chats) run(ctx context.Context) error {
 	for rest := 0; ; rest = min(max(2*rest, shortestRest), longestRest) {
-		pause(ctx, time.Duration(rest)*c.m.timing.chats)
+		sleep.For(ctx, time.Duration(rest)*c.m.timing.chats)
 		if len(c.heard) == 0 {
 			rest = 0
 		}

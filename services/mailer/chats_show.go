@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -22,7 +23,7 @@ const (
 func (c *chats) show(ctx context.Context, recipient string, changes []chat.Change) {
 	ctx, cancel := context.WithTimeout(ctx, showFor)
 	defer cancel()
-	pause(ctx, c.m.channels.pause(recipient, c.m.now()))
+	sleep.For(ctx, c.m.channels.pause(recipient, c.m.now()))
 	way, err := c.m.channels.route(recipient)
 	if err != nil {
 		return
@@ -108,6 +109,6 @@ func (c *chats) awaitRetry(ctx context.Context, recipient string, f *channels.Fa
 	if f.After <= 0 {
 		return false
 	}
-	pause(ctx, f.After+c.m.timing.chats) // Notifications that wait go first.
+	sleep.For(ctx, f.After+c.m.timing.chats) // Notifications that wait go first.
 	return ctx.Err() == nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment/wallclock"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // Clock says what is known about the machine's clock. A *bus.Clock is one.
@@ -31,6 +32,6 @@ func (m *Mailer) awaitClock(ctx context.Context) {
 	defer cancel()
 	answering.Go(func() { m.answerBeforeStart(ctx) })
 	for m.clock.Unsettled() && ctx.Err() == nil {
-		pause(ctx, m.timing.due/10)
+		sleep.For(ctx, m.timing.due/10)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
@@ -148,10 +149,8 @@ func (m *Mailer) tryUntilClear(ctx context.Context, c *smtp.Client, mail smtp.Me
 		if f == nil || notices == 1 || !f.Unclear() || try == unclearTries || !mail.Still() {
 			return answer, f
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, m.timing.First) {
 			return answer, f
-		case <-time.After(m.timing.First):
 		}
 	}
 }

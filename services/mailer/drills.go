@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/drilldesk"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -59,7 +60,7 @@ func (d *drills) run(ctx context.Context) error {
 			d.advance(ctx, person, &sending)
 		}
 		if len(people) > 0 {
-			pause(ctx, d.m.timing.due)
+			sleep.For(ctx, d.m.timing.due)
 			continue
 		}
 		select {
@@ -73,13 +74,13 @@ func (d *drills) run(ctx context.Context) error {
 // catchUp looks for running drills twice. A drill that was offered just before this mailer listened may be stored only after the first look.
 func (d *drills) catchUp(ctx context.Context) {
 	d.findRunning(ctx)
-	pause(ctx, d.m.timing.call)
+	sleep.For(ctx, d.m.timing.call)
 	d.findRunning(ctx)
 }
 
 // findRunning watches the drills that began before this mailer started. After a restart, the nearest copy may lack one until there is a majority.
 func (d *drills) findRunning(ctx context.Context) {
-	for ; ctx.Err() == nil; pause(ctx, d.m.timing.answers) {
+	for ; ctx.Err() == nil; sleep.For(ctx, d.m.timing.answers) {
 		if d.m.bus.Majority(ctx) != nil {
 			continue
 		}
@@ -173,7 +174,7 @@ func (d *drills) advance(ctx context.Context, person string, sending *sync.WaitG
 
 // record stores what has become of a claim. It tries for as long as that may count, and for a moment if the mailer stops.
 func (d *drills) record(ctx context.Context, person string, change func(drill.Record) drill.Record) {
-	for began := time.Now(); ; pause(ctx, d.m.timing.due) {
+	for began := time.Now(); ; sleep.For(ctx, d.m.timing.due) {
 		storing, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.m.timing.call/3)
 		_, err := d.store.Change(storing, person, func(old drill.Record) (drill.Record, error) { return change(old), nil })
 		cancel()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -53,7 +54,7 @@ func (d *drills) noteRemark(r events.Remark) {
 	}
 	d.noting[file.Name] = true
 	d.m.channels.followUps.add(func(ctx context.Context) {
-		pause(ctx, d.m.timing.answers)
+		sleep.For(ctx, d.m.timing.answers)
 		if step := d.lastNotified(file, r); step != "" && ctx.Err() == nil {
 			d.noteAnswer(ctx, step, drill.ByName, r.Time)
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
@@ -142,7 +143,7 @@ func TestDrillIsAcknowledgedByAButton(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, ntfy := faketime.Member(t).Bus(0), newNtfyServer(t)
 		annsSteps(t, b, "ntfy/oncall")
-		start(t, b, "fra", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, ntfy.read(bustest.NewRing(t), &list{all: map[string]events.Problem{}}))
+		start(t, b, "fra", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, ntfy.read(bustest.NewRing(t), &problemtest.List{}))
 		startDrill(t, b, 0)
 		awaitDrill(t, b, "the step is sent", allSent)
 		ntfy.with(func() { ntfy.answers = ntfy.buttons })

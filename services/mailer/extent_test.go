@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
@@ -41,7 +42,7 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 			return stored
 		})
 		m, _ := startMailer(t, defaultTiming, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard,
-			push.read(ring, &list{all: map[string]events.Problem{}}), func(o *Options) { o.Page = "https://monitor.example.com" })
+			push.read(ring, &problemtest.List{}), func(o *Options) { o.Page = "https://monitor.example.com" })
 		var buttons []string
 		for i := range 2 {
 			began := now.Add(-freshFor)

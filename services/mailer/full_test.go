@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -83,14 +84,14 @@ func TestFullRecordsLoseNoRetry(t *testing.T) {
 			}
 			return nil
 		}}).Serve(t)
-		found := &list{all: map[string]events.Problem{}}
+		found := &problemtest.List{}
 		addRecipients(t, b, "ops@example.com")
 		fillRecords(t, b)
 		startMailers(t, b, mailers, defaultTiming, inbox, func(o *Options) { o.Problems = found })
 		now := time.Now()
 		commitSoon(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 		wantEachDownOnce(t, b, inbox, 1)
-		if _, reported := found.get(outbox.StoreProblem); !reported {
+		if _, reported := found.Get(outbox.StoreProblem); !reported {
 			t.Error("no problem says that the record was refused")
 		}
 	})

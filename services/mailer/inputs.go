@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -16,7 +17,7 @@ import (
 // hear subscribes to everything that concerns notifications. stop ends that.
 func (m *Mailer) hear() (stop func(), err error) {
 	stopNews, err := m.bus.Hear(bus.Hearing{
-		Presence:    func(p events.Presence) { m.noteFormat(p); m.input(outbox.Present{Presence: p}) },
+		Presence:    func(p events.Presence) { m.input(outbox.Present{Presence: p}) },
 		Uncommitted: func(u events.Uncommitted) { m.input(outbox.Uncommitted{Uncommitted: u}) },
 		Told:        func(t events.Told) { m.input(outbox.Told{Told: t}) },
 		ToldAsk:     func(a events.ToldAsk) { m.input(outbox.Asked{ToldAsk: a}) },
@@ -124,7 +125,7 @@ func (m *Mailer) handOutageSecond(ctx context.Context, o bus.Committed) error {
 // handOutageAgain takes an event that a mailer has handled before, perhaps with an older version or configuration. That mostly repeats its
 // work, so it lets the first notification go ahead.
 func (m *Mailer) handOutageAgain(ctx context.Context, o bus.Committed) error {
-	pause(ctx, m.timing.secondHand)
+	sleep.For(ctx, m.timing.secondHand)
 	return m.handOutage(ctx, o)
 }
 
@@ -167,7 +168,7 @@ func (m *Mailer) leadersCatalog(ctx context.Context) (events.Catalog, error) {
 		if err == nil || errors.Is(err, events.ErrVersion) {
 			return c, err
 		}
-		pause(ctx, 250*time.Millisecond)
+		sleep.For(ctx, 250*time.Millisecond)
 		if ctx.Err() != nil {
 			return c, err
 		}

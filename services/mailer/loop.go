@@ -140,11 +140,3 @@ func (m *Mailer) traits() func(recipient string) outbox.Traits {
 		}
 	}
 }
-
-// pause waits for d, or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}

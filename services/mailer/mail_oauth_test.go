@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -17,7 +18,7 @@ import (
 // The mail about an outage waits while the client secret has expired. It is sent, from the mailbox, as soon as a source has a new secret.
 func TestNewClientSecretDuringAnOutage(t *testing.T) {
 	t.Parallel()
-	b, ring, problems := bustest.New(t, 1).Bus(0), bustest.NewRing(t), &list{all: map[string]events.Problem{}}
+	b, ring, problems := bustest.New(t, 1).Bus(0), bustest.NewRing(t), &problemtest.List{}
 	issuer := smtptest.NewIssuer(t)
 	in := (&smtptest.Inbox{User: "monitor@example.com", Issuer: issuer}).Serve(t)
 	put := func(secret string) {
@@ -47,7 +48,7 @@ func TestNewClientSecretDuringAnOutage(t *testing.T) {
 		o.Config = t.TempDir()
 	})
 	testkit.Eventually(t, "the secret is a problem before any outage", func() bool {
-		p, _ := problems.get("mail")
+		p, _ := problems.Get("mail")
 		return p.Urgent && strings.Contains(p.Remedy, "has expired") && !strings.Contains(p.Text, "hunter2")
 	})
 	opened := time.Now()
@@ -57,7 +58,7 @@ func TestNewClientSecretDuringAnOutage(t *testing.T) {
 	if got := in.Wait(t, 1)[0]; got.From != "monitor@example.com" {
 		t.Errorf("from %s", got.From)
 	}
-	testkit.Eventually(t, "the problem is over", func() bool { _, still := problems.get("mail"); return !still })
+	testkit.Eventually(t, "the problem is over", func() bool { _, still := problems.Get("mail"); return !still })
 }
 
 // A node with its own server doesn't use smtp_oauth, so the advice to write that isn't enough there.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
@@ -33,7 +34,7 @@ func awaitPostponed(t *testing.T, m *Mailer) {
 // end of the outage goes through the default server.
 func TestServerChangesDuringAnOutage(t *testing.T) {
 	t.Parallel()
-	b, ring, problems := bustest.New(t, 1).Bus(0), bustest.NewRing(t), &list{all: map[string]events.Problem{}}
+	b, ring, problems := bustest.New(t, 1).Bus(0), bustest.NewRing(t), &problemtest.List{}
 	standard, shared := (&smtptest.Inbox{}).Serve(t), (&smtptest.Inbox{User: "me", Password: "hunter2"}).Serve(t)
 	put := func(c events.Contribution) {
 		t.Helper()
@@ -53,7 +54,7 @@ func TestServerChangesDuringAnOutage(t *testing.T) {
 	opened := time.Now()
 	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 	testkit.Eventually(t, "the missing password is urgent", func() bool {
-		p, _ := problems.get(routeProblem)
+		p, _ := problems.Get(routeProblem)
 		return p.Urgent && strings.Contains(p.Remedy, "secrets.d/smtp")
 	})
 	awaitPostponed(t, m)
@@ -66,7 +67,7 @@ func TestServerChangesDuringAnOutage(t *testing.T) {
 	if got.From != "shared@example.com" || !strings.Contains(smtptest.Parse(t, got.Data).Text, "https://monitor.example.com/check/") {
 		t.Errorf("from %s:\n%s", got.From, got.Data)
 	}
-	testkit.Eventually(t, "the problem is over", func() bool { _, still := problems.get(routeProblem); return !still })
+	testkit.Eventually(t, "the problem is over", func() bool { _, still := problems.Get(routeProblem); return !still })
 	if standard.Conns() > 0 {
 		t.Error("the default server was asked")
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -69,14 +70,8 @@ type Options struct {
 	// Metrics is where the mailer registers its metrics; nil: nowhere.
 	Metrics prometheus.Registerer
 	// Problems is where the mailer reports its problems; nil: nowhere.
-	Problems Problems
+	Problems problem.Reporter
 	Log      zerolog.Logger
-}
-
-// Problems is where the mailer reports what is wrong with it.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
 }
 
 // timing holds every duration of the mailer, so that tests can shorten them.
@@ -128,8 +123,6 @@ type Mailer struct {
 	loop
 	journal   *journal
 	catalog   atomic.Pointer[events.Catalog] // as this node's copy has it
-	older     atomic.Pointer[time.Time]      // see noteFormat
-	impatient atomic.Pointer[time.Time]      // likewise
 	everybody atomic.Pointer[everybody]
 
 	configured chan struct{}             // something has changed that concerns bulletins
@@ -140,7 +133,7 @@ type Mailer struct {
 	channels *channelSender
 	chats    *chats
 	drills   *drills
-	problems Problems // nil: they are reported nowhere
+	problems problem.Reporter // nil: they are reported nowhere
 	metrics  metrics
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/mention"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
@@ -63,9 +64,9 @@ func (x *mentions) with(way route, use func(*mention.Directory)) {
 // run keeps the directories up to date until ctx ends.
 func (x *mentions) run(ctx context.Context) {
 	for x.m.catalog.Load() == nil && ctx.Err() == nil {
-		pause(ctx, x.m.timing.due)
+		sleep.For(ctx, x.m.timing.due)
 	}
-	for ; ctx.Err() == nil; pause(ctx, ticker.Until(x.m.timing.answers)) {
+	for ; ctx.Err() == nil; sleep.For(ctx, ticker.Until(x.m.timing.answers)) {
 		used := map[string]bool{}
 		for to, way := range x.routes() {
 			used[way.workspace()] = true

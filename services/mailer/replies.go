@@ -26,33 +26,6 @@ func (m *Mailer) code(a key.Answer) string {
 	return phone.Code(m.ring().AnswerToken(a))
 }
 
-// An older mailer may have the lease for answers.
-const (
-	repliesFormat  = 5 // the first whose mailers read replies
-	verdictsFormat = 6 // the first whose mailers read them while a call waits for its verdict
-)
-
-// noteFormat remembers when a node was last up whose mailer is older than that.
-func (m *Mailer) noteFormat(p events.Presence) {
-	if p.Arbiter && p.Format < repliesFormat {
-		m.older.Store(new(time.Now()))
-	}
-	if p.Arbiter && p.Format < verdictsFormat {
-		m.impatient.Store(new(time.Now()))
-	}
-}
-
-// allReadReplies reports whether an SMS may promise that a reply has an effect.
-func (m *Mailer) allReadReplies() bool { return m.isGone(m.older.Load()) }
-
-// allAwaitReplies reports whether a call may wait for a reply.
-func (m *Mailer) allAwaitReplies() bool { return m.isGone(m.impatient.Load()) }
-
-// isGone reports whether a node that was last up at some time can't have the lease any more; nil: it never was up.
-func (m *Mailer) isGone(last *time.Time) bool {
-	return last == nil || time.Since(*last) > m.timing.lease
-}
-
 // withCode returns an SMS with the code that acknowledges its outages, if there is one.
 func (m *Mailer) withCode(n events.Notification) events.Notification {
 	token := n.Answer

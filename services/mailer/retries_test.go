@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
@@ -205,18 +206,18 @@ func TestStoreIsFull(t *testing.T) {
 			}
 			return nil
 		}}).Serve(t)
-		b, found := faketime.Member(t).Bus(0), &list{all: map[string]events.Problem{}}
+		b, found := faketime.Member(t).Bus(0), &problemtest.List{}
 		addRecipients(t, b, "ops@example.com")
 		mend := refuseWrites(t, b, events.StreamRecords)
 		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Problems = found })
 		now := time.Now()
 		commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 		testkit.Eventually(t, "it is reported, with the reason", func() bool {
-			p, ok := found.get(outbox.StoreProblem)
+			p, ok := found.Get(outbox.StoreProblem)
 			return ok && strings.Contains(p.Text, "exceeds maximum")
 		})
 		mend()
-		testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.get(outbox.StoreProblem); return !ok })
+		testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.Get(outbox.StoreProblem); return !ok })
 		works.Store(true)
 		testkit.Eventually(t, "it is sent", func() bool { return len(deliveries(t, b)) == 1 && pending(t, b) == 0 })
 		if n := len(in.All()); n != 1 {

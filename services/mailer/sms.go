@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
@@ -93,7 +94,7 @@ func (c *channelSender) awaitVerdict(ctx context.Context, x *text) {
 	began := time.Now()
 	age := func() time.Duration { return max(c.m.now().Sub(x.sent), time.Since(began)) } // The sender's clock may be ahead.
 	for beats := phone.AskAfter(0, x.own); ; beats = phone.AskAfter(age(), x.own) {
-		pause(ctx, time.Duration(beats)*c.m.timing.due)
+		sleep.For(ctx, time.Duration(beats)*c.m.timing.due)
 		if ctx.Err() != nil || age() > phone.VerdictWithin {
 			return
 		}
@@ -110,7 +111,7 @@ func (c *channelSender) awaitVerdict(ctx context.Context, x *text) {
 		switch {
 		case f != nil:
 			c.m.log.Debug().Err(f).Msgf("can't find out what became of an SMS to %s", x.recipient)
-			pause(ctx, f.After)
+			sleep.For(ctx, f.After)
 		case sms.Status.Arrived():
 			return
 		case sms.Status.Failed():
@@ -142,7 +143,7 @@ func (c *channelSender) takeBack(ctx context.Context, sent events.Delivery, fail
 			return
 		}
 		c.m.log.Debug().Err(err).Msgf("can't record that an SMS to %s has failed; trying again", sent.Recipient)
-		pause(ctx, c.m.timing.First)
+		sleep.For(ctx, c.m.timing.First)
 	}
 }
 

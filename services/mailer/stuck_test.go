@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
@@ -18,7 +19,7 @@ import (
 // Then people are notified as if it could not be committed, and not again when it can be queued at last.
 func TestCommittedButNotQueued(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
-		b, in, found := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), &list{all: map[string]events.Problem{}}
+		b, in, found := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), &problemtest.List{}
 		addRecipients(t, b, "ops@example.com")
 		mend := refuseWrites(t, b, events.StreamNotices)
 		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Problems = found })
@@ -28,7 +29,7 @@ func TestCommittedButNotQueued(t *testing.T) {
 		if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "not stored on disk") { // The node is the only one.
 			t.Errorf("subject %q", subject)
 		}
-		if p, ok := found.get(outbox.QueueProblem); !ok || !p.Urgent || !strings.Contains(p.Text, "queue notice") {
+		if p, ok := found.Get(outbox.QueueProblem); !ok || !p.Urgent || !strings.Contains(p.Text, "queue notice") {
 			t.Errorf("reported %+v", p)
 		}
 		mend()
@@ -38,7 +39,7 @@ func TestCommittedButNotQueued(t *testing.T) {
 		}
 		commit(t, b, outageOf(ssh, "r1", events.Closed, now, time.Now()), seq)
 		wantSubjects(t, in, "DOWN ssh", "UP ssh")
-		testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.get(outbox.QueueProblem); return !ok })
+		testkit.Eventually(t, "the report is gone", func() bool { _, ok := found.Get(outbox.QueueProblem); return !ok })
 	})
 }
 

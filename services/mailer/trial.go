@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
@@ -119,10 +120,8 @@ func (t *trials) awaitRecipients(ctx context.Context, wanted []string) []string 
 		if !slices.ContainsFunc(wanted, func(to string) bool { return !isAmong(known, to) }) {
 			return known
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, trialBusWait/30) {
 			return known
-		case <-time.After(trialBusWait / 30):
 		}
 	}
 }

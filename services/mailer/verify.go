@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
@@ -24,14 +25,14 @@ type verifier struct {
 
 // run competes for the lease until ctx ends, as long as there is anything to verify.
 func (v *verifier) run(ctx context.Context) error {
-	for pause(ctx, v.m.timing.verify); ctx.Err() == nil; pause(ctx, v.m.timing.verify) {
+	for sleep.For(ctx, v.m.timing.verify); ctx.Err() == nil; sleep.For(ctx, v.m.timing.verify) {
 		if len(v.routes()) == 0 {
 			continue
 		}
 		err := v.m.bus.HoldLease(ctx, events.LeaseLogins, v.m.node, v.m.timing.lease, func(ctx context.Context, _ uint64) error {
 			defer v.m.channels.refuses(nil) // Another mailer finds it out again.
 			v.next = map[string]time.Time{}
-			for ; ctx.Err() == nil; pause(ctx, v.m.timing.verify) {
+			for ; ctx.Err() == nil; sleep.For(ctx, v.m.timing.verify) {
 				v.verify(ctx, time.Now())
 			}
 			return nil

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -34,7 +35,7 @@ func TestRefusedToken(t *testing.T) {
 		t.Cleanup(srv.Close)
 		b := faketime.Member(t).Bus(0)
 		addRecipients(t, b, "telegram/ops")
-		problems := &list{all: map[string]events.Problem{}}
+		problems := &problemtest.List{}
 		for _, node := range []string{"fra", "nyc"} {
 			start(t, b, node, transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
 				o.Problems = problems
@@ -44,14 +45,14 @@ func TestRefusedToken(t *testing.T) {
 			})
 		}
 		testkit.Eventually(t, "the problem is reported", func() bool {
-			p, ok := problems.get("notify telegram/ops")
+			p, ok := problems.Get("notify telegram/ops")
 			return ok && p.Urgent && p.Recipient == "telegram/ops" && strings.Contains(p.Text, "Unauthorized")
 		})
 		if n := asked.Load(); n != 1 {
 			t.Errorf("asked %d times", n)
 		}
 		token.Store("1:new")
-		testkit.Eventually(t, "the problem is resolved", func() bool { _, ok := problems.get("notify telegram/ops"); return !ok })
+		testkit.Eventually(t, "the problem is resolved", func() bool { _, ok := problems.Get("notify telegram/ops"); return !ok })
 		if n := asked.Load(); n != 2 {
 			t.Errorf("asked %d times in all", n)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/machine"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -73,7 +74,7 @@ type Options struct {
 	Address     func(host string) string // returns the address in a host's _host; nil: only jobs say it
 	Editors     func() confdir.Editors   // returns what editors.yaml allows; nil: nothing more
 	Traces      bool                     // trace the paths to hosts
-	Problems    runner.Problems
+	Problems    problem.Reporter
 	Version     string      // of dmonitor
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
 	Log         zerolog.Logger

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
 
@@ -32,21 +32,16 @@ type faultyWorker struct {
 
 func (f faultyWorker) WorkerState() worker.State { return worker.State{Faults: 1, At: f.at} }
 
-type reportedProblems map[string]events.Problem
-
-func (r reportedProblems) Report(key string, p events.Problem) { r[key] = p }
-func (r reportedProblems) Resolve(key string)                  { delete(r, key) }
-
 func TestFaultOfTheWorkerIsReportedForAWhile(t *testing.T) {
 	t.Parallel()
-	reported := reportedProblems{}
+	reported := &problemtest.List{}
 	p := Prober{runner: faultyWorker{at: noon}, o: Options{Problems: reported}}
 	p.reportWorker(noon)
-	if len(reported) != 1 {
+	if len(reported.All()) != 1 {
 		t.Errorf("at first, the problems are %v", reported)
 	}
 	p.reportWorker(noon.Add(2 * faultShown))
-	if len(reported) != 0 {
+	if len(reported.All()) != 0 {
 		t.Errorf("later, the problems are %v", reported)
 	}
 }

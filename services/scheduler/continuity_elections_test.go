@@ -168,7 +168,7 @@ func (r *rig) missing(i int, from, to time.Time) (ids []string, worst time.Durat
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, j := range plan.New(checks, []events.Presence{{Node: r.parts[i].name}}).Take(from, to) {
+	for _, j := range jobsOf(plan.New(checks, []events.Presence{{Node: r.parts[i].name}}), from, to) {
 		at, ok := r.ids[j.ID]
 		if !ok {
 			ids = append(ids, j.ID)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -63,10 +64,8 @@ type contributor struct {
 	settled settled         // what publish has found to be on the bus
 	merged  merged          // what catalogHasStored has compared
 
-	adopted  bool             // stored is known to be from the directory
-	handled  int64            // the losses of the directory that the bus knows of
-	tooNew   confdir.Problems // files that wait for an older node
-	upgrades <-chan struct{}  // the format of a node may have changed
+	adopted bool  // stored is known to be from the directory
+	handled int64 // the losses of the directory that the bus knows of
 
 	former    map[string]time.Time // names that this node had before
 	inherited *events.Contribution // the contribution under one of them
@@ -112,7 +111,7 @@ type reading struct {
 	losses int64 // how often the directory had been lost by then
 }
 
-func newContributor(store contributionStore, node, dir string, log zerolog.Logger, problems Problems) *contributor {
+func newContributor(store contributionStore, node, dir string, log zerolog.Logger, problems problem.Reporter) *contributor {
 	return &contributor{
 		store: store, node: node, dir: dir, log: log, report: reporter{to: problems, dir: dir},
 		files: newFileSignals(), lists: newLists(), found: make(chan reading, 1), catalogs: make(chan events.Catalog, 1),
@@ -182,11 +181,6 @@ func (c *contributor) run(ctx context.Context) error {
 			before := keyID
 			keyID = c.secrets.KeyID()
 			mustPublish = keyID != before
-		case <-c.upgrades:
-			if len(c.tooNew) > 0 { // The node for which these files wait may be upgraded.
-				c.forgetSettled()
-				mustPublish = true
-			}
 		case <-rewrite:
 			rewrite = nil // The wait is over, so awaitMerge may begin another.
 			c.reclaimName(ctx)

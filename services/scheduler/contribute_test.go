@@ -3,7 +3,6 @@ package scheduler
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -29,7 +27,6 @@ type memShelf struct {
 	fail error
 
 	outages map[events.Check]bus.Committed
-	nodes   []feature.Node
 }
 
 func (m *memShelf) PutContribution(_ context.Context, c events.Contribution) error {
@@ -68,12 +65,6 @@ func (m *memShelf) SetAside(_ context.Context, c events.Contribution, now time.T
 	return old.Name(), m.fail
 }
 
-func (m *memShelf) TooNew(_ context.Context, c *events.Contribution) (confdir.Problems, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return feature.Refused(c, slices.Collect(maps.Values(m.has)), m.nodes), nil
-}
-
 func (m *memShelf) LastOutages(context.Context) (map[events.Check]bus.Committed, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -87,7 +78,6 @@ type bench struct {
 	*contributor
 	log     *testkit.Log
 	reports *problemList
-	formats chan struct{} // wakes the contributor as if the format of a node had changed
 }
 
 func contributing(t *testing.T, has ...events.Contribution) *bench {
@@ -99,8 +89,6 @@ func contributing(t *testing.T, has ...events.Contribution) *bench {
 	}
 	b.puts = nil
 	b.contributor = newContributor(b.memShelf, "tokyo", "/etc/dmonitor", zerolog.New(b.log), b.reports)
-	b.formats = make(chan struct{})
-	b.upgrades = b.formats
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {

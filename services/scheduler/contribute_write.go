@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -19,34 +18,12 @@ type contributionStore interface {
 	Sources(ctx context.Context) ([]events.Contribution, error)
 	SetAside(ctx context.Context, c events.Contribution, now time.Time) (name string, err error)
 	LastOutages(ctx context.Context) (map[events.Check]bus.Committed, error)
-	// TooNew returns the files of a contribution that would begin to use a feature which some node lacks.
-	TooNew(ctx context.Context, c *events.Contribution) (confdir.Problems, error)
 }
 
 // busStore is the contributionStore on a bus.
 type busStore struct {
 	*bus.Bus
 	source.Shelf
-	formats  *feature.Watch
-	programs []string
-}
-
-func (s busStore) TooNew(ctx context.Context, c *events.Contribution) (confdir.Problems, error) {
-	if !feature.Begins(c) {
-		return nil, nil
-	}
-	inForce, err := s.Sources(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if problems := feature.Refused(c, inForce, s.formats.Nodes()); len(problems) > 0 {
-		return problems, nil // To ask the nodes would delay every edit during an upgrade.
-	}
-	problems, err := feature.Check(ctx, s.Bus, c, inForce, s.programs...)
-	if len(problems) > 0 {
-		s.formats.Again()
-	}
-	return problems, err
 }
 
 // publish writes the directory's content to the bus, unless the bus has it.
@@ -202,24 +179,5 @@ func (c *contributor) next(ctx context.Context, last *events.Contribution, how l
 		c.noteVanished(ctx, confdir.Snapshot{}) // What stays of empty folders is in an old source.
 	}
 	f.Problems = slices.Concat(c.want.Problems, c.vanished)
-	next, err := source.Compile(f, names, c.secrets, time.Now())
-	if err != nil {
-		return next, err
-	}
-	tooNew, err := c.store.TooNew(ctx, &next)
-	if err != nil {
-		return next, err
-	}
-	if !slices.Equal(tooNew, c.tooNew) {
-		for _, p := range tooNew {
-			c.log.Error().Msg(c.dir + "/" + p.String())
-		}
-		c.tooNew = tooNew
-		c.reportFiles()
-	}
-	if len(tooNew) == 0 {
-		return next, nil
-	}
-	f.Snapshot, f.Problems = f.Snapshot.Without(tooNew), slices.Concat(f.Problems, tooNew)
 	return source.Compile(f, names, c.secrets, time.Now())
 }

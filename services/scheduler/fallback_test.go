@@ -62,7 +62,7 @@ func TestFallback(t *testing.T) {
 		jobs := phase(10 * time.Second)
 		planned := map[string]bool{}
 		want := 0
-		for _, j := range s.plan().Of("paris").Take(began, began.Add(time.Minute)) {
+		for _, j := range jobsOf(s.plan().Of("paris"), began, began.Add(time.Minute)) {
 			planned[j.ID] = true
 			if j.Due.Before(began.Add(10*time.Second - plan.Grace - fallbackInterval)) {
 				want++

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
@@ -26,10 +27,8 @@ func (s *Scheduler) runFirst(ctx context.Context) error {
 			}
 			pause = 2 * LeaseTTL // When a cluster starts, the nodes appear and one takes the lease in this time.
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return ctx.Err()
-		case <-time.After(pause):
 		}
 	}
 }

@@ -27,7 +27,7 @@ func (c *contributor) reportFiles() {
 	if c.want == nil {
 		return
 	}
-	problems := slices.Concat(c.want.Problems, c.want.ParentProblems(), c.vanished, c.tooNew)
+	problems := slices.Concat(c.want.Problems, c.want.ParentProblems(), c.vanished)
 	var inForce events.Catalog
 	switch {
 	case c.catalog != nil:

@@ -35,13 +35,13 @@ func TestHolderOf(t *testing.T) {
 	list := &problemList{}
 	r := reporter{to: list, dir: "/etc/dmonitor"}
 	r.updateFlaws(confdir.Problems{{File: "groups.d/web/http", Message: "agree: too many"}}, c)
-	for _, p := range list.all {
+	for _, p := range list.All() {
 		if p.Node != "osaka" {
 			t.Errorf("reported as a problem of %q", p.Node)
 		}
 	}
-	if len(list.all) != 1 {
-		t.Errorf("%d problems", len(list.all))
+	if len(list.All()) != 1 {
+		t.Errorf("%d problems", len(list.All()))
 	}
 }
 
@@ -56,7 +56,7 @@ func TestFlawInASourceThatIsNoNode(t *testing.T) {
 	r := reporter{to: list}
 	r.updateFlaws(confdir.Problems{{File: "alert.d/ann@example.com", Message: "odd"}, {File: "alert.d/slack/ops", Message: "odd"}}, c)
 	var got []string
-	for _, p := range list.all {
+	for _, p := range list.All() {
 		got = append(got, p.Node+"|"+p.Source+"|"+p.Text)
 	}
 	slices.Sort(got)

@@ -14,7 +14,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 	}
 	s, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Dir: p.Env.Config, Defaults: p.Env.Defaults(), Log: p.Log, Metrics: p.Metrics, Problems: p.Problems,
-		Key: p.Ring, Clock: p.Clock, Identity: identity, Programs: child.Dirs(p.Env.Config, p.Env.Plugins...),
+		Key: p.Ring, Clock: p.Clock, Identity: identity,
 		Limits: p.Env.Limits(child.DefaultLimits(child.MachineMemory(), 0)),
 	})
 	if err != nil {

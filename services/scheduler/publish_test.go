@@ -12,6 +12,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
@@ -97,7 +98,7 @@ func TestPublish(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
 		stop()
-		want := plan.New(threeChecks, []events.Presence{{Node: "paris"}, {Node: "tokyo"}}).Take(began, time.Now())
+		want := jobsOf(plan.New(threeChecks, []events.Presence{{Node: "paris"}, {Node: "tokyo"}}), began, time.Now())
 		if len(want) < 250 {
 			t.Fatalf("the plan has %d jobs only", len(want))
 		}
@@ -222,4 +223,13 @@ func TestPublishOversleeps(t *testing.T) {
 			t.Errorf("woken after %v: jump %v", late, jump)
 		}
 	}
+}
+
+// jobsOf returns the jobs of a plan that are due after from and not after to.
+func jobsOf(p *plan.Plan, from, to time.Time) (all []events.Job) {
+	for cursor := plan.NewCursor(from); cursor.At().Before(to); {
+		jobs, _ := cursor.Take(p, moment.Earlier(cursor.At().Add(plan.Slack), to))
+		all = append(all, jobs...)
+	}
+	return all
 }

@@ -10,12 +10,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Problems is where a Scheduler reports problems of the configuration. It is the process's list of problems.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 const (
 	keyPublish = "config " // of the one problem that isn't in a file
 	maxReports = 20        // problems of files that are reported; the others are counted
@@ -23,7 +17,7 @@ const (
 
 // reporter keeps the process's list of problems up to date with the configuration folder.
 type reporter struct {
-	to       Problems // nil: nowhere
+	to       problem.Reporter // nil: nowhere
 	dir      string
 	reported map[string]bool // keys of the problems in files
 	flaws    map[string]bool // keys of the problems in the merged configuration

@@ -3,45 +3,24 @@ package scheduler
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// problemList is a process's list of problems.
-type problemList struct {
-	mu  sync.Mutex
-	all map[string]events.Problem
-}
-
-func (l *problemList) Report(key string, p events.Problem) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.all == nil {
-		l.all = map[string]events.Problem{}
-	}
-	l.all[key] = p
-}
-
-func (l *problemList) Resolve(key string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.all, key)
-}
-
 // String returns the problems, sorted, one per line. Urgent ones are marked.
+// problemList shows its problems as lines.
+type problemList struct{ problemtest.List }
+
 func (l *problemList) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	var lines []string
-	for _, p := range slices.Collect(maps.Values(l.all)) {
+	for _, p := range l.All() {
 		line := p.Text
 		if p.Urgent {
 			line = "URGENT " + line
@@ -125,7 +104,7 @@ func TestReportMany(t *testing.T) {
 		many = append(many, confdir.Problem{File: "hosts.d/a/ssh", Line: i + 1, Message: "no"})
 	}
 	r.update(many, events.Catalog{})
-	if n := len(list.all); n != maxReports+1 || !strings.Contains(list.String(), "/etc/dmonitor has 5 more problems") {
+	if n := len(list.All()); n != maxReports+1 || !strings.Contains(list.String(), "/etc/dmonitor has 5 more problems") {
 		t.Errorf("%d problems:\n%s", n, list)
 	}
 }

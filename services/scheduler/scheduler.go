@@ -13,6 +13,8 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -42,9 +44,8 @@ type Options struct {
 	Clock    *bus.Clock            // dates the changes of rotas, and tells what is old; nil: the machine's clock is right
 	Key      key.Source            // encrypts the secrets of channels; nil, or returning nil: there is no key, and they stay on this node
 	Metrics  prometheus.Registerer // for dmonitor_scheduler_leader; nil: nowhere
-	Problems Problems              // where it reports problems of the directory; nil: nowhere
+	Problems problem.Reporter      // where it reports problems of the directory; nil: nowhere
 	Limits   child.Limits          // of the programs that list the hosts of groups
-	Programs []string              // the folders with this node's programs, such as its own channels
 	Identity source.Identity       // of the directory; the zero value: whatever the bus has under Node without an identity is from it
 }
 
@@ -80,16 +81,16 @@ func New(o Options) (*Scheduler, error) {
 	if err := o.Defaults.Validate(); err != nil {
 		return nil, fmt.Errorf("scheduler: %w", err)
 	}
-	formats := feature.NewWatch(o.Bus, o.Problems, o.Programs...)
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
-		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: formats, rotas: make(chan *events.Catalog, 1),
-		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus), formats, o.Programs}, o.Node, o.Dir, o.Log, o.Problems),
+		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: feature.NewWatch(o.Bus, o.Problems), rotas: make(chan *events.Catalog, 1),
+		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus)}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_scheduler_leader", Help: "1 if this node is the scheduler, which publishes the jobs of all nodes, else 0.",
 		}),
 	}
-	s.contrib.names, s.contrib.identity, s.contrib.upgrades = s.knownNodes, o.Identity, formats.Changed()
+	s.contrib.names = s.knownNodes
+	s.contrib.identity = o.Identity
 	s.contrib.secrets = source.Secrets{Node: o.Node, Key: o.Key}
 	return s, nil
 }
@@ -189,10 +190,8 @@ func (s *Scheduler) read(found confdir.Snapshot, problems confdir.Problems) {
 // nodes then. It is done here and not in the bus, because the directory's content is known here, checked, and long before it
 // could be published.
 func (s *Scheduler) useOwnConfiguration(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
+	if !sleep.For(ctx, aloneAfter) {
 		return ctx.Err()
-	case <-time.After(aloneAfter):
 	}
 	if s.state.useLocal() {
 		s.log.Warn().Msgf("can't read the merged configuration; until then this node runs the checks in %s", s.o.Dir)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
@@ -59,10 +60,8 @@ func (s *Scheduler) recordShifts(ctx context.Context) error {
 // storeMonths stores the report on who was on call after each month.
 func (s *Scheduler) storeMonths(ctx context.Context) error {
 	for pause := monthsAgain; ; {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return nil
-		case <-time.After(pause):
 		}
 		if !s.o.Clock.Confirmed() { // A report is final, and the month may not be over.
 			pause = monthsAgain

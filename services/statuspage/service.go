@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -37,7 +38,7 @@ type Options struct {
 	Bus      *bus.Bus
 	Now      func() time.Time
 	Clock    Clock // says how certain Now is; nil: it is
-	Problems Problems
+	Problems problem.Reporter
 	Log      zerolog.Logger
 	Node     subscription.Node
 }
@@ -46,12 +47,6 @@ type Options struct {
 type Clock interface {
 	Unsettled() bool
 	Confirmed() bool
-}
-
-// Problems collects the problems that a part of a process has.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
 }
 
 // Service keeps the files of all status pages up to date. Create it with New.
@@ -66,9 +61,6 @@ type Service struct {
 
 	subscriptions *subscription.Service
 
-	ask   chan struct{}        // for watchUpgrade
-	older atomic.Pointer[bool] // a node has format 3; nil: not asked yet
-
 	mu          sync.Mutex
 	uncommitted map[events.Check]decision
 
@@ -77,7 +69,6 @@ type Service struct {
 	summaries map[events.Check][]events.Summary
 	summed    time.Time // the minute in which they were read
 	whole     time.Time // when all of them were read; zero: some may be missing
-	seen      map[string]*customer.Record
 	states    map[events.Check]events.CheckState
 	asked     time.Time            // when they were known
 	queued    map[string]time.Time // notices, by id
@@ -121,7 +112,7 @@ func New(o Options) *Service {
 	}
 	return &Service{
 		o: o, desk: incident.NewDesk(o.Bus, o.Now).WithLog(o.Log), store: store.NewIncidents(o.Bus), changed: make(chan struct{}, 1),
-		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{}, ask: make(chan struct{}, 1),
+		uncommitted: map[events.Check]decision{}, queued: map[string]time.Time{},
 		history: incident.History{CatchUp: store.NewIncidents(o.Bus).CatchUpSummaries},
 		subscriptions: subscription.New(subscription.Options{
 			Node: o.Node, Bus: o.Bus, Now: o.Now, Unsettled: o.Clock.Unsettled, Problems: o.Problems, Log: o.Log,
@@ -161,7 +152,6 @@ func (s *Service) Run(ctx context.Context) error {
 		})
 	})
 	group.Go(func() error { return s.subscriptions.Run(run) })
-	group.Go(func() error { s.watchUpgrade(run); return nil })
 	group.Go(func() error { s.keepFresh(run); return nil })
 	err := group.Wait()
 	if ctx.Err() == nil {
@@ -178,10 +168,7 @@ func (s *Service) keepFresh(ctx context.Context) {
 			return
 		case <-due:
 		case <-s.changed:
-			select {
-			case <-ctx.Done():
-			case <-time.After(settleTime):
-			}
+			sleep.For(ctx, settleTime)
 		}
 		switch cat := s.catalog.Load(); {
 		case cat == nil:
@@ -199,50 +186,14 @@ func (s *Service) keepFresh(ctx context.Context) {
 	}
 }
 
-// publish stores what has happened. Whether the upgrade is over matters only while something happens, so it is asked then.
+// publish stores what has happened.
 func (s *Service) publish(ctx context.Context, f *customer.Facts) error {
-	if s.older.Load() == nil && len(f.Records) > 0 { // A first record doesn't depend on the answer.
-		if err := s.askFormats(ctx); err != nil {
-			return err
-		}
-	}
-	if older := s.older.Load(); older != nil {
-		f.Older = *older
-	}
 	for _, p := range f.Catalog.Pages {
 		if !slices.ContainsFunc(*s.initial.Load(), func(o events.StatusPage) bool { return o.Name == p.Name }) {
 			f.NewPages = append(f.NewPages, p.Name)
 		}
 	}
-	err := s.desk.Publish(ctx, f)
-	if !maps.Equal(s.seen, f.Records) {
-		select {
-		case s.ask <- struct{}{}:
-		default:
-		}
-	}
-	s.seen = f.Records
-	return err
-}
-
-// watchUpgrade finds out on request whether a node of format 3 is left.
-func (s *Service) watchUpgrade(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.ask:
-		}
-		_ = s.askFormats(ctx) // The last answer stays.
-	}
-}
-
-func (s *Service) askFormats(ctx context.Context) error {
-	older, err := s.desk.Older(ctx)
-	if err == nil {
-		s.older.Store(&older)
-	}
-	return err
+	return s.desk.Publish(ctx, f)
 }
 
 // show makes the files of the pages that have changed, and serves them from now on.

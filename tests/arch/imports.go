@@ -46,11 +46,11 @@ var house = []layer{
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
-	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker", "internal/base/pause", "internal/base/problem", "internal/base/progress", "internal/base/remarkcode", "internal/base/rights"}},
+	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker", "internal/base/pause", "internal/base/problem", "internal/base/progress", "internal/base/remarkcode", "internal/base/rights", "internal/base/sleep"}},
 	{"pkg/oncall", []string{"pkg/events", "internal/base"}},
 	{"pkg/beat", []string{"pkg/events"}},
 	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
-	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker", "internal/base/problem"}},
+	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker", "internal/base/problem", "internal/base/sleep"}},
 
 	{everywhere, nil},
 	{everyTest, nil},
@@ -63,7 +63,6 @@ var house = []layer{
 	onFloor("internal/acme"),
 	onFloor("internal/source"),
 	onFloor("internal/view"),
-	onFloor("internal/feature", "plugins/webcheck"),
 	onFloor("internal/mail"),
 	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
 	onFloor("internal/desk"),
@@ -72,7 +71,7 @@ var house = []layer{
 
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
-	{"demo", nil},
+	{"demo", []string{"internal/base/sleep"}},
 	{"docs/examples", nil}, // People copy them.
 	{"packaging", nil},
 	{"cmd", []string{"pkg", "internal", "services", "plugins", "demo", "packaging"}},
@@ -82,7 +81,7 @@ var house = []layer{
 // everywhere is the one package that all layers may import. It would be in the standard library if package time had it.
 const everywhere = "internal/base/moment"
 
-// everyTest is the one package that the tests of all layers may import.
+// everyTest is the one folder that the tests of all layers may import.
 const everyTest = "internal/testrun"
 
 // layers finds imports in a direction that is not allowed, and folders that are missing in house.
@@ -96,7 +95,7 @@ func layers(t *Tree) []Finding {
 		}
 		for _, i := range f.Imports {
 			dir, ours := own(i.Path)
-			forAll := dir == everywhere || dir == everyTest
+			forAll := dir == everywhere || below(dir, everyTest)
 			if !ours || forAll || below(dir, home) || slices.ContainsFunc(may, func(m string) bool { return below(dir, m) }) {
 				continue
 			}
@@ -161,7 +160,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
 	"pkg/testkit", "internal/shape", "internal/faketime", "internal/faketime/memnet", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
-	"internal/desk/desktest", "services/mailer/channels/slacktest", everyTest,
+	"internal/desk/desktest", "services/mailer/channels/slacktest", "internal/base/problem/problemtest", everyTest, everyTest + "/testcert",
 }
 
 func testHelpersOnlyInTests(t *Tree) []Finding {

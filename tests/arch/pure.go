@@ -15,6 +15,7 @@ var purePackages = []string{
 	"pkg/oncall",
 	"internal/base/moment",
 	"internal/base/pause",
+	"internal/base/phrase",
 	"internal/base/problem",
 	"internal/base/remarkcode",
 	"internal/base/rights",

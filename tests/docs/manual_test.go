@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 )
 
 // files returns the text of the project's files whose paths match.
@@ -47,7 +48,7 @@ func TestRunbookHasEveryProblem(t *testing.T) {
 	if len(kinds) < 9 {
 		t.Errorf("only these kinds of trouble were found: %q", kinds)
 	}
-	for _, code := range problem.Codes() {
+	for _, code := range problemtest.Codes(t) {
 		kinds = append(kinds, code.Row().Kind)
 	}
 	for _, kind := range kinds {

@@ -3,12 +3,10 @@
 package helm
 
 import (
-	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/pem"
 	"fmt"
 	"net"
 	"net/http"
@@ -17,6 +15,8 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 )
 
 // ingresses has every shape of an Ingress: with names, with a wildcard, with a rule for any name, and without rules.
@@ -32,25 +32,22 @@ type mockAPI struct{ refuses atomic.Bool }
 // serveIngresses starts a mockAPI, and writes the files of the service account.
 func (c *cluster) serveIngresses() *mockAPI {
 	c.t.Helper()
-	public, private, err := ed25519.GenerateKey(nil)
-	must(c.t, err)
 	template := &x509.Certificate{
 		Subject: pkix.Name{CommonName: "kubernetes"}, DNSNames: []string{"kubernetes.default.svc"},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
 	}
-	cert, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
-	must(c.t, err)
+	cert := testcert.New(template, nil)
 	token, account := rand.Text(), filepath.Join(c.dir, "account")
 	must(c.t, os.Mkdir(account, 0o755))
 	must(c.t, os.WriteFile(filepath.Join(account, "token"), []byte(token), 0o644))
-	must(c.t, os.WriteFile(filepath.Join(account, "ca.crt"), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), 0o644))
+	must(c.t, os.WriteFile(filepath.Join(account, "ca.crt"), cert.PEM(), 0o644))
 
 	api := &mockAPI{}
 	listener, err := net.Listen("tcp", c.here()+":443")
 	must(c.t, err)
 	server := &httptest.Server{
 		Listener: listener,
-		TLS:      &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{cert}, PrivateKey: private}}},
+		TLS:      &tls.Config{Certificates: []tls.Certificate{cert.TLS()}},
 		Config: &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if api.refuses.Load() || r.Header.Get("Authorization") != "Bearer "+token || r.URL.Path != "/apis/networking.k8s.io/v1/ingresses" {
 				http.Error(w, `{"kind": "Status", "reason": "Forbidden"}`, http.StatusForbidden)

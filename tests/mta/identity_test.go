@@ -3,18 +3,15 @@
 package mta
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/pem"
 	"math/big"
 	"net"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -28,35 +25,9 @@ func writeIdentity(t *testing.T, dir string) {
 	leaf := valid
 	leaf.SerialNumber, leaf.Subject, leaf.IPAddresses = big.NewInt(2), pkix.Name{CommonName: "mail.example.com"}, []net.IP{net.ParseIP(address)}
 	leaf.KeyUsage, leaf.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-	caKey, key := newKey(t), newKey(t)
-	der, err := x509.MarshalECPrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
+	authority := testcert.New(&ca, nil)
+	own := testcert.New(&leaf, authority)
+	for name, text := range map[string][]byte{"ca.pem": authority.PEM(), "cert.pem": own.PEM(), "key.pem": own.KeyPEM()} {
+		rig.Write(t, filepath.Join(dir, name), string(text))
 	}
-	writePEM(t, filepath.Join(dir, "key.pem"), "EC PRIVATE KEY", der)
-	writePEM(t, filepath.Join(dir, "ca.pem"), "CERTIFICATE", sign(t, &ca, &ca, caKey, caKey))
-	writePEM(t, filepath.Join(dir, "cert.pem"), "CERTIFICATE", sign(t, &leaf, &ca, key, caKey))
-}
-
-func newKey(t *testing.T) *ecdsa.PrivateKey {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return key
-}
-
-func sign(t *testing.T, c, by *x509.Certificate, key, byKey *ecdsa.PrivateKey) []byte {
-	t.Helper()
-	der, err := x509.CreateCertificate(rand.Reader, c, by, &key.PublicKey, byKey)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return der
-}
-
-func writePEM(t *testing.T, path, kind string, der []byte) {
-	t.Helper()
-	rig.Write(t, path, string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})))
 }

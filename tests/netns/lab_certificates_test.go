@@ -3,8 +3,6 @@
 package netns
 
 import (
-	"crypto/ed25519"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -12,36 +10,19 @@ import (
 	"io"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 const year = 365 * 24 * time.Hour
 
-// keyed is a certificate with its key.
-type keyed struct {
-	*x509.Certificate
-	key ed25519.PrivateKey
-}
-
 // issue returns a certificate with a new key. Without an issuer, it signs itself.
-func issue(template *x509.Certificate, issuer *keyed) *keyed {
-	public, key, _ := ed25519.GenerateKey(nil) // It never fails.
-	if issuer == nil {
-		issuer = &keyed{template, key}
-	}
+func issue(template *x509.Certificate, issuer *testcert.Cert) *testcert.Cert {
 	template.NotBefore = template.NotAfter.Add(-2 * year)
-	der, err := x509.CreateCertificate(rand.Reader, template, issuer.Certificate, public, issuer.key)
-	if err != nil {
-		panic(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		panic(err)
-	}
-	return &keyed{cert, key}
+	return testcert.New(template, issuer)
 }
 
-func newAuthority(name string, until time.Time, issuer *keyed) *keyed {
+func newAuthority(name string, until time.Time, issuer *testcert.Cert) *testcert.Cert {
 	return issue(&x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: until, IsCA: true, BasicConstraintsValid: true}, issuer)
 }
 
@@ -82,6 +63,6 @@ func (l *lab) certificates() func(*tls.ClientHelloInfo) (*tls.Certificate, error
 		if !alone {
 			chain = append(chain, issuer.Raw)
 		}
-		return &tls.Certificate{Certificate: chain, PrivateKey: own.key}, nil
+		return &tls.Certificate{Certificate: chain, PrivateKey: own.Key}, nil
 	}
 }

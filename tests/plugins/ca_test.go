@@ -10,12 +10,13 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"math/big"
 	"net"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 )
 
 // ca signs certificates for the servers of a test.
@@ -104,20 +105,10 @@ func (c *ca) sign(template *x509.Certificate) (*x509.Certificate, *ecdsa.Private
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	template.SerialNumber = big.NewInt(time.Now().UnixNano())
-	parent, by := c.cert, c.key
-	if parent == nil {
-		parent, by = template, key
+	if c.cert == nil {
+		return testcert.WithKey(template, key, nil).Certificate, key
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, parent, &key.PublicKey, by)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	cert, err := x509.ParseCertificate(der)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return cert, key
+	return testcert.WithKey(template, key, &testcert.Cert{Certificate: c.cert, Key: c.key}).Certificate, key
 }
 
 func (c *ca) write(path, kind string, der []byte) {

@@ -4,8 +4,7 @@
 // server. They need git and the repository's history.
 //
 // A test of old and new nodes together begins with mixed. After a release, add its commit to formats, and make it lastRelease.
-// A few tests still put a node of format 3 or 5 beside today's, because they need one that lacks something: somebody who skips a release
-// must be refused the features that such a node would get wrong, and must lose no configuration.
+// A few tests still put an earlier node beside today's: somebody who skips a release must see the problem, and must lose no data.
 //
 // A released program is built once, and stays in .cache/releases. Two tests only build, and start no node. Run one of them first, so that
 // no compiler runs beside the nodes:

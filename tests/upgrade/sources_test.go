@@ -104,36 +104,20 @@ func keepsItsSource(t *testing.T, commit string) {
 	}
 }
 
-// Nobody can begin to use a new feature while an older node is up, or down and not forgotten. Once it is in use it stays on, and an older
-// node that appears is an urgent problem. The nodes are of format 3, because the last release has "apply" and cluster.yaml.
-func TestNewFeaturesWaitForTheLastNode(t *testing.T) {
+// Somebody skips a release, and upgrades one node at a time. That is an urgent problem until the last older node is upgraded or stopped.
+func TestAnOlderNodeIsAProblem(t *testing.T) {
 	t.Parallel()
-	c := quick(t, format3)
-	c.keyed, c.env = true, "DMONITOR_GRACE=5s"
-	s := c.start(t, "www")
-	s.replace(0, "")
-	today, last, repository := s.nodes[0], s.nodes[2], t.TempDir()
-	rig.Write(t, filepath.Join(repository, "hosts.d/127.0.0.1/ssh"), "")
-	write(t, today, "cluster.yaml", "mail_from: new@example.com\n", 0o644)
-	says(t, today, "status", "cluster.yaml needs a newer dmonitor on node-2, node-3")
-	says(t, today, "apply "+repository, "needs a newer dmonitor on node-2, node-3")
-
-	s.replace(1, "")
-	last.Kill()
-	says(t, today, "apply "+repository, "needs a newer dmonitor on node-3", "dmonitor nodes forget node-3")
-	prints(t, today, "nodes forget node-3")
-	prints(t, today, "apply "+repository)
-	rig.Until(t, "cluster.yaml is in force", func() bool {
-		out, _ := today.Run("audit", "--kind", "cluster")
-		return strings.Contains(out, "added cluster.yaml")
-	})
-
-	last.Start()
-	says(t, today, "status", "node-3 runs an older dmonitor", "dmonitor apply", "cluster.yaml")
+	s, _, today := mixedWith(t, format6, "www")
+	const tooOld = " runs a release before 1.1"
+	says(t, today, "status", "node-1"+tooOld, "upgrade node-1, or stop it", "node-3"+tooOld)
 	ready := func() bool { code, _ := rig.Get("http://"+today.Addr+":8080/readyz", ""); return code == http.StatusOK }
-	// Each node notices it by itself, and status has the problems of all nodes.
-	rig.Until(t, "/readyz reports the node that lacks features in use", func() bool { return !ready() })
-	prints(t, last, "checks", "127.0.0.1/ssh")
-	s.replace(2, "")
-	rig.Until(t, "the problem ends with the upgrade", ready)
+	rig.Until(t, "/readyz reports the older nodes", func() bool { return !ready() })
+
+	s.replace(0, "")
+	s.nodes[2].Stop()
+	rig.Until(t, "the problem ends", ready)
+	rig.Until(t, "status no longer has it", func() bool {
+		out, _ := today.Run("status")
+		return strings.Contains(out, "node-3") && !strings.Contains(out, tooOld)
+	})
 }

@@ -348,3 +348,17 @@ func (s *stage) logs() (all []logLine) {
 	}
 	return all
 }
+
+// downUnnoticed takes a host down, and waits only until its outage is in the log.
+func (s *stage) downUnnoticed(name string) {
+	s.t.Helper()
+	s.hosts[name].Down()
+	s.awaitEvent(name, events.Opened)
+}
+
+func (s *stage) awaitEvent(name string, event events.Event) {
+	s.t.Helper()
+	rig.Until(s.t, fmt.Sprintf("the log says that the outage of %s was %s", name, event), func() bool {
+		return slices.ContainsFunc(s.history(0), func(o events.Outage) bool { return o.Host == name && o.Event == event })
+	})
+}

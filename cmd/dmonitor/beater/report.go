@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 )
 
@@ -81,10 +82,8 @@ func (r *Reporter) deliver(ctx context.Context, q request) error {
 		if !again || left <= 0 {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, min(pause, left)) {
 			return err
-		case <-time.After(min(pause, left)):
 		}
 	}
 }

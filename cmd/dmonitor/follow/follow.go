@@ -12,6 +12,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -136,10 +137,7 @@ func (f *Follower) onAnyNode(ctx context.Context, try func(context.Context) erro
 		if sameNode && nodes > 1 {
 			_ = nc.ForceReconnect() // fails only if the connection is closed
 		}
-		select {
-		case <-time.After(retryPause):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, retryPause)
 	}
 }
 

@@ -1,11 +1,11 @@
 package imports
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -64,11 +64,7 @@ const maxListed = 200
 // listed returns the lines of list.
 func (d *draft) listed() (lines []string) {
 	for _, kind := range slices.Sorted(maps.Keys(d.lists)) {
-		names, more := slices.Sorted(maps.Keys(d.lists[kind])), ""
-		if len(names) > maxListed {
-			names, more = names[:maxListed], fmt.Sprintf(" and %d more", len(names)-maxListed)
-		}
-		lines = append(lines, kind+": "+strings.Join(names, ", ")+more)
+		lines = append(lines, kind+": "+phrase.Few(slices.Sorted(maps.Keys(d.lists[kind])), maxListed))
 	}
 	return lines
 }

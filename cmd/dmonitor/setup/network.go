@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // Network is what a test between the machines has shown.
@@ -107,10 +108,8 @@ func (s *Setup) awaitPorts(ctx context.Context, paths []plan.Path) error {
 		if time.Now().After(end) {
 			return errors.New(strings.Join(blocked, "\n"))
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return ctx.Err()
-		case <-time.After(time.Second):
 		}
 	}
 }

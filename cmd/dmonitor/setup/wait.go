@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -58,10 +59,8 @@ func await(ctx context.Context, stays time.Duration, is func() error) error {
 		if !since.IsZero() && time.Since(since) >= stays {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return ctx.Err()
-		case <-time.After(time.Second):
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -54,10 +55,7 @@ func invite(ctx context.Context, w io.Writer, p *proc.Process, guard *access.Gua
 				fmt.Fprintf(w, invitation, link.Name, text)
 			}
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+		sleep.For(ctx, pause)
 	}
 }
 

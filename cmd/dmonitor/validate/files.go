@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -50,14 +51,10 @@ func notesOnIgnored(names []string) []string {
 		return nil
 	}
 	var shown []string
-	for _, name := range names[:min(len(names), MostListed)] {
+	for _, name := range names {
 		shown = append(shown, strings.Join(strings.Fields(events.CleanText(name, 255)), " "))
 	}
-	list := strings.Join(shown, ", ")
-	if more := len(names) - len(shown); more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return []string{"dmonitor ignores " + list + "; a check belongs in hosts.d/HOST/TEST, and man dmonitor-config lists the other files"}
+	return []string{"dmonitor ignores " + phrase.Few(shown, MostListed) + "; a check belongs in hosts.d/HOST/TEST, and man dmonitor-config lists the other files"}
 }
 
 // notesOnRevocations lists the files in revoked.d whose meaning changes whenever something writes them anew.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -26,7 +27,7 @@ func notesOnPages(s confdir.Snapshot) (notes []string) {
 		unneeded := func(key string) bool { return p.Mail == nil && words.OfSignup(key) }
 		if keys := slices.DeleteFunc(words.Words{Language: p.Language, Own: p.Words}.Untranslated(), unneeded); len(keys) > 0 {
 			notes = append(notes, fmt.Sprintf("%s/%s: the page's language is %s, but customers get %d of %d texts in English; add %s",
-				dir, words.File, p.Language, len(keys), len(slices.DeleteFunc(words.Keys(), unneeded)), firstKeys(keys)))
+				dir, words.File, p.Language, len(keys), len(slices.DeleteFunc(words.Keys(), unneeded)), phrase.Few(keys, 10)))
 		}
 	}
 	return notes
@@ -54,12 +55,4 @@ func aloneInGroup(all []events.Component) (alone []events.Component) {
 		}
 	}
 	return alone
-}
-
-func firstKeys(keys []string) string {
-	const most = 10
-	if len(keys) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(keys[:most], ", "), len(keys)-most)
-	}
-	return strings.Join(keys, ", ")
 }

@@ -26,3 +26,11 @@ func Sooner(a, b time.Time) time.Time {
 	}
 	return a
 }
+
+// Doubled returns a delay after it has doubled a number of times, up to a limit.
+func Doubled(first time.Duration, times int, longest time.Duration) time.Duration {
+	for ; times > 0 && first < longest; times-- {
+		first *= 2
+	}
+	return min(first, longest)
+}

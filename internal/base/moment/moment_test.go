@@ -21,3 +21,11 @@ func TestTheZeroTimeIsLongAgoOrNever(t *testing.T) {
 		}
 	}
 }
+
+func TestDoubled(t *testing.T) {
+	for times, want := range map[int]time.Duration{-1: time.Second, 0: time.Second, 1: 2 * time.Second, 5: 32 * time.Second, 6: time.Minute, 1 << 30: time.Minute} {
+		if got := Doubled(time.Second, times, time.Minute); got != want {
+			t.Errorf("%d times: %s, want %s", times, got, want)
+		}
+	}
+}

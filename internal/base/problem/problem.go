@@ -8,8 +8,6 @@ package problem
 import (
 	"cmp"
 	"errors"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -24,8 +22,11 @@ func New(code Code, p events.Problem) events.Problem {
 	return p
 }
 
-// Codes returns the codes of the table, sorted.
-func Codes() []Code { return slices.Sorted(maps.Keys(table)) }
+// Reporter is the list of a process's problems. A problem that is reported again replaces the one with the same key.
+type Reporter interface {
+	Report(key string, p events.Problem)
+	Resolve(key string)
+}
 
 // Row returns the row of a code; the zero Row if the table has none.
 func (c Code) Row() Row { return table[c] }

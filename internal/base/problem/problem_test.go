@@ -18,8 +18,8 @@ func TestEveryCodeMakesAValidReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	declared := regexp.MustCompile(`Code = "(.*)"`).FindAllStringSubmatch(string(source), -1)
-	if len(declared) != len(Codes()) {
-		t.Errorf("%d codes, but %d rows: each code needs one in table.go", len(declared), len(Codes()))
+	if len(declared) != len(table) {
+		t.Errorf("%d codes, but %d rows: each code needs one in table.go", len(declared), len(table))
 	}
 	odd := strings.Repeat("\x00\xffä", events.MaxReason)
 	for _, match := range declared {

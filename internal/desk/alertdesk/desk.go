@@ -5,7 +5,6 @@ package alertdesk
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -67,9 +66,6 @@ func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised,
 		return Raised{}, err
 	}
 	out.Again = d.isOpen(side, out.Check)
-	if err := d.upgraded(ctx); err != nil {
-		return Raised{}, err
-	}
 	taken, err := d.intake.Take(ctx, []alert.Report{report})
 	if err != nil {
 		return Raised{}, err
@@ -79,16 +75,6 @@ func (d *Desk) Raise(ctx context.Context, who access.Person, r Raising) (Raised,
 		d.audit(ctx, entryOf(actOf(taken[0]), out.Title))
 	}
 	return out, nil
-}
-
-// upgraded refuses while a node would end the alert at once. If that can't be found out, the alert matters more.
-func (d *Desk) upgraded(ctx context.Context) error {
-	ctx, stop := context.WithTimeout(ctx, 2*sideWait)
-	defer stop()
-	if err := feature.MayAlert(ctx, d.bus); errors.Is(err, feature.ErrOlder) {
-		return refusal.New(refusal.Conflict, err.Error()+"; finish the upgrade")
-	}
-	return nil
 }
 
 // Close closes the open alerts that match, whoever has reported them. Warnings are among them, outages of checks never.
@@ -183,10 +169,7 @@ func (d *Desk) shows(ctx context.Context, open bool, checks ...events.Check) boo
 
 func waitWhile(ctx context.Context, every time.Duration, holds func() bool) {
 	for ctx.Err() == nil && holds() {
-		select {
-		case <-ctx.Done():
-		case <-time.After(every):
-		}
+		sleep.For(ctx, every)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -72,18 +71,6 @@ func TestNamesOfOthersAreTaken(t *testing.T) {
 	} {
 		s.want(Request{Name: name, Yes: true}, team, Taken, why)
 	}
-}
-
-func TestApplyWaitsForTheLastNode(t *testing.T) {
-	t.Parallel()
-	s := newStage(t)
-	older := feature.Node{Name: "nyc", Format: 3, Down: true}
-	s.nodes = append(s.nodes, older)
-	s.want(Request{DryRun: true}, team, Invalid, "dmonitor apply needs a newer dmonitor on nyc", "people.d/ann: the role admin needs a newer")
-	s.nodes = s.nodes[:2]
-	s.want(Request{}, team, Applied)
-	s.nodes = append(s.nodes, older)
-	s.want(Request{}, team.with(texts{"hosts.d/db2/ssh": ""}), Applied)
 }
 
 func TestWithoutAKeyThereAreNoSecrets(t *testing.T) {

@@ -16,7 +16,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
 // state is what the cluster has before an apply.
@@ -64,9 +63,8 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	d.next.Logins.Removed = source.RemovedPeople(s.stored, &d.next, others)
 	sources := append(slices.Clone(others), d.next)
 	after := events.Merge(sources)
-	nodes := feature.WithPrograms(s.nodes, child.Dirs(a.Node.Config, a.Node.Plugins...))
 	more, vetted := a.vet(d, after, source.AllSources, now)
-	problems = slices.Concat(problems, feature.Refused(&d.next, s.sources, nodes), missingRecipients(d.read, d.tree, after), more)
+	problems = slices.Concat(problems, missingRecipients(d.read, d.tree, after), more)
 	if len(problems) > 0 {
 		return plan{Result: Refused(r, problems)}
 	}

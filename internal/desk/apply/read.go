@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -37,10 +38,8 @@ func (a Applier) reach(ctx context.Context) ([]feature.Node, error) {
 		if err == nil {
 			return nodes, nil
 		}
-		select {
-		case <-waiting.Done():
+		if !sleep.For(waiting, reachEvery) {
 			return nil, err
-		case <-time.After(reachEvery):
 		}
 	}
 }

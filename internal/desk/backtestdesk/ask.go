@@ -6,13 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -80,11 +79,11 @@ func (a asker) try(ctx context.Context, p Proposal) (*backtest.Report, error) {
 	var data []byte
 	isStarting := func(err error) bool { return errors.Is(err, errNoMailer) }
 	err = retry(ctx, a.timing.starting, isStarting, func() (err error) {
-		data, err = a.converse(ctx, request{Format: settingsFormat(), By: p.By, Since: p.Since}, source)
+		data, err = a.converse(ctx, request{Format: settingsFormat, By: p.By, Since: p.Since}, source)
 		return err
 	})
 	if errors.Is(err, errNoMailer) {
-		return nil, fmt.Errorf("%w; %s", err, a.whyNoMailer(ctx))
+		return nil, fmt.Errorf("%w; is a node with dmonitor run up? dmonitor nodes lists the nodes and their versions", err)
 	}
 	if err != nil {
 		return nil, err
@@ -105,10 +104,8 @@ func retry(ctx context.Context, patience time.Duration, mayPass func(error) bool
 		if err == nil || !mayPass(err) {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryAfter) {
 			return err
-		case <-time.After(retryAfter):
 		}
 	}
 }
@@ -181,33 +178,9 @@ func decodeAnswer(data []byte) (*backtest.Report, error) {
 	return got.Report, nil
 }
 
-// firstFormat is the first format whose mailers run backtests.
-const firstFormat = 6
-
-// settingsFormat returns the oldest format that gets none of today's settings wrong. So --since goes on working during an upgrade to a
+// settingsFormat is the oldest format that gets none of today's settings wrong. So --since goes on working during an upgrade to a
 // release that adds no such setting.
-func settingsFormat() int {
-	format := firstFormat
-	for _, f := range feature.All {
-		format = max(format, f.Format)
-	}
-	return format
-}
-
-// whyNoMailer returns the remedy if no mailer takes requests.
-func (a asker) whyNoMailer(ctx context.Context) string {
-	nodes, _ := feature.Nodes(ctx, a.bus) // Without them, the general remedy has to do.
-	var older []string
-	for _, n := range nodes {
-		if runsOlder := !n.Down && !n.Prober && n.Format < firstFormat; runsOlder {
-			older = append(older, n.Name)
-		}
-	}
-	if len(older) > 0 {
-		return "--since needs a newer dmonitor on " + strings.Join(older, " or ")
-	}
-	return "is a node with dmonitor run up? dmonitor nodes lists the nodes and their versions"
-}
+const settingsFormat = 7
 
 func (a asker) audit(ctx context.Context, p Proposal) error {
 	ctx, stop := context.WithTimeout(ctx, a.timing.majority)

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -162,17 +161,6 @@ func TestWithoutAMailerThereIsNoReport(t *testing.T) {
 	s := newStage(t)
 	s.timing.starting = retryAfter
 	s.wantError("no mailer answers; is a node with dmonitor run up?")
-}
-
-func TestOlderNodesAreNamed(t *testing.T) {
-	s := newStage(t)
-	s.timing.starting = retryAfter
-	go func() {
-		for tick := time.Tick(100 * time.Millisecond); t.Context().Err() == nil; <-tick {
-			_ = s.bus.Publish(&events.Presence{Node: "old", Site: "old", Version: "1", Instance: "i", Format: 5, Arbiter: true}) // The bus closes at the end.
-		}
-	}()
-	s.wantError("--since needs a newer dmonitor on old")
 }
 
 // A mailer that doesn't know a new setting would find no difference.

@@ -3,6 +3,8 @@ package backtestdesk
 import (
 	"context"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // On a machine with one core, Go lets a busy goroutine run for 10 ms before it looks at the network, and a notification needs the network
@@ -39,8 +41,5 @@ func (p *pace) goOn() error {
 }
 
 func (p *pace) pause(d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-p.ctx.Done():
-	}
+	sleep.For(p.ctx, d)
 }

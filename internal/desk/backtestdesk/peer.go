@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,10 +32,8 @@ func (p peer) say(ctx context.Context, step string, data []byte) ([]byte, error)
 // watch sends signs of life. It returns when the asker is gone, or ctx has ended.
 func (p peer) watch(ctx context.Context) {
 	for {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, p.timing.working) {
 			return
-		case <-time.After(p.timing.working):
 		}
 		if _, err := p.say(ctx, stepWorking, nil); err != nil {
 			return

@@ -7,11 +7,9 @@ package drilldesk
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -70,13 +68,6 @@ func (d *Desk) start(ctx context.Context, person, by string) (Result, error) {
 		return Result{}, err
 	}
 	planned, err := drill.Plan(catalog, person)
-	if err != nil {
-		return Result{}, err
-	}
-	err = feature.MayDrill(ctx, d.bus)
-	if errors.Is(err, feature.ErrOlder) {
-		return Result{}, refusal.Newf(refusal.Conflict, "%v; finish the upgrade", err)
-	}
 	if err != nil {
 		return Result{}, err
 	}

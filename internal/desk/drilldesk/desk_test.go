@@ -1,8 +1,6 @@
 package drilldesk
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -10,30 +8,25 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// withAnn stores the person ann and the formats of the nodes, and returns the bus of the first node.
-func withAnn(t *testing.T, cluster *bustest.Cluster, formats ...int) *bus.Bus {
+// withAnn stores the person ann, and returns the bus of the first node.
+func withAnn(t *testing.T, cluster *bustest.Cluster) *bus.Bus {
 	t.Helper()
 	b := cluster.Bus(0)
 	ann := events.Person{Name: "ann", Role: events.Viewer, Steps: []events.PersonStep{{To: "ann@example.com"}}}
 	c := events.Contribution{Node: "a", Time: time.Now(), Logins: events.Logins{People: []events.Person{ann}}}
 	testkit.Eventually(t, "the files are published", func() bool { return b.PutContribution(t.Context(), c) == nil })
-	for i, format := range formats {
-		testkit.Eventually(t, "the format is stored", func() bool { return store.NewFormats(b).Put(t.Context(), cluster.Name(i), format) == nil })
-	}
 	return b
 }
 
 func TestDrillsThatStartAtOnceAreOne(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
-		d := New(withAnn(t, faketime.Member(t), events.Format), time.Now)
+		d := New(withAnn(t, faketime.Member(t)), time.Now)
 		results := make([]Result, 2)
 		var both sync.WaitGroup
 		for i, who := range []access.Person{{Name: "ann", Role: access.Viewer}, {Name: "root", Role: access.Admin}} {
@@ -51,30 +44,10 @@ func TestDrillsThatStartAtOnceAreOne(t *testing.T) {
 	})
 }
 
-func TestADrillWaitsForTheLastNode(t *testing.T) {
-	t.Parallel()
-	cluster := bustest.New(t, 3)
-	b := withAnn(t, cluster, events.Format, events.Format, 5)
-	testkit.Eventually(t, "the others know the node's name", func() bool {
-		members, _ := b.AskMembers(t.Context())
-		return slices.ContainsFunc(members, func(m bus.Member) bool {
-			return m.Name == cluster.Name(0) && slices.Contains(slices.Collect(maps.Values(m.Known)), cluster.Name(2))
-		})
-	})
-	cluster.Stop(2) // While it is up, it says today's format.
-	testkit.Eventually(t, "it is refused", func() bool {
-		_, err := New(b, time.Now).Do(t.Context(), access.Person{Name: "ann"}, Request{Person: "ann"})
-		if err == nil {
-			t.Fatal("it is allowed")
-		}
-		return refusal.Is(err, refusal.Conflict) && strings.Contains(err.Error(), cluster.Name(2)+"; finish the upgrade")
-	})
-}
-
 // Commands and nodes of other releases exchange these bytes.
 func TestWhatANodeAnswers(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
-		b := withAnn(t, faketime.Member(t), events.Format)
+		b := withAnn(t, faketime.Member(t))
 		var running sync.WaitGroup
 		running.Go(func() { _ = New(b, time.Now).Run(t.Context()) })
 		t.Cleanup(running.Wait)

@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -84,13 +84,8 @@ func (d *Desk) Do(ctx context.Context, who access.Person, r roster.Request) (ros
 		return roster.Outcome{}, err
 	}
 	var out roster.Outcome
-	mustCheckNodes := r.Kind != roster.Undo
 	err = d.store.Update(ctx, func(book roster.Book) (next roster.Book, differs bool, err error) {
 		out, next, err = d.decide(ctx, actor, r, book)
-		if err == nil && out.Changed && mustCheckNodes {
-			mustCheckNodes = false
-			err = d.upgraded(ctx, next)
-		}
 		return next, out.Changed, err
 	})
 	_, refused := refusal.As(err)
@@ -116,19 +111,6 @@ func (d *Desk) decide(ctx context.Context, actor roster.Actor, r roster.Request,
 	return facts.Decide(actor, r)
 }
 
-// upgraded refuses the first swap or absence while a node would ignore it.
-func (d *Desk) upgraded(ctx context.Context, book roster.Book) error {
-	inForce, err := d.bus.Contributions(ctx)
-	if err != nil {
-		return err
-	}
-	problems, err := feature.Check(ctx, d.bus, &events.Contribution{Node: events.StoreName, Swaps: book.Swaps, Absences: book.Absences}, inForce)
-	if len(problems) > 0 {
-		return refusal.New(refusal.Conflict, problems[0].Message+"; "+problems[0].Remedy)
-	}
-	return err
-}
-
 // publish tries until ctx ends. After that, every node goes on trying.
 func (d *Desk) publish(ctx context.Context) error {
 	for {
@@ -136,9 +118,7 @@ func (d *Desk) publish(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-time.After(retryAfter):
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryAfter) {
 			return fmt.Errorf("the change is stored, but not in force yet; the nodes go on trying: %w", err)
 		}
 	}

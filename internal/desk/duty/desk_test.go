@@ -2,7 +2,6 @@ package duty
 
 import (
 	"net/http"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -123,23 +122,6 @@ func TestOthersFinishAChange(t *testing.T) {
 		})
 		if all := s.audit(); len(all) != 1 {
 			t.Errorf("the audit has %+v", all)
-		}
-	})
-}
-
-func TestSwapsWaitForTheLastNode(t *testing.T) {
-	faketime.Test(t, func(t *testing.T) {
-		s := newStage(t)
-		var old sync.WaitGroup
-		t.Cleanup(old.Wait)
-		old.Go(func() {
-			for tick := time.Tick(100 * time.Millisecond); t.Context().Err() == nil; <-tick {
-				_ = s.bus.Publish(&events.Presence{Node: "office", Site: "office", Instance: "a1", Version: "0.4", Format: 4, Arbiter: true}) // The bus closes at the end.
-			}
-		})
-		_, err := s.desk().Do(t.Context(), ann, give("bob"))
-		if refusal.Status(err) != http.StatusConflict || !strings.Contains(err.Error(), "needs a newer dmonitor on office") || s.onCall() != "ann" {
-			t.Errorf("%v; %s is on call", err, s.onCall())
 		}
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
@@ -27,7 +28,7 @@ type Options struct {
 	Defaults confdir.Defaults
 	BeatsURL func() string // where jobs reach this node
 	Now      func() time.Time
-	Problems publish.Problems
+	Problems problem.Reporter
 	Metrics  prometheus.Registerer
 }
 

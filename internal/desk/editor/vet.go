@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -54,20 +53,7 @@ func (e *Editor) vet(ctx context.Context, cat events.Catalog, c events.Check, te
 	if problems := v.judge(); len(problems) > 0 {
 		return confdir.CheckText{}, mistakes(problems)
 	}
-	return parsed, e.tooNew(ctx, cat, parsed.Definition)
-}
-
-// tooNew refuses a check that would begin to use a feature which some node lacks.
-func (e *Editor) tooNew(ctx context.Context, cat events.Catalog, d events.Definition) error {
-	next := &events.Contribution{Checks: []events.Definition{d}}
-	if !feature.Begins(next) {
-		return nil
-	}
-	problems, err := feature.Check(ctx, e.o.Bus, next, []events.Contribution{{Checks: slices.Collect(maps.Values(cat.Checks))}})
-	if len(problems) > 0 {
-		return mistakes(problems)
-	}
-	return err
+	return parsed, nil
 }
 
 // vetting decides whether an editor may have a check that a file could have.

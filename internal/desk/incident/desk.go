@@ -110,9 +110,6 @@ func (d *Desk) decide(ctx context.Context, r customer.Request, by string) (f cus
 	if err == nil {
 		f, err = d.Logs(ctx, cat)
 	}
-	if err == nil && r.Stage == customer.Withdraw {
-		f.Older, err = d.Older(ctx)
-	}
 	if err == nil {
 		u, err = f.Write(r, by, rand.Text())
 	}

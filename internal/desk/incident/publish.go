@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -39,7 +38,7 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	if err != nil {
 		return err
 	}
-	sure.Summaries, sure.Summed, sure.Older, sure.NewPages, sure.Records = f.Summaries, f.Summed, f.Older, f.NewPages, maps.Clone(sure.Records)
+	sure.Summaries, sure.Summed, sure.NewPages, sure.Records = f.Summaries, f.Summed, f.NewPages, maps.Clone(sure.Records)
 	sure.Unconfirmed = f.Unconfirmed
 	if sure.Now.Round(0).Sub(f.Now).Abs() > clockWasSet { // The caller has trusted another time.
 		return nil
@@ -90,15 +89,4 @@ func (d *Desk) readRecords(ctx context.Context) error {
 		}
 	}
 	return err
-}
-
-// Older reports whether a node has format 3, or may come back with it. It takes two seconds.
-func (d *Desk) Older(ctx context.Context) (bool, error) {
-	nodes, err := feature.Nodes(ctx, d.bus)
-	for _, n := range nodes {
-		if !n.Prober && n.Format <= 3 {
-			return true, err
-		}
-	}
-	return false, err
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -82,10 +83,8 @@ func (d Desk) await(ctx context.Context, changed func(events.Catalog) bool) bool
 		if all, err := d.sources(ctx); err == nil && changed(events.Merge(all)) {
 			return true
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, lookEvery) {
 			return false
-		case <-time.After(lookEvery):
 		}
 	}
 }

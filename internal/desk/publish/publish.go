@@ -37,17 +37,11 @@ const (
 	reportAfter = time.Minute
 )
 
-// Problems collects the problems of a process.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // Options of a Publisher. Only Bus and Now are needed.
 type Options struct {
 	Bus      *bus.Bus
 	Now      func() time.Time
-	Problems Problems
+	Problems problem.Reporter
 	Metrics  prometheus.Registerer
 }
 

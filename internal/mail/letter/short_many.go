@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -86,5 +87,5 @@ func few(names []string) string {
 	if len(names) <= shortNames {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:shortNames-1], ", "), len(names)-shortNames+1)
+	return phrase.Few(names, shortNames-1)
 }

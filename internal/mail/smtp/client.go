@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/token"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -53,7 +54,7 @@ type Options struct {
 
 	Limits   Limits                                                            // zero: DefaultLimits
 	Dial     func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
-	Problems Reporter                                                          // nil: what Watch finds is reported nowhere
+	Problems problem.Reporter                                                  // nil: what Watch finds is reported nowhere
 	Roots    *x509.CertPool                                                    // nil: those of the system
 }
 
@@ -79,7 +80,7 @@ type Client struct {
 	logins   logins
 	pool     pool
 	health   Health
-	problems Reporter
+	problems problem.Reporter
 	words    func(events.Problem) string // see Reword
 	probes   sync.WaitGroup
 

@@ -1,8 +1,6 @@
 package smtp
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -10,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
@@ -105,39 +103,6 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-// board records the problems that are reported.
-type board struct {
-	mu  sync.Mutex
-	all map[string]events.Problem
-}
-
-func (b *board) Report(key string, p events.Problem) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.all == nil {
-		b.all = map[string]events.Problem{}
-	}
-	b.all[key] = p
-}
-
-func (b *board) Resolve(key string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	delete(b.all, key)
-}
-
-func (b *board) problems() []events.Problem {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.Collect(maps.Values(b.all))
-}
-
-func (b *board) get() (text string, urgent bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.all["mail"].Text, b.all["mail"].Urgent
-}
-
 // TestWatch: Watch notices at the start that a server refuses logins, before anybody has to be notified, and later that it
 // accepts them again. It sends no mail for that. Without recipients it needs no mail server.
 func TestWatch(t *testing.T) {
@@ -155,7 +120,7 @@ func TestWatch(t *testing.T) {
 					}
 					return ""
 				}}
-				c, b := s.client(t), &board{}
+				c, b := s.client(t), &problemtest.List{}
 				c.problems = b
 				var watching sync.WaitGroup
 				t.Cleanup(watching.Wait)
@@ -169,17 +134,17 @@ func TestWatch(t *testing.T) {
 					c.Close()
 				})
 				time.Sleep(time.Hour)
-				if text, _ := b.get(); text != "" || s.opened.Load() > 0 {
+				if text := b.At("mail").Text; text != "" || s.opened.Load() > 0 {
 					t.Errorf("without recipients: %q, %d connections", text, s.opened.Load())
 				}
 				wanted.Store(true)
 				time.Sleep(3 * time.Minute)
-				if text, urgent := b.get(); !urgent {
+				if text, urgent := b.At("mail").Text, b.At("mail").Urgent; !urgent {
 					t.Errorf("after 3 minutes: %q, urgent: %v", text, urgent)
 				}
 				fine.Store(true)
 				time.Sleep(time.Minute)
-				if text, _ := b.get(); text != "" {
+				if text := b.At("mail").Text; text != "" {
 					t.Errorf("it works again, and yet: %q", text)
 				}
 				before := s.opened.Load()
@@ -216,7 +181,7 @@ func TestRefusedRecipient(t *testing.T) {
 					}
 					return ""
 				}}
-				client, b := s.client(t), &board{}
+				client, b := s.client(t), &problemtest.List{}
 				client.problems = b
 				var watching sync.WaitGroup
 				t.Cleanup(watching.Wait)
@@ -230,12 +195,12 @@ func TestRefusedRecipient(t *testing.T) {
 					t.Fatal("the mail was accepted")
 				}
 				time.Sleep(time.Duration(testkit.Volume(26, 2)) * time.Hour)
-				if all := b.problems(); len(all) != 1 || all[0].Urgent != c.urgent {
+				if all := b.All(); len(all) != 1 || all[0].Urgent != c.urgent {
 					t.Errorf("while it is refused: %+v", all)
 				}
 				repaired.Store(true)
 				time.Sleep(6 * time.Minute)
-				if all := b.problems(); len(all) > 0 {
+				if all := b.All(); len(all) > 0 {
 					t.Errorf("it works again, and yet: %+v", all)
 				}
 				if n := s.mails.Load(); n > 0 {

@@ -4,25 +4,14 @@ import (
 	"context"
 	"net"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-type problemsByKey struct{ sync.Map }
-
-func (p *problemsByKey) Report(key string, problem events.Problem) { p.Store(key, problem) }
-func (p *problemsByKey) Resolve(key string)                        { p.Delete(key) }
-
-func (p *problemsByKey) at(key string) events.Problem {
-	found, _ := p.Load(key)
-	problem, _ := found.(events.Problem)
-	return problem
-}
 
 // Watch renews the token while no mail is sent. If that fails, it reports so while the old token still works, and without a gap after that.
 func TestWatchRenewsTheToken(t *testing.T) {
@@ -37,7 +26,7 @@ func TestWatchRenewsTheToken(t *testing.T) {
 			issuer := smtptest.NewIssuer(t)
 			in := (&smtptest.Inbox{User: mailbox, Issuer: issuer}).Serve(t)
 			synctest.Test(t, func(t *testing.T) {
-				problems := &problemsByKey{}
+				problems := &problemtest.List{}
 				_, port, _ := net.SplitHostPort(in.Addr)
 				client, err := New(Options{URL: "smtp://monitor%40example.com@127.0.0.1:" + port, OAuth: oauthAt(issuer), Problems: problems})
 				if err != nil {
@@ -58,7 +47,7 @@ func TestWatchRenewsTheToken(t *testing.T) {
 				}
 				issuer.With(c.breaks)
 				after(31 * time.Minute)
-				p := problems.at(renewalKey)
+				p := problems.At(renewalKey)
 				if !strings.Contains(p.Text, "no new OAuth token") || p.Urgent != c.urgent || (p.Recipient == events.EverybodyByMail) != c.urgent {
 					t.Errorf("while the token lasts: %+v", p)
 				}
@@ -70,14 +59,14 @@ func TestWatchRenewsTheToken(t *testing.T) {
 				}
 				for range 40 {
 					after(time.Minute)
-					if problems.at(renewalKey).Text+problems.at(serverKey).Text == "" {
+					if problems.At(renewalKey).Text+problems.At(serverKey).Text == "" {
 						t.Fatal("the problem has a gap")
 					}
 				}
-				if !problems.at(serverKey).Urgent || problems.at(renewalKey).Text != "" {
-					t.Errorf("after the token has expired: %+v and %+v", problems.at(serverKey), problems.at(renewalKey))
+				if !problems.At(serverKey).Urgent || problems.At(renewalKey).Text != "" {
+					t.Errorf("after the token has expired: %+v and %+v", problems.At(serverKey), problems.At(renewalKey))
 				}
-				if since := problems.at(serverKey).Since; !since.Equal(p.Since) {
+				if since := problems.At(serverKey).Since; !since.Equal(p.Since) {
 					t.Errorf("the problem began at %v, and now at %v", p.Since, since)
 				}
 				issuer.With(func(s *smtptest.IssuerState) {
@@ -85,10 +74,9 @@ func TestWatchRenewsTheToken(t *testing.T) {
 					s.Down = false
 				})
 				after(2 * time.Minute)
-				problems.Range(func(_, p any) bool {
+				for _, p := range problems.All() {
 					t.Errorf("after the repair: %+v", p)
-					return true
-				})
+				}
 			})
 		})
 	}

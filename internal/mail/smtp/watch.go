@@ -15,12 +15,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
-// Reporter receives problems. A problem that is reported again replaces the one with the same key.
-type Reporter interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // How often Watch updates its problems, and how often it tests a server that has failed.
 const (
 	watchEvery = time.Second

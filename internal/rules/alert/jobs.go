@@ -241,7 +241,8 @@ func (e *entry) adopt(s slot, won bool) {
 func (b *Book) Failed(job Job, now time.Time) {
 	e := b.entries[job.ID]
 	e.working, e.proven, e.paid, e.chore = false, false, false, nil
-	e.due, b.waiting[job.ID] = now.Add(min(time.Second<<min(e.tries, 8), maxRetry)), e
+	e.due = now.Add(moment.Doubled(time.Second, e.tries, maxRetry))
+	b.waiting[job.ID] = e
 	e.tries++
 	if !e.since.IsZero() {
 		e.failures.add(now)

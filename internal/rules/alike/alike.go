@@ -6,8 +6,7 @@
 package alike
 
 import (
-	"fmt"
-	"strings"
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 )
 
 // mostNamed is how many names a list has; the others are counted.
@@ -28,21 +27,10 @@ func Groups[T any, K comparable](all []T, key func(T) K) (groups [][]T) {
 }
 
 // List joins names: "fra, nyc and sgp". It shortens a long list.
-func List(names []string) string { return list(names, mostNamed) }
+func List(names []string) string { return phrase.ShortList(names, mostNamed) }
 
 // Few is List for a text that must be short: it has four names at most.
-func Few(names []string) string { return list(names, 4) }
-
-func list(names []string, most int) string {
-	switch n := len(names); {
-	case n < 2:
-		return strings.Join(names, "")
-	case n > most:
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), n-most+1)
-	default:
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-	}
-}
+func Few(names []string) string { return phrase.ShortList(names, 4) }
 
 // SameFor returns the end of a sentence that is about one name and holds for others, too. It is empty if there are no others.
 func SameFor(others []string) string {

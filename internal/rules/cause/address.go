@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -123,7 +124,7 @@ func otherAddressWorks(f *facts) string {
 	case f.doubt, !oneNodeCompared && mayBeOnTheWay:
 		return ""
 	case !oneNodeCompared:
-		text = fmt.Sprintf("%s for %s; %s %s.", f.addressesFail(), list(nodesOf(f.failing)), answer, list(nodesOf(f.working)))
+		text = fmt.Sprintf("%s for %s; %s %s.", f.addressesFail(), phrase.ShortList(nodesOf(f.failing), maxListed), answer, phrase.ShortList(nodesOf(f.working), maxListed))
 	case slices.ContainsFunc(good, f.answeredEarlier):
 		text = fmt.Sprintf("%s; %s last tried, which may be minutes ago.", f.addressesFail(),
 			subject(texts(good), "answered when it was", "answered when they were"))
@@ -141,7 +142,7 @@ func otherAddressWorks(f *facts) string {
 	clause := *f
 	clause.midSentence = true
 	if fault := clause.handshakeFault(); fault != "" {
-		text += " At " + list(texts(f.observedAt())) + ", " + fault
+		text += " At " + phrase.ShortList(texts(f.observedAt()), maxListed) + ", " + fault
 	}
 	return text
 }
@@ -172,9 +173,9 @@ func (f *facts) whichAddress() string {
 	}
 	rest := slices.DeleteFunc(slices.Clone(f.addresses), among(f.observedAt()))
 	if len(rest) > 0 && !f.failAlike() {
-		return fmt.Sprintf(" That is seen at %s; %s too.", list(texts(f.observedAt())), subject(texts(rest), "fails", "fail"))
+		return fmt.Sprintf(" That is seen at %s; %s too.", phrase.ShortList(texts(f.observedAt()), maxListed), subject(texts(rest), "fails", "fail"))
 	}
-	failsAt := " The check fails at " + list(texts(f.addresses))
+	failsAt := " The check fails at " + phrase.ShortList(texts(f.addresses), maxListed)
 	worked := f.lastWorked()
 	switch {
 	case worked.IsValid() && !slices.Contains(slices.Concat(f.addresses, f.named()), worked):

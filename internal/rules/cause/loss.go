@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,7 +19,7 @@ func packetsLost(f *facts) string {
 	}
 	lost := "packets are lost"
 	if len(losing) < len(f.failing) {
-		lost += " for " + list(losing)
+		lost += " for " + phrase.ShortList(losing, maxListed)
 	}
 	var text string
 	switch {
@@ -29,10 +30,10 @@ func packetsLost(f *facts) string {
 	case f.failIn(events.PhaseAnswer):
 		text = f.who("gets", "get") + " through, but " + lost + ", and the check times out"
 	default:
-		text = "The check times out for " + list(nodesOf(f.failing)) + ", and " + lost
+		text = "The check times out for " + phrase.ShortList(nodesOf(f.failing), maxListed) + ", and " + lost
 	}
 	if len(f.working) > 0 {
-		text += "; it works for " + list(nodesOf(f.working))
+		text += "; it works for " + phrase.ShortList(nodesOf(f.working), maxListed)
 	}
 	return text + "."
 }

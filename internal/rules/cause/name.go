@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -60,7 +61,7 @@ func (f *facts) ownResult(node string) (own Result) {
 }
 
 func leadsTo(addresses []netip.Addr) string {
-	return "The name now leads to " + list(texts(addresses)) + "; "
+	return "The name now leads to " + phrase.ShortList(texts(addresses), maxListed) + "; "
 }
 
 func nameMoved(f *facts) string {
@@ -68,7 +69,7 @@ func nameMoved(f *facts) string {
 		return ""
 	}
 	from := f.move.from
-	return fmt.Sprintf("%suntil %s it led to %s.", leadsTo(f.move.to), clock(f.ledUntil(from...)), list(texts(from)))
+	return fmt.Sprintf("%suntil %s it led to %s.", leadsTo(f.move.to), clock(f.ledUntil(from...)), phrase.ShortList(texts(from), maxListed))
 }
 
 // ledUntil returns when a failing node last got one of some addresses for the name. The name may have changed long after the outage began.
@@ -108,7 +109,7 @@ func nameFails(f *facts) string {
 		text = f.who("fails", "fail") + " to look up the name"
 	}
 	if len(f.working) > 0 {
-		text += "; " + subject(nodesOf(f.working), "finds", "find") + " " + list(texts(f.workingAddresses()))
+		text += "; " + subject(nodesOf(f.working), "finds", "find") + " " + phrase.ShortList(texts(f.workingAddresses()), maxListed)
 	}
 	return text + "." + f.lastAddress()
 }

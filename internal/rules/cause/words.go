@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,22 +33,12 @@ func InZone(text string, zone *time.Location) string {
 	})
 }
 
-func list(names []string) string {
-	if len(names) > maxListed {
-		names = append(slices.Clone(names[:maxListed-1]), fmt.Sprintf("%d more", len(names)-maxListed+1))
-	}
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
-}
-
 // subject returns "fra gets" or "fra and nyc get".
 func subject(names []string, one, many string) string {
 	if len(names) == 1 {
 		return names[0] + " " + one
 	}
-	return list(names) + " " + many
+	return phrase.ShortList(names, maxListed) + " " + many
 }
 
 // allFail reports whether a sentence may speak of all nodes. A pending node may see something else.
@@ -258,7 +249,9 @@ func outcome(d door, a events.Attempt) string {
 	}
 }
 
-func (p path) loop() string { return "a routing loop at " + list(texts(revisited(p.Hops, 2))) }
+func (p path) loop() string {
+	return "a routing loop at " + phrase.ShortList(texts(revisited(p.Hops, 2)), maxListed)
+}
 
 func (p path) said() string {
 	switch {

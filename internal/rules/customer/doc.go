@@ -6,9 +6,7 @@
 // counts. Pages, feeds and mails show only what is stored. An edit of a component changes nothing that is in the Record: its new checks count
 // from then on (component.go).
 //
-// During an upgrade, nodes of format 3 compute the incidents from the log, and know no Record. Both versions must queue the same notifications.
-// So while such a node is left, an incident ends at once when its checks recover, as it does there. People's texts are stored beside the
-// Record, as Updates, because those nodes write and read them.
+// People's texts are stored beside the Record, as Updates.
 //
 // Guarantees:
 //

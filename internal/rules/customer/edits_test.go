@@ -140,19 +140,6 @@ func TestFlappingIsOneIncident(t *testing.T) {
 	w.want(207, "operational operational; over detected@2 resolved@96; over detected@202 resolved@207")
 }
 
-// Beside a node of format 3, the same entries must get the same ids. That node ends an incident at once.
-func TestBesideFormat3(t *testing.T) {
-	w := newWorld(t)
-	w.Older = true
-	w.down(0, card)
-	w.up(4, card)
-	w.down(5, card)
-	p := w.want(8, "operational major; over detected@2 resolved@4; open detected@7")
-	if _, why := w.write(9, Request{Incident: p.Incidents[1].ID, Stage: Withdraw}); why != refusal.Invalid {
-		t.Errorf("withdrawing: %q", why)
-	}
-}
-
 func (w *world) sum(c events.Check, day time.Time, down ...interval) {
 	s := events.Summary{Period: events.Day, From: day, Up: events.Millis(24 * time.Hour)}
 	for _, i := range down {

@@ -34,7 +34,6 @@ type Facts struct {
 	Unconfirmed bool // Now may be far ahead, so no day is finished, and nothing is forgotten
 
 	NewPages   []string // those that this node has seen appear
-	Older      bool     // a node may have format 3, and sends the incidents that it computes
 	Planned    []Planned
 	Departures map[string][]Departure // by outage
 

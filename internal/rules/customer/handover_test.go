@@ -30,16 +30,6 @@ func TestMergingComponentsOfTwoIncidents(t *testing.T) {
 	w.want(40, "major operational; open detected@2 detected@30; over detected@22 closed@32")
 }
 
-// Beside format 3 an incident ends at once, but not while its outage moves.
-func TestHandoverBesideFormat3(t *testing.T) {
-	w := newWorld(t)
-	w.Older = true
-	w.down(0, card)
-	w.page(3)
-	*w.component(1) = events.Component{Name: "Checkout", Checks: []string{"pay"}}
-	w.want(30, "operational major; open detected@2 detected@30")
-}
-
 // A component that has had the outage all along, excused by maintenance, doesn't get it in retrospect.
 func TestNoHandoverIntoThePast(t *testing.T) {
 	w := newWorld(t)

@@ -166,7 +166,7 @@ func (m *maker) steady(s *story) time.Time {
 	if !s.open() || s.Held || s.down() || m.handingOver(s) {
 		return time.Time{}
 	}
-	if m.plain {
+	if m.first {
 		return s.Recovered
 	}
 	calm, relapses := m.wait(), 0

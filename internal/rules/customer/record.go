@@ -72,9 +72,8 @@ type maker struct {
 	page   *events.StatusPage
 	words  words.Words
 	now    time.Time // as it is stored
-	first  bool      // the page had no Record
+	first  bool      // the page had no Record, so its incidents must be those that format 3 has shown: one for each outage
 	unread bool      // its Record isn't known
-	plain  bool      // incidents must be those that format 3 computes: one for each outage, however soon it follows another
 
 	checks  map[string][]events.Check // by the id of a component
 	handed  map[*tracked]handover
@@ -83,7 +82,7 @@ type maker struct {
 
 func (f *Facts) maker(page *events.StatusPage) *maker {
 	m := &maker{Facts: f, page: page, words: WordsOf(page), now: stamp(f.Now), first: f.Records[page.Name] == nil, handed: map[*tracked]handover{}}
-	m.Record, m.plain = &Record{V: recordVersion, Created: m.now, New: m.first && slices.Contains(f.NewPages, page.Name)}, m.first || f.Older
+	m.Record = &Record{V: recordVersion, Created: m.now, New: m.first && slices.Contains(f.NewPages, page.Name)}
 	m.unread = f.Unread || !m.first && f.Records[page.Name].validate() != nil
 	if !m.first && !m.unread {
 		_ = json.Unmarshal(f.Records[page.Name].Encode(), m.Record) // It decodes what it has encoded.

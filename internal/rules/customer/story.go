@@ -200,7 +200,7 @@ func (m *maker) openWith(c *tracked) (found *story, its *part) {
 			continue
 		case p.Measured.Down():
 			return s, p
-		case p.Measured != "" && !s.Held && !m.plain: // It waits for the component to stay up.
+		case p.Measured != "" && !s.Held && !m.first: // It waits for the component to stay up.
 			rank = 3
 		case s.ByHand:
 			rank = 2

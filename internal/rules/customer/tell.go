@@ -97,7 +97,7 @@ func (m *maker) measured(k mark) {
 	if k.step() > 0 {
 		s.lastOutage = k.outage
 	}
-	known := p != nil && (s.ByHand || p.Measured != "" && !m.plain && !s.Held) // A component that flaps is no news.
+	known := p != nil && (s.ByHand || p.Measured != "" && !m.first && !s.Held) // A component that flaps is no news.
 	p = s.affect(c.named(), m.words)
 	p.Measured, c.Since = k.state, moment.Later(c.Since, k.at)
 	p.follow(k)
@@ -128,7 +128,7 @@ func (m *maker) incidentFor(k mark) *story {
 }
 
 // detected says that a component has failed. Soon after another one, it joins that one's entry, unless that is stored already. If many fail
-// one after the other, recipients get two mails a minute at most; format 3 sends one.
+// one after the other, recipients get two mails a minute at most; format 3 sent one.
 func (m *maker) detected(s *story, p *part, at time.Time) {
 	e, mailed := told{Time: at, Stage: Detected}, 0
 	for i, o := range slices.Backward(s.Entries) {
@@ -141,7 +141,7 @@ func (m *maker) detected(s *story, p *part, at time.Time) {
 		}
 	}
 	if e.ID == "" {
-		e.Quiet = mailed > 1 || mailed > 0 && m.plain
+		e.Quiet = mailed > 1 || mailed > 0 && m.first
 	}
 	e.found = added(e.found, p.Label)
 	e.Text = m.words.Say(words.DetectedText, "components", m.words.List(e.found))
@@ -159,7 +159,7 @@ func (m *maker) calm(by time.Time) {
 		if at.IsZero() || at.After(by) {
 			continue
 		}
-		if !m.plain { // An edit may have shortened the wait.
+		if !m.first { // An edit may have shortened the wait.
 			if m.wait() < m.Wait.Duration() { // The incident may have no component left that has noted the edit.
 				at = by
 			}
@@ -220,8 +220,8 @@ func (m *maker) endOrReopen(s *story, u Update) {
 	// Before a page had its first Record, nodes of format 3 computed its incidents from the log. They showed one whose outages they didn't
 	// find as over. It stays so, and nobody gets a late end.
 	shownAsOver := m.first && !s.ByHand && !s.measured()
-	// While incidents must be those of format 3, any update during an outage lets an automatic one end by itself.
-	endsAsInFormat3 := m.plain && !s.ByHand && s.down()
+	// There, any update during an outage let an automatic incident end by itself.
+	endsAsInFormat3 := m.first && !s.ByHand && s.down()
 	// The author knew that the incident was over, and nothing was said about it after her update.
 	reopens := !s.open() && !u.During && !u.Time.Before(s.latest())
 	switch {

@@ -25,7 +25,7 @@ const (
 // Stages lists those that people write.
 var Stages = []Stage{Investigating, Identified, Monitoring, Resolved}
 
-// Withdraw is the stage of a Request that withdraws an incident. A node of format 3 refuses it.
+// Withdraw is the stage of a Request that withdraws an incident.
 const Withdraw Stage = "withdrawn"
 
 // Words returns the stage for operators.

@@ -76,8 +76,6 @@ func (f *Facts) add(r Request, u Update) (Update, error) {
 	switch {
 	case i.Ending == Withdrawn:
 		return u, refusal.Newf(refusal.Invalid, "the incident %s was withdrawn: open another one", i.ID)
-	case u.Withdraws && f.Older:
-		return u, refusal.New(refusal.Invalid, "withdrawing an incident needs a newer dmonitor on all nodes: finish the upgrade")
 	case u.Withdraws && i.Down:
 		return u, refusal.Newf(refusal.StillDown, "the incident %s can't be withdrawn while its checks are down: correct them, or take them off the page", i.ID)
 	case len(i.Entries) >= maxUpdates && !u.Withdraws && (u.Stage != Resolved || !i.Open()):

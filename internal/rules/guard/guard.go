@@ -3,7 +3,6 @@ package guard
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -120,11 +119,3 @@ func notifiesOutsiders(c events.Catalog) bool {
 
 // mostNames is how many names of a list people see.
 const mostNames = 3
-
-// few returns the first names of a list, and counts the others.
-func few(names []string) string {
-	if len(names) <= mostNames {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNames], ", "), len(names)-mostNames)
-}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -35,10 +36,10 @@ func missingSecrets(before, after events.Catalog) (all []Damage) {
 			fate = "would be gone"
 		}
 		slices.Sort(users[name])
-		all = append(all, Damage{Secret, fmt.Sprintf("secrets.d/%s %s, and %s can't work without it", name, fate, few(users[name]))})
+		all = append(all, Damage{Secret, fmt.Sprintf("secrets.d/%s %s, and %s can't work without it", name, fate, phrase.Few(users[name], mostNames))})
 	}
 	if len(names) > mostSecrets {
-		all = append(all, Damage{Secret, "further secrets would be missing: " + few(names[mostSecrets:])})
+		all = append(all, Damage{Secret, "further secrets would be missing: " + phrase.Few(names[mostSecrets:], mostNames)})
 	}
 	return all
 }
@@ -57,7 +58,7 @@ func replacedPing(before, after events.Catalog) []Damage {
 		return nil
 	}
 	const text = "secrets.d/%s would get another value, from %s, which changes the address or key of %s"
-	return []Damage{{Secret, fmt.Sprintf(text, events.BeatSecret, next.From, few(users))}}
+	return []Damage{{Secret, fmt.Sprintf(text, events.BeatSecret, next.From, phrase.Few(users, mostNames))}}
 }
 
 // sealedDiffer reports whether two encrypted secrets surely have different values.
@@ -160,7 +161,7 @@ func lostMailServer(before, after events.Catalog) []Damage {
 		return nil
 	}
 	slices.Sort(addresses)
-	return []Damage{{MailServer, "the mail server in cluster.yaml would be gone, and the mails to " + few(slices.Compact(addresses)) + " need one"}}
+	return []Damage{{MailServer, "the mail server in cluster.yaml would be gone, and the mails to " + phrase.Few(slices.Compact(addresses), mostNames) + " need one"}}
 }
 
 func hasMailServer(c events.Catalog) bool { return c.Cluster != nil && c.Cluster.SMTPURL != "" }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -21,7 +22,7 @@ func (v victims) String() string {
 		counts = append(counts, events.Count(len(v.senders), "sender"))
 	}
 	names := slices.Concat(slices.Sorted(slices.Values(v.checks)), slices.Sorted(slices.Values(v.senders)))
-	return fmt.Sprintf("%s (%s)", strings.Join(counts, " and "), few(names))
+	return fmt.Sprintf("%s (%s)", strings.Join(counts, " and "), phrase.Few(names, mostNames))
 }
 
 // audienceKinds are the kinds of damage to an audience, the worst first.

@@ -1,6 +1,10 @@
 package subscriber
 
-import "time"
+import (
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+)
 
 // Outcome is what has become of one attempt to send a mail.
 type Outcome int
@@ -53,11 +57,7 @@ func (r Retry) failed(now time.Time) Retry { return Retry{Tries: r.Tries + 1, La
 
 // isDue reports whether the pause is over. That is also so if there was no attempt, or the clock was set back further than the pause.
 func (r Retry) isDue(now time.Time) bool {
-	pause := firstPause
-	for range r.Tries - 1 {
-		pause = min(2*pause, longestPause)
-	}
-	return now.Sub(r.Last).Abs() >= pause
+	return now.Sub(r.Last).Abs() >= moment.Doubled(firstPause, r.Tries-1, longestPause)
 }
 
 // Failure says that the account of a page doesn't get its mails out. It lasts until the server accepts what it has refused. The zero

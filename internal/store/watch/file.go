@@ -6,6 +6,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/ticker"
@@ -36,10 +37,8 @@ func OwnFile(ctx context.Context, path string, now func() time.Time, log zerolog
 				logged = current
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, ticker.Until(readOwnEvery)) {
 			return
-		case <-time.After(ticker.Until(readOwnEvery)):
 		}
 	}
 }

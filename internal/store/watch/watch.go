@@ -14,6 +14,8 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -32,18 +34,12 @@ const (
 	patience = 10 * time.Second
 )
 
-// Problems is where a Watcher reports.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // Options configure a Watcher. All are required.
 type Options struct {
 	Bus      *bus.Bus
 	Node     string
 	Key      key.Source
-	Problems Problems
+	Problems problem.Reporter
 	Now      func() time.Time
 	Every    time.Duration // between two looks
 	Log      zerolog.Logger
@@ -121,10 +117,8 @@ func (w *Watcher) Run(ctx context.Context) error {
 
 func (w *Watcher) lookRegularly(ctx context.Context) {
 	for looks := 0; ; looks++ {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, ticker.Until(w.o.Every)) {
 			return
-		case <-time.After(ticker.Until(w.o.Every)):
 		}
 		if looks%looksPerRead == 0 { // The news of a change may have been lost.
 			w.current.Store(false)

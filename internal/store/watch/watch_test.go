@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -27,20 +28,13 @@ import (
 
 const day = 24 * time.Hour
 
-type problems struct{ all sync.Map }
-
-func (p *problems) Report(key string, problem events.Problem) { p.all.Store(key, problem) }
-func (p *problems) Resolve(key string)                        { p.all.Delete(key) }
-
 // await waits until the problems begin with these texts, and returns them.
+type problems struct{ problemtest.List }
+
 func (p *problems) await(t *testing.T, want ...string) (all []events.Problem) {
 	t.Helper()
 	testkit.Eventually(t, "the problems are "+strings.Join(want, ", "), func() bool {
-		all = nil
-		for _, v := range p.all.Range {
-			problem, _ := v.(events.Problem)
-			all = append(all, problem)
-		}
+		all = p.All()
 		return slices.EqualFunc(all, want, func(p events.Problem, text string) bool { return strings.HasPrefix(p.Text, text) })
 	})
 	return all

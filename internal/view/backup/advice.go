@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -135,11 +136,8 @@ func (c Contents) FileAdvice() (todo []string) {
 				names = append(names, files.Printable(f.Path))
 			}
 		}
-		if len(names) > mostNames {
-			names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
-		}
 		if len(names) > 0 {
-			todo = append(todo, fmt.Sprintf("put back these files of %s, which no backup has: %s", s.Name, strings.Join(names, ", ")))
+			todo = append(todo, fmt.Sprintf("put back these files of %s, which no backup has: %s", s.Name, phrase.Few(names, mostNames)))
 		}
 	}
 	return todo

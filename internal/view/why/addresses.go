@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -25,7 +26,7 @@ func OtherAddress(votes []events.NodeVote) string {
 		what = "other addresses"
 	}
 	return verb(down.nodes, "the failing node", "the failing nodes") + " used " + what + ": " +
-		few(down.nodes) + " reported DOWN at " + few(down.addrs) + "; " + few(up.nodes) + " reported OK at " + few(up.addrs)
+		phrase.ShortList(down.nodes, mostNames) + " reported DOWN at " + phrase.ShortList(down.addrs, mostNames) + "; " + phrase.ShortList(up.nodes, mostNames) + " reported OK at " + phrase.ShortList(up.addrs, mostNames)
 }
 
 // side is the nodes with one vote whose address is known.

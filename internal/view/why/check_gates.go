@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -51,20 +52,20 @@ func (m *incident) checked() Gate {
 			ran = append(ran, v.Node)
 		}
 	}
-	why := few(ran) + verb(ran, " runs it", " run it")
+	why := phrase.ShortList(ran, mostNames) + verb(ran, " runs it", " run it")
 	if !m.now() || m.happened() {
-		why = few(ran) + " ran it"
+		why = phrase.ShortList(ran, mostNames) + " ran it"
 	}
 	switch {
 	case len(silent) == 0:
 	case m.outage() != "": // enough nodes had answered
-		why += "; " + few(silent) + verb(silent, " was", " were") + " still pending"
+		why += "; " + phrase.ShortList(silent, mostNames) + verb(silent, " was", " were") + " still pending"
 	default:
-		why += "; " + few(silent) + " did not answer in time"
+		why += "; " + phrase.ShortList(silent, mostNames) + " did not answer in time"
 	}
 	can, cannot := m.ableNodes()
 	if m.now() && len(cannot) > 0 {
-		why += "; " + few(cannot)
+		why += "; " + phrase.ShortList(cannot, mostNames)
 	}
 	switch {
 	case len(ran) > 0:
@@ -73,7 +74,7 @@ func (m *incident) checked() Gate {
 		if len(cannot) == 0 {
 			cannot = []string{"no node is up"}
 		}
-		return Gate{State: Stopped, lead: "not checked", Why: few(cannot)}
+		return Gate{State: Stopped, lead: "not checked", Why: phrase.ShortList(cannot, mostNames)}
 	case m.Idle:
 		return Gate{State: Stopped, lead: "not checked", Why: "it was new, or no node was up"}
 	case m.lacks(Results), m.OldestResult.IsZero(), m.OldestResult.After(m.At.Add(-Reach(m.Definition))):
@@ -108,7 +109,7 @@ func (m *incident) overdue(can []string) string {
 		return fmt.Sprintf("it was configured %s ago, and runs every %s", fineSpan(age), fineSpan(m.Definition.Interval.Duration()))
 	}
 	parts := []string{fmt.Sprintf("no results from %s in the last %s, though it should run every %s",
-		few(can), fineSpan(Reach(m.Definition)), fineSpan(m.Definition.Interval.Duration()))}
+		phrase.ShortList(can, mostNames), fineSpan(Reach(m.Definition)), fineSpan(m.Definition.Interval.Duration()))}
 	for _, p := range m.Nodes {
 		if p.Late > 0 && slices.Contains(can, p.Node) {
 			parts = append(parts, fmt.Sprintf("%s is overloaded: it dropped %d late runs", p.Node, p.Late))
@@ -168,7 +169,7 @@ func (m *incident) seen() Gate {
 			last = v.Time
 		}
 	}
-	who := list(up)
+	who := phrase.List(up)
 	if len(up) > 2 && len(none) == 0 {
 		who = fmt.Sprintf("all %d nodes", len(up))
 	}
@@ -227,7 +228,7 @@ func (m *incident) whoFailed() string {
 	first := slices.MinFunc(down, earlier)
 	why := fmt.Sprintf("%s reported DOWN at %s%s", first.Node, m.clock(first.Time), aside(first.Output))
 	if others := len(down) - 1; others > 0 {
-		why += fmt.Sprintf("; %s too", few(slices.DeleteFunc(m.of(events.Down), func(n string) bool { return n == first.Node })))
+		why += fmt.Sprintf("; %s too", phrase.ShortList(slices.DeleteFunc(m.of(events.Down), func(n string) bool { return n == first.Node }), mostNames))
 	}
 	return why
 }

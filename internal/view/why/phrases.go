@@ -11,23 +11,8 @@ import (
 // maxOutput is how many bytes of the output of a plugin or mail server a sentence may contain. The proof has all of it.
 const maxOutput = 160
 
-// list joins names: "fra", "fra and nyc", "fra, nyc and sgp".
-func list(names []string) string {
-	n := len(names)
-	if n < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-}
-
-// few is like list, but shortens long lists.
-func few(names []string) string {
-	const most = 4
-	if len(names) <= most {
-		return list(names)
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), len(names)-most+1)
-}
+// mostNames is how many names a sentence lists.
+const mostNames = 4
 
 // verb returns the form of a verb that fits the number of names.
 func verb(names []string, one, many string) string {

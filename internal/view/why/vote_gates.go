@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -83,14 +84,14 @@ func (m *incident) judged() Gate {
 	why := "no " + m.voter() + " can run this check"
 	switch {
 	case able == len(who) && able > 0:
-		why = fmt.Sprintf("only %s can run this check", list(who))
+		why = fmt.Sprintf("only %s can run this check", phrase.List(who))
 	case able > 0:
 		why = "only " + events.Count(able, m.voter()) + " can run this check"
 	}
 	why += ", and " + m.needed(agree)
 	if m.now() {
 		if _, cannot := m.ableNodes(); len(cannot) > 0 {
-			why += "; " + few(cannot)
+			why += "; " + phrase.ShortList(cannot, mostNames)
 		}
 	}
 	if none := m.of(events.None); len(none) > 0 {
@@ -106,7 +107,7 @@ func (m *incident) voter() string {
 
 // couldNotCheck names the nodes without a vote, and the reason of the first one.
 func (m *incident) couldNotCheck(nodes []string) string {
-	return few(nodes) + " could not check it" + aside(m.cast(events.None)[0].Output)
+	return phrase.ShortList(nodes, mostNames) + " could not check it" + aside(m.cast(events.None)[0].Output)
 }
 
 // needed returns how many sites have to agree, for the end of a sentence.
@@ -125,7 +126,7 @@ func (m *incident) agreed() Gate {
 	case m.Now.Sub(m.began) < m.answerTime() && !m.again:
 		return Gate{State: Stopped, lead: "not notified yet", Why: m.whoFailed() + "; the other nodes run the check now", Votes: m.votes}
 	case len(witnesses) >= agree:
-		return Gate{State: Unclear, Why: list(witnesses) + " reported DOWN; whether at the same time is not stored", Votes: m.votes}
+		return Gate{State: Unclear, Why: phrase.List(witnesses) + " reported DOWN; whether at the same time is not stored", Votes: m.votes}
 	}
 	return Gate{State: Stopped, Why: m.whyAlone(witnesses, agree) + m.whyNoRound(), Votes: m.votes}
 }
@@ -142,7 +143,7 @@ func (m *incident) whySure() string {
 	case 1:
 		return witnesses[0] + " reported DOWN, and one " + m.voter() + " is enough"
 	default:
-		return few(witnesses) + " reported DOWN at the same time"
+		return phrase.ShortList(witnesses, mostNames) + " reported DOWN at the same time"
 	}
 }
 
@@ -152,13 +153,13 @@ func (m *incident) whyAlone(witnesses []string, agree int) string {
 	if len(down) == 0 {
 		return fmt.Sprintf("no node reports DOWN any more (%d needed)", agree)
 	}
-	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", few(m.of(events.Down)), events.Count(len(witnesses), m.voter()), agree)
+	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", phrase.ShortList(m.of(events.Down), mostNames), events.Count(len(witnesses), m.voter()), agree)
 	why += m.whoReportedOK(slices.MinFunc(down, earlier).Time)
 	if none := m.of(events.None); len(none) > 0 {
 		why += "; " + m.couldNotCheck(none)
 	}
 	if silent := m.silent(); len(silent) > 0 {
-		why += "; " + few(silent) + " did not answer in time"
+		why += "; " + phrase.ShortList(silent, mostNames) + " did not answer in time"
 	}
 	return why
 }
@@ -179,10 +180,10 @@ func (m *incident) whoReportedOK(first time.Time) (why string) {
 		if most[1] >= 50*time.Millisecond {
 			when = fineSpan(most[1]) + " later"
 		}
-		why = fmt.Sprintf("; %s reported OK %s", few(after), when)
+		why = fmt.Sprintf("; %s reported OK %s", phrase.ShortList(after, mostNames), when)
 	}
 	if len(before) > 0 {
-		why += fmt.Sprintf("; %s had reported OK %s before", few(before), fineSpan(most[0]))
+		why += fmt.Sprintf("; %s had reported OK %s before", phrase.ShortList(before, mostNames), fineSpan(most[0]))
 	}
 	return why
 }
@@ -209,9 +210,9 @@ func (m *incident) apart() string {
 		if r.Closing || len(other) == 0 || gap.Abs() >= nearest {
 			continue
 		}
-		nearest, why = gap.Abs(), fmt.Sprintf("; %s reported DOWN too, but %s later", few(other), fineSpan(gap))
+		nearest, why = gap.Abs(), fmt.Sprintf("; %s reported DOWN too, but %s later", phrase.ShortList(other, mostNames), fineSpan(gap))
 		if gap < 0 {
-			why = fmt.Sprintf("; %s had reported DOWN too, but %s before", few(other), fineSpan(-gap))
+			why = fmt.Sprintf("; %s had reported DOWN too, but %s before", phrase.ShortList(other, mostNames), fineSpan(-gap))
 		}
 	}
 	return why

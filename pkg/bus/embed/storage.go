@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // After a store's first write error, the server refuses all further writes to that store, whatever the disk does, and answers
@@ -137,9 +139,7 @@ func (s *Server) closeStores(ctx context.Context) error {
 		return ctx.Err()
 	}
 	for s.ns.JetStreamConfig() != nil || len(s.raftGroups()) > 0 {
-		select {
-		case <-time.After(startTry):
-		case <-ctx.Done():
+		if !sleep.For(ctx, startTry) {
 			return ctx.Err()
 		}
 	}

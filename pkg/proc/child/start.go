@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 const (
@@ -54,9 +56,7 @@ func retryBusy(ctx context.Context, start func() error) error {
 		if !errors.Is(err, syscall.ETXTBSY) {
 			return err
 		}
-		select {
-		case <-time.After(5 * time.Millisecond << i):
-		case <-ctx.Done():
+		if !sleep.For(ctx, 5*time.Millisecond<<i) {
 			return err
 		}
 	}

@@ -32,12 +32,6 @@ const (
 	unclearShownFor = 24 * time.Hour
 )
 
-// Problems collects the problems that a part of a process has.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // Intake takes reports, and says which alerts share a key.
 type Intake interface {
 	alert.Intake
@@ -53,7 +47,7 @@ type Options struct {
 	Entrance func() beat.Entrance
 	Secret   func(c events.Catalog, name string) (events.SecretValue, error)
 	Now      func() time.Time
-	Problems Problems
+	Problems problem.Reporter
 	Log      zerolog.Logger
 	Metrics  prometheus.Registerer
 }

@@ -14,6 +14,7 @@ import (
 	"testing/iotest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -31,16 +32,13 @@ const (
 // world is a Door's surroundings.
 type world struct {
 	*Door
-	problems sync.Map
+	problems problemtest.List
 	mu       sync.Mutex
 	reports  []alert.Report
 	known    alert.Known
 	noAnswer error
 	accept   func(context.Context, []alert.Report) error // nil: it always works
 }
-
-func (w *world) Report(key string, p events.Problem) { w.problems.Store(key, p.Text) }
-func (w *world) Resolve(key string)                  { w.problems.Delete(key) }
 
 func (w *world) Accept(ctx context.Context, reports []alert.Report) error {
 	if w.accept != nil {
@@ -62,7 +60,7 @@ func files(more ...events.Inbound) events.Contribution {
 
 func newWorld(o Options) *world {
 	w := &world{}
-	o.Node, o.Intake, o.Problems, o.Now, o.Entrance = "a", w, w, time.Now, func() beat.Entrance { return beat.Entrance{URL: "http://a"} }
+	o.Node, o.Intake, o.Problems, o.Now, o.Entrance = "a", w, &w.problems, time.Now, func() beat.Entrance { return beat.Entrance{URL: "http://a"} }
 	o.Secret = func(_ events.Catalog, name string) (events.SecretValue, error) {
 		if name != "other" {
 			return events.SecretValue{}, errors.New("it is missing")
@@ -221,8 +219,8 @@ func TestRefusalIsShown(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		go func() { done <- w.Run(ctx) }()
 		testkit.Eventually(t, "files without a key of their own are reported", func() bool {
-			_, derived := w.problems.Load("inbound key derived")
-			_, twin := w.problems.Load("inbound key twin")
+			_, derived := w.problems.Get("inbound key derived")
+			_, twin := w.problems.Get("inbound key twin")
 			return derived && twin
 		})
 		do(w)
@@ -236,7 +234,7 @@ func TestRefusalIsShown(t *testing.T) {
 			all := store.AskReceptions(t.Context(), o.Bus)
 			return len(all) == 1 && strings.HasPrefix(all[0].Senders["tool"].Refused.Reason, "status:")
 		})
-		_, before := w.problems.Load("inbound refused tool")
+		_, before := w.problems.Get("inbound refused tool")
 		w.post(key, plain)
 		if _, after := w.report(nil)["refused tool"]; !before || after {
 			t.Errorf("a problem before a good request: %t, after it: %t", before, after)

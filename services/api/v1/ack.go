@@ -11,7 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/desk"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -80,13 +79,6 @@ func (s *Server) acknowledge(ctx context.Context, c *call, kind events.OrderKind
 	}
 	if err := problem.UnlessSlow(s.o.Bus.Majority(ctx)); err != nil { // Otherwise "nothing is down" might be old news.
 		return reply{}, err
-	}
-	if order.Kind == events.OrderRemind {
-		if err := feature.MayRemind(ctx, s.o.Bus); errors.Is(err, feature.ErrOlder) {
-			return reply{}, fail(http.StatusConflict, "%v", err)
-		} else if err != nil {
-			return reply{}, err
-		}
 	}
 	down, err := view.ToAcknowledge(ctx, s.o.Bus, r.Pattern, order, time.Now())
 	if err != nil {

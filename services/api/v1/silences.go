@@ -12,7 +12,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -89,11 +88,6 @@ func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
 		return reply{}, c.invalid(err)
 	}
 	if err := c.who.MaySilence(o.Pattern, o.Because); err != nil {
-		return reply{}, err
-	}
-	if err := feature.MaySilence(ctx, s.o.Bus, o.Pattern); errors.Is(err, feature.ErrOlder) {
-		return reply{}, fail(http.StatusConflict, "%v", err)
-	} else if err != nil {
 		return reply{}, err
 	}
 	done, err := s.do(ctx, c, o)

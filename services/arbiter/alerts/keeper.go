@@ -16,18 +16,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
-
-// Problems is the process's list of problems.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
 
 // Options of a Keeper. Bus and Node are needed.
 type Options struct {
@@ -37,7 +32,7 @@ type Options struct {
 	Limits   alert.Limits           // zero: alert.DefaultLimits
 	Shares   map[string]alert.Share // nil: alert.DefaultShares
 	Clock    *bus.Clock
-	Problems Problems
+	Problems problem.Reporter
 	Log      zerolog.Logger
 	Metrics  prometheus.Registerer
 	Formats  *feature.Watch // nil: no node is older than this one

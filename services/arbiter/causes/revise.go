@@ -140,6 +140,6 @@ func (f *file) wrote(d cause.Diagnosis, now time.Time) {
 	f.stored = d
 	f.writes++
 	if f.writes >= freeWrites {
-		f.due = now.Add(min(time.Second<<min(f.writes-freeWrites, 16), longestGap))
+		f.due = now.Add(moment.Doubled(time.Second, f.writes-freeWrites, longestGap))
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -133,7 +134,7 @@ func (w *world) apply(in round.Input) {
 }
 
 func (w *world) wait(d time.Duration) {
-	pause(context.Background(), d)
+	sleep.For(context.Background(), d)
 	w.apply(round.Tick{})
 	w.each(func(a *arbiter) { a.book.Sweep(time.Now()) })
 	synctest.Wait()

@@ -8,6 +8,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/time/rate"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -52,7 +53,7 @@ func (b *Book) Run(ctx context.Context, s Store, do Owner, log zerolog.Logger) {
 			return
 		}
 		var files []*file
-		if !pause(ctx, settle) || do(ctx, func() { files = b.take(time.Now()) }) != nil {
+		if !sleep.For(ctx, settle) || do(ctx, func() { files = b.take(time.Now()) }) != nil {
 			return
 		}
 		for _, f := range files {
@@ -65,7 +66,7 @@ func (b *Book) Run(ctx context.Context, s Store, do Owner, log zerolog.Logger) {
 			}
 			if !errors.Is(err, bus.ErrConflict) {
 				log.Debug().Err(err).Msg("can't store where a check breaks; trying again")
-				pause(ctx, patience)
+				sleep.For(ctx, patience)
 			}
 		}
 	}
@@ -117,15 +118,4 @@ func (w *writer) prune(ctx context.Context, d cause.Diagnosis) error {
 	defer stop()
 	w.written = 0 // Also if it fails: each attempt reads all records.
 	return w.store.Prune(ctx)
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -47,7 +47,7 @@ func TestLatestResultsKeepWhatWasMeasured(t *testing.T) {
 		{Connect: 3 * us, Address: address, Others: []events.Attempt{{Address: address.Next(), Failed: events.PhaseConnect}}},
 	} {
 		round.Apply(s, probed(string(rune('a'+i)), "a", events.OK, p), start.Add(time.Duration(i)*time.Second))
-		v, _ := round.ViewOf(s, probedCheck)
+		v, _ := viewOf(s, probedCheck)
 		if got := v.Words[0]; !reflect.DeepEqual(got.Probe, p) || got.Response != 10125*us {
 			t.Errorf("got %+v after %v ms, want %+v", got.Probe, got.Response, p)
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -55,7 +56,7 @@ func (s *State) updateBlind(c *check, now time.Time) {
 		s.change(c)
 		s.emit(Decision{
 			Kind: NotBlind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: c.def.Agree,
-			Reason: fmt.Sprintf("%s can run this check again; %s", list(able), needed(c.def.Agree, s.voter())),
+			Reason: fmt.Sprintf("%s can run this check again; %s", phrase.List(able), needed(c.def.Agree, s.voter())),
 		})
 	case enough:
 		c.shortSince = time.Time{}

@@ -67,7 +67,7 @@ func checkLog(t *rapid.T, log []events.Outage) {
 func checkTally(t *rapid.T, s *round.State) {
 	n := round.Tally(s)
 	ended, underWay := n.Opened+n.Closed+n.Dismissed+n.Overtaken, uint64(0)
-	if v, _ := round.ViewOf(s, theCheck); v.Round != "" && v.Pending == nil {
+	if v, _ := viewOf(s, theCheck); v.Round != "" && v.Pending == nil {
 		underWay++
 	}
 	if n.Started != ended+underWay {
@@ -288,7 +288,7 @@ func (w *world) mustBe(event events.Event, because string) {
 		w.t.Fatalf("%s, and the log says %s", because, got)
 	}
 	for _, a := range w.arbiters {
-		v, ok := round.ViewOf(a.state, theCheck)
+		v, ok := viewOf(a.state, theCheck)
 		if !ok || v.Seq != uint64(len(w.log)) || (v.Condition == round.IsDown) != (event == events.Opened) {
 			w.t.Fatalf("%s believes %+v, the log has %d events", a.name, v, len(w.log))
 		}

@@ -112,7 +112,7 @@ func (s *State) failed(in ProposalFailed, now time.Time) {
 	p := c.pending
 	p.writing = false
 	p.failing = cmp.Or(p.failing, p.since.Add(in.Waited))
-	p.retry = now.Add(min(firstRetry<<min(p.tries-1, 16), maxRetry))
+	p.retry = now.Add(moment.Doubled(firstRetry, p.tries-1, maxRetry))
 	s.schedule(c)
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -45,20 +46,12 @@ func (n *node) hasSite() bool { return n.site != n.name }
 
 const clockLayout = "2006-01-02 15:04:05 UTC"
 
-// list returns names as people write them: "fra", "fra and nyc", "fra, nyc and sgp".
-func list(names []string) string {
-	if n := len(names); n > 1 {
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-	}
-	return strings.Join(names, "")
-}
-
 // report returns who reports a state: "fra reports DOWN", "fra and nyc report DOWN".
 func report(names []string, state string) string {
 	if len(names) == 1 {
 		return names[0] + " reports " + state
 	}
-	return list(names) + " report " + state
+	return phrase.List(names) + " report " + state
 }
 
 func needed(agree int, voter string) string {
@@ -88,7 +81,7 @@ func (r *round) whyAsk(res *events.Result, asked []string) string {
 	if len(asked) > 1 {
 		verb = "run"
 	}
-	return fmt.Sprintf("%s reports %s; %s %s the check now", res.Node, state, list(asked), verb)
+	return fmt.Sprintf("%s reports %s; %s %s the check now", res.Node, state, phrase.List(asked), verb)
 }
 
 // firstLine shortens the output of a plugin to a part of a sentence.
@@ -109,7 +102,7 @@ func (p plainReasons) closed(s *State, c *check, now time.Time) string {
 	up := report(events.Sites(c.round.votes, events.Up), "UP")
 	if doubts := c.possiblyDown(c.round, now); len(doubts) > 0 {
 		return fmt.Sprintf("%s; only %s could still report DOWN, and an outage needs %d %ss", up,
-			list(s.mark(doubts, " (not running)")), c.round.def.Agree, p.voter(c.round))
+			phrase.List(s.mark(doubts, " (not running)")), c.round.def.Agree, p.voter(c.round))
 	}
 	return up + "; no other " + p.voter(c.round) + " could still report DOWN"
 }
@@ -146,7 +139,7 @@ func (p plainReasons) notClosed(s *State, c *check, r *round, now time.Time) str
 			enough = "1 " + p.voter(r) + " is"
 		}
 		why = fmt.Sprintf("only %s; %s could still report DOWN, and %s enough for an outage", report(up, "UP"),
-			cmp.Or(list(s.mark(c.possiblyDown(r, now), " (not running)")), "no "+p.voter(r)), enough)
+			cmp.Or(phrase.List(s.mark(c.possiblyDown(r, now), " (not running)")), "no "+p.voter(r)), enough)
 	}
 	return strings.Join(append([]string{why}, p.others(r, events.Down, "DOWN")...), "; ")
 }
@@ -161,7 +154,7 @@ func (plainReasons) others(r *round, v events.Vote, state string) []string {
 		parts = append(parts, report(names, "UNKNOWN"))
 	}
 	if names := r.unansweredNames(); len(names) > 0 {
-		parts = append(parts, list(names)+" did not answer in time")
+		parts = append(parts, phrase.List(names)+" did not answer in time")
 	}
 	if len(r.asked) == 0 {
 		parts = append(parts, "no other node can run the check")
@@ -206,7 +199,7 @@ func (s *State) whyBlind(c *check, able []string) string {
 	can := "no node can run this check"
 	switch {
 	case len(able) > 0:
-		can = "only " + list(able) + " can run this check"
+		can = "only " + phrase.List(able) + " can run this check"
 	case c.def.Sites > 0:
 		can = fmt.Sprintf("none of the %s that should run this check can", events.Count(c.def.Sites, s.voter()))
 	}

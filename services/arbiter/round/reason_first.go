@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -22,9 +23,9 @@ func (firstReasons) agree(agree int) string {
 func (f firstReasons) opened(r *round) string {
 	sites := events.Sites(r.votes, events.Down)
 	if len(sites) == 1 {
-		return fmt.Sprintf("%s sees it down; %s", list(sites), f.agree(r.def.Agree))
+		return fmt.Sprintf("%s sees it down; %s", phrase.List(sites), f.agree(r.def.Agree))
 	}
-	return fmt.Sprintf("%s see it down at the same moment; %s", list(sites), f.agree(r.def.Agree))
+	return fmt.Sprintf("%s see it down at the same moment; %s", phrase.List(sites), f.agree(r.def.Agree))
 }
 
 // upSites returns the phrase about the sites that report the check up.
@@ -33,13 +34,13 @@ func (firstReasons) upSites(names []string) string {
 	if len(names) > 1 {
 		verb = "say"
 	}
-	return fmt.Sprintf("%s %s that it is up", list(names), verb)
+	return fmt.Sprintf("%s %s that it is up", phrase.List(names), verb)
 }
 
 func (f firstReasons) closed(s *State, c *check, now time.Time) string {
 	rest := "no other site can still be down"
 	if doubts := c.possiblyDown(c.round, now); len(doubts) > 0 {
-		rest = fmt.Sprintf("only %s can still be down, and %s", list(s.mark(doubts, " (gone)")), f.agree(c.round.def.Agree))
+		rest = fmt.Sprintf("only %s can still be down, and %s", phrase.List(s.mark(doubts, " (gone)")), f.agree(c.round.def.Agree))
 	}
 	return f.upSites(events.Sites(c.round.votes, events.Up)) + "; " + rest
 }
@@ -62,11 +63,11 @@ func (f firstReasons) dismissed(s *State, c *check, r *round, now time.Time) str
 	case len(down) == 0:
 		why = "nobody says any more that it is down"
 	case len(down) > len(sites):
-		why = fmt.Sprintf("only %s failed, which makes %d of %d sites", list(down), len(sites), r.def.Agree)
+		why = fmt.Sprintf("only %s failed, which makes %d of %d sites", phrase.List(down), len(sites), r.def.Agree)
 	case len(down) > 1:
-		why = fmt.Sprintf("only %s failed, and %s", list(down), f.agree(r.def.Agree))
+		why = fmt.Sprintf("only %s failed, and %s", phrase.List(down), f.agree(r.def.Agree))
 	default:
-		why = fmt.Sprintf("only %s failed", list(down))
+		why = fmt.Sprintf("only %s failed", phrase.List(down))
 	}
 	return strings.Join(append([]string{why}, f.others(r, events.Up, "answered OK")...), "; ")
 }
@@ -80,7 +81,7 @@ func (f firstReasons) notClosed(s *State, c *check, r *round, now time.Time) str
 		}
 		doubts := "nobody"
 		if sites := c.possiblyDown(r, now); len(sites) > 0 {
-			doubts = list(s.mark(sites, " (gone)"))
+			doubts = phrase.List(s.mark(sites, " (gone)"))
 		}
 		why = fmt.Sprintf("only %s; %s can still be down, and %s make an outage", f.upSites(up), doubts, enough)
 	}
@@ -90,13 +91,13 @@ func (f firstReasons) notClosed(s *State, c *check, r *round, now time.Time) str
 func (firstReasons) others(r *round, v events.Vote, did string) []string {
 	var parts []string
 	if names := r.nodes(v); len(names) > 0 {
-		parts = append(parts, list(names)+" "+did)
+		parts = append(parts, phrase.List(names)+" "+did)
 	}
 	if names := r.nodes(events.None); len(names) > 0 {
-		parts = append(parts, list(names)+" could not tell")
+		parts = append(parts, phrase.List(names)+" could not tell")
 	}
 	if names := r.unansweredNames(); len(names) > 0 {
-		parts = append(parts, list(names)+" did not answer in time")
+		parts = append(parts, phrase.List(names)+" did not answer in time")
 	}
 	if len(r.asked) == 0 {
 		parts = append(parts, "there is nobody else to ask")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -146,7 +147,8 @@ func (s *State) dismiss(c *check, now time.Time) {
 	if i, ok := c.find(r.starter); ok && c.results[i].vote == r.startingVote() {
 		w := c.results[i]
 		w.misses++
-		w.quietUntil = r.started.Add(time.Duration(min(1<<min(w.misses, 16), maxQuiet)) * r.def.Interval.Duration())
+		interval := r.def.Interval.Duration()
+		w.quietUntil = r.started.Add(moment.Doubled(interval, w.misses, maxQuiet*interval))
 	}
 	s.schedule(c)
 }

@@ -285,7 +285,7 @@ func (s *script) slept(w []string) {
 }
 
 func (s *script) show(w []string) {
-	v, ok := round.ViewOf(s.state, s.name(w[0]))
+	v, ok := viewOf(s.state, s.name(w[0]))
 	if !ok {
 		s.out.WriteString("    not known\n")
 		return
@@ -307,4 +307,14 @@ func (s *script) show(w []string) {
 		text += fmt.Sprintf(", %s not written after %d tries", v.Pending.Event, v.Tries)
 	}
 	s.out.WriteString(text + "\n")
+}
+
+// viewOf returns the view of one check; false if the check is unknown.
+func viewOf(s *round.State, c events.Check) (round.View, bool) {
+	for _, v := range round.Overview(s) {
+		if v.Check == c {
+			return v, true
+		}
+	}
+	return round.View{}, false
 }

@@ -47,15 +47,6 @@ type Obstacle struct {
 	Reason string
 }
 
-// ViewOf returns the view of one check; false if the check is unknown.
-func ViewOf(s *State, name events.Check) (View, bool) {
-	c := s.checks[name]
-	if c == nil {
-		return View{}, false
-	}
-	return s.view(c), true
-}
-
 // Judges returns how many sites can run a check, and how many are needed. configured is false if it isn't configured. Until a node
 // has a verdict, none can: after a restart, nobody knows yet whether the nodes will abstain again.
 func Judges(s *State, name events.Check) (able, agree int, configured bool) {

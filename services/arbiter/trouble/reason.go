@@ -3,9 +3,9 @@ package trouble
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -14,14 +14,6 @@ import (
 // lasted returns how long a trouble has lasted until a time. The clock that dated its beginning may have been ahead.
 func lasted(t *events.Trouble, until time.Time) string {
 	return events.Span(max(until.Sub(t.Began), 0))
-}
-
-// list returns names as people write them: "fra", "fra and nyc", "fra, nyc and sgp".
-func list(names []string) string {
-	if n := len(names); n > 1 {
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-	}
-	return strings.Join(names, "")
 }
 
 // whyBlind returns how many checks too few nodes can run, and the reason for one of them.
@@ -43,7 +35,7 @@ func (s *State) whyAway(began, now time.Time) string {
 	why := fmt.Sprintf("%s has not been able to commit anything for %s: %s", s.by, events.Span(now.Sub(began)),
 		cmp.Or(s.majority.why, "it reaches no majority of the nodes"))
 	if gone := s.nodesDown(); len(gone) > 0 {
-		why += "; no message from " + list(gone)
+		why += "; no message from " + phrase.List(gone)
 	}
 	return why
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -47,7 +47,7 @@ func others(all []Outage) string {
 	for _, o := range all {
 		names = append(names, o.Check.String())
 	}
-	return fmt.Sprintf(". Nobody has heard of %s either: %s", events.Count(len(all), "more outage"), few(names, mostOthers))
+	return fmt.Sprintf(". Nobody has heard of %s either: %s", events.Count(len(all), "more outage"), phrase.Few(names, mostOthers))
 }
 
 // problem says that an outage is unheard, why, and what to do.
@@ -81,7 +81,7 @@ func (w *Witness) reason(c *outageCase, s *story, now time.Time) string {
 	verdicts := w.verdictsOf(c, s)
 	hasCopy := slices.ContainsFunc(verdicts, func(v verdict) bool { return v.accepted && isPerson(v.to) })
 	if hasCopy && c.sleptThrough() {
-		return "every call was missed or has failed (" + few(c.calls.inVain, mostNamed) + "), and nobody has acknowledged another message"
+		return "every call was missed or has failed (" + phrase.Few(c.calls.inVain, mostNamed) + "), and nobody has acknowledged another message"
 	}
 	failed, machines := byAddress(verdicts)
 	text := c.nothingAccepted(now)
@@ -92,7 +92,7 @@ func (w *Witness) reason(c *outageCase, s *story, now time.Time) string {
 		text = failureText(failed)
 	}
 	if len(machines) > 0 {
-		text += "; it has only reached " + few(machines, mostNamed) + ", which wakes nobody"
+		text += "; it has only reached " + phrase.Few(machines, mostNamed) + ", which wakes nobody"
 	}
 	return text
 }
@@ -118,7 +118,7 @@ func (c *outageCase) nothingAccepted(now time.Time) string {
 	if len(people) == 0 {
 		people = reach.Names(c.recipients)
 	}
-	return "no notification to " + few(people, mostNamed) + " has been accepted"
+	return "no notification to " + phrase.Few(people, mostNamed) + " has been accepted"
 }
 
 // failureText gives the reason of the first failure, and names the others.
@@ -129,14 +129,7 @@ func failureText(failed []verdict) string {
 		rest = append(rest, v.to)
 	}
 	if len(rest) > 0 {
-		text += "; not reached either: " + few(rest, mostNamed)
+		text += "; not reached either: " + phrase.Few(rest, mostNamed)
 	}
 	return text
-}
-
-func few(names []string, most int) string {
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }

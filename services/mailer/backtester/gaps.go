@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -52,14 +53,10 @@ func gaps(h *backtest.History, inForce, proposed *events.Catalog) (all []backtes
 
 func listed(found []finding) string {
 	var names []string
-	for _, f := range found[:min(len(found), mostNamed)] {
+	for _, f := range found {
 		names = append(names, f.name)
 	}
-	text := strings.Join(names, ", ")
-	if more := len(found) - len(names); more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return phrase.Few(names, mostNamed)
 }
 
 // changedChecks returns the checks that are new, and those that may fail at other times than before.

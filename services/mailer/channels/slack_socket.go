@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/coder/websocket"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 const (
@@ -139,10 +141,8 @@ func (s *slackSocket) disconnected(reason string) *Failure {
 // break after hello must be reported, too.
 func (s *slackSocket) watch(ctx context.Context) *Failure {
 	for pings := 1; ; pings++ {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, s.reader.ping) {
 			return s.broken(ctx.Err())
-		case <-time.After(s.reader.ping):
 		}
 		waiting, cancel := context.WithTimeout(ctx, s.reader.ping)
 		err := s.conn.Ping(waiting)

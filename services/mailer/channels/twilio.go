@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -157,10 +158,7 @@ func (c *call) awaitSMS(ctx context.Context, sms SentSMS) *Failure {
 		case sms.Status.Failed():
 			return &Failure{Fault: Misconfigured, verdict: badSetting, Text: phone.Undelivered(sms.Code, c.Recipient)}
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(smsAgain):
-		}
+		sleep.For(ctx, smsAgain)
 	}
 	if sms.Status == "sent" {
 		return nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -76,10 +77,7 @@ func (d deed) describe(outages []string, most int) string {
 	if most == 0 {
 		return text
 	}
-	if len(outages) > most {
-		return fmt.Sprintf("%s: %s and %d more", text, strings.Join(outages[:most], ", "), len(outages)-most)
-	}
-	return text + ": " + strings.Join(outages, ", ")
+	return text + ": " + phrase.Few(outages, most)
 }
 
 // State is how an outage is now.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -272,13 +273,10 @@ func (s *same) period(zone *time.Location) string {
 
 func names(all []Finding) string {
 	var out []string
-	for _, f := range all[:min(len(all), mostNames)] {
+	for _, f := range all {
 		out = append(out, f.Host)
 	}
-	if more := len(all) - len(out); more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(out, ", "), more)
-	}
-	return strings.Join(out, ", ")
+	return phrase.Few(out, mostNames)
 }
 
 func writePartial(b *strings.Builder, all []Finding, zone *time.Location) {

@@ -3,6 +3,7 @@ package outbox
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
@@ -60,11 +61,7 @@ const (
 
 // Delay returns how long a notice waits after this many attempts.
 func (t Timing) Delay(attempts int) time.Duration {
-	d := t.First
-	for i := 1; i < attempts && d < t.Longest; i++ {
-		d *= 2
-	}
-	return min(d, t.Longest)
+	return moment.Doubled(t.First, attempts-1, t.Longest)
 }
 
 // stepIn is how long a mailer leaves an event to the one that committed it, and to the one that is handed it.

@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -36,12 +37,6 @@ const (
 	maxSilence = 10 * time.Second
 )
 
-// Problems is where a Client reports that it can't run plugins. proc.Problems is one.
-type Problems interface {
-	Report(key string, p events.Problem)
-	Resolve(key string)
-}
-
 // problemKey names the one problem that a Client reports.
 const problemKey = problem.KindPlugins
 
@@ -50,7 +45,7 @@ type Options struct {
 	Dial     func(context.Context) (net.Conn, error) // connects to a process that calls Serve; see Socket
 	Plugin   plugin.Options
 	Log      zerolog.Logger
-	Problems Problems // nil: nowhere
+	Problems problem.Reporter // nil: nowhere
 	// Connected is called after each connection but the first. What the other process can do may have changed.
 	Connected func()
 }
@@ -215,14 +210,11 @@ func (c *Client) keepConnected(ctx context.Context) {
 			c.o.Log.Warn().Err(err).Msg("lost the process that runs plugins; this node abstains from its checks until it is back")
 			gone.Reset(c.timing.gone)
 		}
-		pause *= 2
+		pause = min(2*pause, maxPause)
 		if time.Since(began) > maxPause {
 			pause = minPause
 		}
-		select {
-		case <-time.After(min(pause, maxPause)):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, pause)
 	}
 	c.resolve()
 }

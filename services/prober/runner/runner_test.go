@@ -19,6 +19,7 @@ import (
 	"github.com/rs/zerolog"
 	"go.uber.org/goleak"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -37,7 +38,7 @@ type stage struct {
 	listener net.Listener
 	stop     context.CancelFunc // of the Server
 	stopped  *sync.WaitGroup
-	problems problems
+	problems problemtest.List
 	prepare  func(*plugin.Options) error
 }
 
@@ -118,30 +119,6 @@ func (s *stage) eventually(what string, is func() bool) {
 			s.t.Fatalf("waited in vain for %s", what)
 		}
 	}
-}
-
-// problems is what a Client has reported.
-type problems struct {
-	mu  sync.Mutex
-	now map[string]events.Problem
-}
-
-func (p *problems) Report(key string, one events.Problem) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.now = map[string]events.Problem{key: one}
-}
-
-func (p *problems) Resolve(string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.now = nil
-}
-
-func (p *problems) latest() events.Problem {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.now[problemKey]
 }
 
 // A plugin's result is the same whichever process runs it.
@@ -278,7 +255,7 @@ func TestRestart(t *testing.T) {
 	if a := <-answers; a.Status != events.Unknown || a.Stopped || a.Path != "" {
 		t.Errorf("%+v, want unknown", a)
 	}
-	s.eventually("the problem", func() bool { return s.problems.latest().Urgent && len(c.Plugins()) == 0 })
+	s.eventually("the problem", func() bool { return s.problems.At(problemKey).Urgent && len(c.Plugins()) == 0 })
 	s.eventually("an attempt to connect", func() bool {
 		_, _, why := c.current()
 		return errors.Is(why, os.ErrNotExist)
@@ -288,7 +265,7 @@ func TestRestart(t *testing.T) {
 	}
 	s.serve()
 	s.eventually("an answer", func() bool { return c.Run(t.Context(), run("good")).Status == events.OK })
-	if p := s.problems.latest(); p.Text != "" || again.Load() != 1 {
+	if p := s.problems.At(problemKey); p.Text != "" || again.Load() != 1 {
 		t.Errorf("it is back, and there is still %+v; connected again: %d", p, again.Load())
 	}
 }

@@ -110,10 +110,6 @@ func (p *Plan) Next(after time.Time) (time.Time, bool) {
 	return moment(floor(next, int64(Grid))), true
 }
 
-// Take returns the jobs that are due after from and not after to, sorted by due moment, check and node. Its cost grows with
-// the jobs in the window and, a little, with the distinct intervals in the plan.
-func (p *Plan) Take(from, to time.Time) []events.Job { return p.jobs(p.due(from, to)) }
-
 // jobs returns the jobs of some runs.
 func (p *Plan) jobs(runs []dueRun) []events.Job {
 	jobs := make([]events.Job, len(runs))
@@ -123,7 +119,8 @@ func (p *Plan) jobs(runs []dueRun) []events.Job {
 	return jobs
 }
 
-// due returns the runs of Take.
+// due returns the runs that are due after from and not after to, sorted by due moment, check and node. Its cost grows with
+// the runs in the window and, a little, with the distinct intervals in the plan.
 func (p *Plan) due(from, to time.Time) (found []dueRun) {
 	start, end := gridAfter(from), gridAfter(to)
 	for _, w := range p.wheels {

@@ -259,3 +259,6 @@ func TestJob(t *testing.T) {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
+
+// Take returns the jobs that are due after from and not after to.
+func (p *Plan) Take(from, to time.Time) []events.Job { return p.jobs(p.due(from, to)) }

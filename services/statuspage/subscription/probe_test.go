@@ -44,7 +44,7 @@ func TestALinkThatIsLostAtTheQuotaShowsAndCanBeAskedForAgain(t *testing.T) {
 	s.visit(form("ann@example.net"), 200)
 	s.run(s.Service)
 	testkit.Eventually(t, "the quota and the loss both show", func() bool {
-		_, lost := s.problems.Load("lost mails of shop")
+		_, lost := s.problems.Get("lost mails of shop")
 		return lost && strings.Contains(s.problem().Text, "quota")
 	})
 	free.Store(true)

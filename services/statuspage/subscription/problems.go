@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -18,7 +17,7 @@ const busProblemAfter = 2 * time.Minute
 // reporter reports the worst problem of a page's subscribers, and the mails that were given up. Neither is urgent, because neither costs
 // an operator's notification.
 type reporter struct {
-	to      smtp.Reporter
+	to      problem.Reporter
 	node    Node
 	page    string
 	failing time.Time // since when the bus fails; zero: it doesn't

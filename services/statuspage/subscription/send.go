@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -119,7 +120,7 @@ func (s *sender) send(ctx, lease context.Context, st *state, began time.Time) (e
 		rest, err = s.sendLink(ctx, lease, st)
 		s.owed = time.Since(began)
 	}
-	pause(lease, gap-time.Since(began))
+	sleep.For(lease, gap-time.Since(began))
 	if rest > 0 {
 		s.failing = st.catalog
 		s.restFor = rest
@@ -131,11 +132,11 @@ func (s *sender) send(ctx, lease context.Context, st *state, began time.Time) (e
 // rest waits without the lease, since the server may refuse only this node. An edit of the configuration ends a long rest, because it may
 // correct the account.
 func (s *sender) rest(ctx context.Context) {
-	pause(ctx, othersTurn)
+	sleep.For(ctx, othersTurn)
 	ctx, stop := context.WithTimeout(ctx, s.restFor)
 	defer stop()
 	for ctx.Err() == nil && s.catalog.Load() == s.failing {
-		pause(ctx, time.Second)
+		sleep.For(ctx, time.Second)
 	}
 }
 
@@ -214,7 +215,7 @@ func (s *sender) retry(ctx context.Context, write func(context.Context) error) e
 			return err
 		}
 		s.stuck.Store(&err)
-		if !pause(ctx, storeAgain) {
+		if !sleep.For(ctx, storeAgain) {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -24,7 +25,7 @@ type Options struct {
 	Bus       *bus.Bus
 	Now       func() time.Time
 	Unsettled func() bool // reports whether Now may be far off
-	Problems  smtp.Reporter
+	Problems  problem.Reporter
 	Log       zerolog.Logger
 }
 
@@ -147,6 +148,3 @@ func (s signal) wait(ctx context.Context, timer <-chan time.Time) bool {
 	}
 	return ctx.Err() == nil
 }
-
-// pause waits, and reports whether ctx still lasts.
-func pause(ctx context.Context, d time.Duration) bool { return signal(nil).wait(ctx, time.After(d)) }

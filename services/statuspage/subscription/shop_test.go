@@ -15,6 +15,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
@@ -31,7 +32,7 @@ type shop struct {
 	inbox    *smtptest.Inbox
 	page     events.StatusPage
 	log      testkit.Log
-	problems sync.Map
+	problems problemtest.List
 }
 
 const shopURL = "https://status.example.com"
@@ -46,19 +47,12 @@ func newShop(t testing.TB, inbox *smtptest.Inbox) *shop {
 	ring := bustest.NewRing(t, key.New())
 	s.Service = New(Options{
 		Node: Node{Name: "fra", Hostname: "fra.example", Ring: func() *key.Ring { return ring }}, Bus: bustest.New(t, 1).Bus(0),
-		Now: time.Now, Unsettled: func() bool { return false }, Problems: s, Log: zerolog.New(&s.log),
+		Now: time.Now, Unsettled: func() bool { return false }, Problems: &s.problems, Log: zerolog.New(&s.log),
 	})
 	return s
 }
 
-func (s *shop) Report(key string, p events.Problem) { s.problems.Store(key, p) }
-func (s *shop) Resolve(key string)                  { s.problems.Delete(key) }
-
-func (s *shop) problem() events.Problem {
-	stored, _ := s.problems.Load("subscribers of shop")
-	p, _ := stored.(events.Problem)
-	return p
-}
+func (s *shop) problem() events.Problem { return s.problems.At("subscribers of shop") }
 
 func (s *shop) files() *events.Catalog { return &events.Catalog{Pages: []events.StatusPage{s.page}} }
 

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -148,7 +149,7 @@ func (p *page) watch(ctx context.Context) error {
 		}
 		select {
 		case <-p.news:
-			hadNews = pause(ctx, settleTime)
+			hadNews = sleep.For(ctx, settleTime)
 		case <-again:
 			hadNews = false
 		case <-ctx.Done():

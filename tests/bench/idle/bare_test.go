@@ -2,9 +2,7 @@ package idle
 
 import (
 	"crypto/ed25519"
-	"crypto/rand"
 	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"math/big"
 	"net"
@@ -16,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/tests/bench/floor"
 	"github.com/dmonitor/dmonitor/tests/rig"
@@ -74,25 +73,14 @@ func (s setup) startBare(b *testing.B) running {
 // certificate writes a file with a key, and a certificate that is its own authority.
 func certificate(b *testing.B) string {
 	b.Helper()
-	public, private, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		b.Fatal(err)
-	}
+	_, private, _ := ed25519.GenerateKey(nil) // It never fails. Our nodes have this kind of key.
 	own := &x509.Certificate{
 		SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(24 * time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		IsCA: true, BasicConstraintsValid: true,
 	}
-	cert, err := x509.CreateCertificate(rand.Reader, own, own, public, private)
-	if err != nil {
-		b.Fatal(err)
-	}
-	key, err := x509.MarshalPKCS8PrivateKey(private)
-	if err != nil {
-		b.Fatal(err)
-	}
+	cert := testcert.WithKey(own, private, nil)
 	path := filepath.Join(b.TempDir(), "bare.pem")
-	rig.Write(b, path, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}))+
-		string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
+	rig.Write(b, path, string(cert.PEM())+string(cert.KeyPEM()))
 	return path
 }
 

@@ -214,7 +214,7 @@ func (w *world) carryOut(n *node, decisions []round.Decision) {
 		switch d.Kind {
 		case round.Ask:
 			for _, o := range append(w.peers(n), n) {
-				if v, _ := round.ViewOf(n.rounds, check); v.Round == d.Round && slices.Contains(d.Confirmation.Nodes, o.name) {
+				if v, _ := viewOf(n.rounds, check); v.Round == d.Round && slices.Contains(d.Confirmation.Nodes, o.name) {
 					w.run(o, d.Confirmation.ID)
 				}
 			}
@@ -266,4 +266,14 @@ func (w *world) down() bool {
 
 func (w *world) blind() bool {
 	return len(w.reports) > 0 && w.reports[len(w.reports)-1].Event != events.Ended
+}
+
+// viewOf returns the view of one check; false if the check is unknown.
+func viewOf(s *round.State, c events.Check) (round.View, bool) {
+	for _, v := range round.Overview(s) {
+		if v.Check == c {
+			return v, true
+		}
+	}
+	return round.View{}, false
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 )
 
 // home returns the node that gets new files: the one that has the configuration, if any has.
@@ -144,10 +146,7 @@ func (m *maker) warnOfOldFiles(p *Place) {
 		!m.knowsSources && (len(m.before) == 0 || slices.Contains(m.before, p.Listed)) {
 		return
 	}
-	files := strings.Join(p.Files[:min(len(p.Files), most)], ", ")
-	if len(p.Files) > most {
-		files += fmt.Sprintf(" and %d more", len(p.Files)-most)
-	}
+	files := phrase.Few(p.Files, most)
 	m.Warnings = append(m.Warnings, fmt.Sprintf("%s was a node before, and its old files come into force again, even if their copies were changed or deleted: %s. "+
 		"To avoid that, first move all files out of /etc/dmonitor there, except nodes.txt, cluster.key and the plugins", p.Name, files))
 }

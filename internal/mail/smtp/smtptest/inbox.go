@@ -29,6 +29,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
 )
 
 // Received is one mail that an Inbox has accepted.
@@ -293,15 +294,7 @@ func IdentityOf(t testing.TB, name string, key crypto.Signer) *tls.Certificate {
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, DNSNames: []string{name},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	leaf, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}
+	return new(testcert.WithKey(template, key, nil).TLS())
 }
 
 // Parsed is a mail that was parsed.

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// phrase is something that is said of one outage, or of several.
-type phrase struct{ one, several string }
+// wording is something that is said of one outage, or of several.
+type wording struct{ one, several string }
 
-var reasons = map[Hold]phrase{
+var reasons = map[Hold]wording{
 	Silenced:      {"a silence covers it", "silences cover them"},
 	InMaintenance: {"it falls into maintenance", "they fall into maintenance"},
 	ParentDown:    {"a parent is down", "a parent is down"},
@@ -128,8 +129,8 @@ func (s *Story) name() string {
 const mostNames = 3
 
 func few(names []string) string {
-	if more := len(names) - mostNames; more > 1 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNames], ", "), more)
+	if len(names) == mostNames+1 { // The last name is no longer than "and 1 more".
+		return strings.Join(names, ", ")
 	}
-	return strings.Join(names, ", ")
+	return phrase.Few(names, mostNames)
 }

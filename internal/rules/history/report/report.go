@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -66,7 +66,7 @@ func (l *Ledger) Report(cat events.Catalog, wants func(events.Check) bool) Repor
 		}
 	}
 	if len(without) > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("%s without a result in this month: %s", events.Count(len(without), "check"), some(without)))
+		r.Notes = append(r.Notes, fmt.Sprintf("%s without a result in this month: %s", events.Count(len(without), "check"), phrase.Few(without, 3)))
 	}
 	return r
 }
@@ -88,14 +88,6 @@ func b2i(b bool) int {
 		return 1
 	}
 	return 0
-}
-
-// some names at most three of a list.
-func some(all []string) string {
-	if len(all) > 3 {
-		return strings.Join(all[:3], ", ") + fmt.Sprintf(" and %d more", len(all)-3)
-	}
-	return strings.Join(all, ", ")
 }
 
 // Missed counts the checks that have a target, and those that missed it.

@@ -11,6 +11,8 @@ import (
 
 	"github.com/coder/websocket"
 	"github.com/coder/websocket/wsjson"
+
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // presser is the id of whoever presses a button.
@@ -31,10 +33,8 @@ func (k *socket) send(frame object) {
 
 func (k *socket) ping(ctx context.Context) {
 	for !k.silent.Load() && k.conn.Ping(ctx) == nil {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pingEvery) {
 			return
-		case <-time.After(pingEvery):
 		}
 	}
 }

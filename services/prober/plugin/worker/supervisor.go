@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
@@ -202,7 +203,7 @@ func (s *Supervisor) failed(started time.Time, why string) {
 	}
 	s.next = now
 	if s.failures > 0 {
-		s.next = now.Add(min(maxDelay, time.Second<<min(s.failures, 10)))
+		s.next = now.Add(moment.Doubled(time.Second, s.failures, maxDelay))
 	}
 	s.failures++
 	s.state.Faults++
