@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -41,30 +42,31 @@ func TestClocks(t *testing.T) {
 
 // The watcher hears of a token that works, and of one that has expired. The refusal says when, and what to do.
 func TestTokensAreNoted(t *testing.T) {
-	t.Parallel()
-	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
-	configure(t, b, ann)
-	n := start(t, b, ring, "")
-	var used []expiry.Credential
-	n.o.Used = func(c expiry.Credential) { used = append(used, c) }
-	try := func(token string) error {
-		r := request("/")
-		r.Header = http.Header{"Authorization": {"Bearer " + token}}
-		_, err := n.Bearer(r)
-		return err
-	}
-	token := tokenOf(ring, "ann")
-	if err := try(token); err != nil || len(used) != 1 || used[0].Form != expiry.PersonToken {
-		t.Fatalf("%v; noted %+v", err, used)
-	}
-	n.ahead.Store(int64(key.TokenLife))
-	err := try(token)
-	for _, want := range []string{"the token of ann has expired, on " + used[0].Expires.Format(time.DateOnly), "dmonitor creds token ann --expires 90d"} {
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
+	faketime.Test(t, func(t *testing.T) {
+		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+		configure(t, b, ann)
+		n := start(t, b, ring, "")
+		var used []expiry.Credential
+		n.o.Used = func(c expiry.Credential) { used = append(used, c) }
+		try := func(token string) error {
+			r := request("/")
+			r.Header = http.Header{"Authorization": {"Bearer " + token}}
+			_, err := n.Bearer(r)
+			return err
 		}
-	}
-	if err := try(token + "a"); err == nil || len(used) != 2 || used[1] != used[0] {
-		t.Errorf("after a forged one: %v; noted %+v", err, used)
-	}
+		token := tokenOf(ring, "ann")
+		if err := try(token); err != nil || len(used) != 1 || used[0].Form != expiry.PersonToken {
+			t.Fatalf("%v; noted %+v", err, used)
+		}
+		n.ahead.Store(int64(key.TokenLife))
+		err := try(token)
+		for _, want := range []string{"the token of ann has expired, on " + used[0].Expires.Format(time.DateOnly), "dmonitor creds token ann --expires 90d"} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("got %v, want %q", err, want)
+			}
+		}
+		if err := try(token + "a"); err == nil || len(used) != 2 || used[1] != used[0] {
+			t.Errorf("after a forged one: %v; noted %+v", err, used)
+		}
+	})
 }

@@ -16,6 +16,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -121,119 +122,122 @@ var ann = events.Person{Name: "ann", Role: Editor}
 
 // A session is valid on every node for 30 days. It follows the person's file, and ends with a logout on any node.
 func TestSession(t *testing.T) {
-	t.Parallel()
-	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
-	configure(t, b, ann)
-	one, two := start(t, b, ring, ""), start(t, b, ring, "")
-	first, second := one.logIn(tokenOf(ring, "ann")), one.logIn(tokenOf(ring, "ann"))
-	for ahead, want := range map[time.Duration]Role{0: Editor, SessionLife - time.Hour: Editor, SessionLife: ""} {
-		if two.ahead.Store(int64(ahead)); two.role(first) != want {
-			t.Errorf("on another node after %v: role %q, want %q", ahead, two.role(first), want)
+	faketime.Test(t, func(t *testing.T) {
+		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+		configure(t, b, ann)
+		one, two := start(t, b, ring, ""), start(t, b, ring, "")
+		first, second := one.logIn(tokenOf(ring, "ann")), one.logIn(tokenOf(ring, "ann"))
+		for ahead, want := range map[time.Duration]Role{0: Editor, SessionLife - time.Hour: Editor, SessionLife: ""} {
+			if two.ahead.Store(int64(ahead)); two.role(first) != want {
+				t.Errorf("on another node after %v: role %q, want %q", ahead, two.role(first), want)
+			}
 		}
-	}
-	two.ahead.Store(0)
-	two.LogOut(httptest.NewRecorder(), request("/", first))
-	testkit.Eventually(t, "the other node knows of the logout", func() bool { return one.role(first) == "" })
-	if late := start(t, b, ring, ""); late.role(first) != "" || late.role(second) != Editor {
-		t.Errorf("on a node that starts later, the ended session is %q and the other one %q", late.role(first), late.role(second))
-	}
-	if start(t, b, bustest.NewRing(t), "").role(second) != "" {
-		t.Error("a session is valid without its key")
-	}
-	configure(t, b, events.Person{Name: "ann", Role: Viewer})
-	testkit.Eventually(t, "the edit counts", func() bool { return one.role(second) == Viewer })
-	configure(t, b)
-	testkit.Eventually(t, "she is locked out", func() bool { return one.role(second) == "" })
-	configure(t, b, ann)
-	testkit.Eventually(t, "somebody has that name again", func() bool { _, _, err := one.token(t.Context(), tokenOf(ring, "ann")); return err == nil })
-	testkit.Eventually(t, "her session stays ended on a new node", func() bool { return start(t, b, ring, "").role(second) == "" })
-	if one.role(second) != "" {
-		t.Error("the session of somebody who was removed has come back")
-	}
-	const in = "ann logged in: with a token, from 192.0.2.1"
-	if got := logins(t, b); !slices.Equal(got, []string{in, in, "ann logged out"}) {
-		t.Errorf("the audit has %q", got)
-	}
+		two.ahead.Store(0)
+		two.LogOut(httptest.NewRecorder(), request("/", first))
+		testkit.Eventually(t, "the other node knows of the logout", func() bool { return one.role(first) == "" })
+		if late := start(t, b, ring, ""); late.role(first) != "" || late.role(second) != Editor {
+			t.Errorf("on a node that starts later, the ended session is %q and the other one %q", late.role(first), late.role(second))
+		}
+		if start(t, b, bustest.NewRing(t), "").role(second) != "" {
+			t.Error("a session is valid without its key")
+		}
+		configure(t, b, events.Person{Name: "ann", Role: Viewer})
+		testkit.Eventually(t, "the edit counts", func() bool { return one.role(second) == Viewer })
+		configure(t, b)
+		testkit.Eventually(t, "she is locked out", func() bool { return one.role(second) == "" })
+		configure(t, b, ann)
+		testkit.Eventually(t, "somebody has that name again", func() bool { _, _, err := one.token(t.Context(), tokenOf(ring, "ann")); return err == nil })
+		testkit.Eventually(t, "her session stays ended on a new node", func() bool { return start(t, b, ring, "").role(second) == "" })
+		if one.role(second) != "" {
+			t.Error("the session of somebody who was removed has come back")
+		}
+		const in = "ann logged in: with a token, from 192.0.2.1"
+		if got := logins(t, b); !slices.Equal(got, []string{in, in, "ann logged out"}) {
+			t.Errorf("the audit has %q", got)
+		}
+	})
 }
 
 // Of many who use a link at once on several nodes, one gets in. Looking at it doesn't use it up.
 func TestLinkWorksOnce(t *testing.T) {
-	t.Parallel()
-	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
-	configure(t, b, ann)
-	nodes := []*node{start(t, b, ring, ""), start(t, b, ring, ""), start(t, b, ring, "")}
-	for range 20 {
-		link := newLink(ring, "ann")
-		var in atomic.Int32
-		var all sync.WaitGroup
-		for _, n := range nodes {
-			if p, err := n.LinkOwner(request("/"), link); err != nil || p.Name != "ann" {
-				t.Fatalf("a look at the link: %v, %v", p, err)
+	faketime.Test(t, func(t *testing.T) {
+		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+		configure(t, b, ann)
+		nodes := []*node{start(t, b, ring, ""), start(t, b, ring, ""), start(t, b, ring, "")}
+		for range 20 {
+			link := newLink(ring, "ann")
+			var in atomic.Int32
+			var all sync.WaitGroup
+			for _, n := range nodes {
+				if p, err := n.LinkOwner(request("/"), link); err != nil || p.Name != "ann" {
+					t.Fatalf("a look at the link: %v, %v", p, err)
+				}
+			}
+			for i := range 6 {
+				all.Go(func() {
+					if nodes[i%3].useLink(link) == nil {
+						in.Add(1)
+					}
+				})
+			}
+			if all.Wait(); in.Load() != 1 {
+				t.Fatalf("%d got in with one link", in.Load())
 			}
 		}
-		for i := range 6 {
-			all.Go(func() {
-				if nodes[i%3].useLink(link) == nil {
-					in.Add(1)
-				}
-			})
+		n := start(t, b, ring, "")
+		session := n.logIn(tokenOf(ring, "ann")).Value
+		for name, link := range map[string]string{
+			"cut off": newLink(ring, "ann")[:90], "of another cluster": newLink(bustest.NewRing(t), "ann"), "without a file": newLink(ring, "bob"), "a session": session,
+		} {
+			if got := status(n.useLink(link)); got != http.StatusUnauthorized {
+				t.Errorf("%s: %d", name, got)
+			}
 		}
-		if all.Wait(); in.Load() != 1 {
-			t.Fatalf("%d got in with one link", in.Load())
+		if n.role(&http.Cookie{Name: SessionCookie, Value: newLink(ring, "ann")}) != "" {
+			t.Error("a link is a session")
 		}
-	}
-	n := start(t, b, ring, "")
-	session := n.logIn(tokenOf(ring, "ann")).Value
-	for name, link := range map[string]string{
-		"cut off": newLink(ring, "ann")[:90], "of another cluster": newLink(bustest.NewRing(t), "ann"), "without a file": newLink(ring, "bob"), "a session": session,
-	} {
-		if got := status(n.useLink(link)); got != http.StatusUnauthorized {
-			t.Errorf("%s: %d", name, got)
+		if n.ahead.Store(int64(time.Hour)); n.useLink(newLink(ring, "ann")) == nil {
+			t.Error("an expired link works")
 		}
-	}
-	if n.role(&http.Cookie{Name: SessionCookie, Value: newLink(ring, "ann")}) != "" {
-		t.Error("a link is a session")
-	}
-	if n.ahead.Store(int64(time.Hour)); n.useLink(newLink(ring, "ann")) == nil {
-		t.Error("an expired link works")
-	}
+	})
 }
 
 // Failed logins are limited by address, and counted. They keep out nobody who has a valid token. Writes are limited by person.
 func TestRateLimits(t *testing.T) {
-	t.Parallel()
-	b, ring := bustest.New(t, 1).Bus(0), bustest.NewRing(t)
-	configure(t, b, ann)
-	n := start(t, b, ring, "")
-	n.failures.every, n.writes.every = time.Hour, time.Hour
-	try := func(from, token string) int {
-		r := request("/")
-		r.RemoteAddr = from
-		r.Header.Set("Authorization", "bearer "+token)
-		r.Header.Set("X-Forwarded-For", time.Now().String())
-		_, err := n.Bearer(r)
-		return status(err)
-	}
-	for i := range failuresAtOnce {
-		if got := try("[2001:db8::1]:1", "wrong"); got != http.StatusUnauthorized {
-			t.Fatalf("attempt %d: %d", i, got)
+	faketime.Test(t, func(t *testing.T) {
+		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+		configure(t, b, ann)
+		n := start(t, b, ring, "")
+		n.failures.every, n.writes.every = time.Hour, time.Hour
+		try := func(from, token string) int {
+			r := request("/")
+			r.RemoteAddr = from
+			r.Header.Set("Authorization", "bearer "+token)
+			r.Header.Set("X-Forwarded-For", time.Now().String())
+			_, err := n.Bearer(r)
+			return status(err)
 		}
-	}
-	got := []int{try("[2001:db8::2]:2", "wrong"), try("[2001:db8::1]:1", tokenOf(ring, "ann")), try("192.0.2.9:1", "wrong")}
-	if want := []int{http.StatusTooManyRequests, http.StatusOK, http.StatusUnauthorized}; !slices.Equal(got, want) {
-		t.Errorf("the same network, a valid token, another address: %v, want %v", got, want)
-	}
-	if failed, logged := count(n.metrics.failed.WithLabelValues("bearer")), n.log.Count("could not log in"); failed != failuresAtOnce+2 || logged != failuresAtOnce+1 {
-		t.Errorf("%v failures are counted, and %d logged", failed, logged)
-	}
-	for range writesAtOnce {
-		if err := n.Write(Person{Name: "ann"}); err != nil {
-			t.Fatal(err)
+		for i := range failuresAtOnce {
+			if got := try("[2001:db8::1]:1", "wrong"); got != http.StatusUnauthorized {
+				t.Fatalf("attempt %d: %d", i, got)
+			}
 		}
-	}
-	if status(n.Write(Person{Name: "ann"})) != http.StatusTooManyRequests || n.Write(Person{Name: "bob"}) != nil {
-		t.Error("want a limit of writes for each person")
-	}
+		got := []int{try("[2001:db8::2]:2", "wrong"), try("[2001:db8::1]:1", tokenOf(ring, "ann")), try("192.0.2.9:1", "wrong")}
+		if want := []int{http.StatusTooManyRequests, http.StatusOK, http.StatusUnauthorized}; !slices.Equal(got, want) {
+			t.Errorf("the same network, a valid token, another address: %v, want %v", got, want)
+		}
+		if failed, logged := count(n.metrics.failed.WithLabelValues("bearer")), n.log.Count("could not log in"); failed != failuresAtOnce+2 || logged != failuresAtOnce+1 {
+			t.Errorf("%v failures are counted, and %d logged", failed, logged)
+		}
+		for range writesAtOnce {
+			if err := n.Write(Person{Name: "ann"}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if status(n.Write(Person{Name: "ann"})) != http.StatusTooManyRequests || n.Write(Person{Name: "bob"}) != nil {
+			t.Error("want a limit of writes for each person")
+		}
+	})
 }
 
 // A person's token can't be made an operator's, and is worth nothing on the bus.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -14,40 +15,41 @@ import (
 
 // A removed file ends tokens of both kinds and links: also on a new node, months later, and if somebody else gets that name.
 func TestRemovalEndsTokens(t *testing.T) {
-	t.Parallel()
-	b, ring, data := bustest.New(t, 1).Bus(0), bustest.NewRing(t), t.TempDir()
-	viewer, ops := events.Person{Name: "ann", Role: Viewer, Login: "ann@example.com"}, events.Person{Name: "ops", Role: Operator, Group: "ops"}
-	configure(t, b, viewer, ops)
-	one, year := start(t, b, ring, data), time.Now().Add(key.MaxTokenLife-time.Hour)
-	classic, personal, link := must(ring.Token("ann", time.Now(), year)), must(ring.PersonToken("ann", time.Now(), year)), newLink(ring, "ann")
-	role := func(n *node, token string) Role { _, p, _ := n.token(t.Context(), token); return p.Role }
-	if role(one, classic) != Viewer {
-		t.Fatal("the file doesn't limit the token")
-	}
-	configure(t, b, ops)
-	testkit.Eventually(t, "she is locked out", func() bool { return role(one, personal) == "" })
-	if got := role(one, classic); got != "" {
-		t.Errorf("without the file, her token has the role %s", got)
-	}
-	left := events.Logins{People: []events.Person{ops}, Provider: &events.Provider{}}
-	testkit.Eventually(t, "there is a warning about the group", func() bool {
-		return strings.Contains(strings.Join(StillAdmitted(data, left, time.Now()), ""), "a group may still admit ann@example.com: ops (operator)")
+	faketime.Test(t, func(t *testing.T) {
+		b, ring, data := faketime.Member(t).Bus(0), bustest.NewRing(t), t.TempDir()
+		viewer, ops := events.Person{Name: "ann", Role: Viewer, Login: "ann@example.com"}, events.Person{Name: "ops", Role: Operator, Group: "ops"}
+		configure(t, b, viewer, ops)
+		one, year := start(t, b, ring, data), time.Now().Add(key.MaxTokenLife-time.Hour)
+		classic, personal, link := must(ring.Token("ann", time.Now(), year)), must(ring.PersonToken("ann", time.Now(), year)), newLink(ring, "ann")
+		role := func(n *node, token string) Role { _, p, _ := n.token(t.Context(), token); return p.Role }
+		if role(one, classic) != Viewer {
+			t.Fatal("the file doesn't limit the token")
+		}
+		configure(t, b, ops)
+		testkit.Eventually(t, "she is locked out", func() bool { return role(one, personal) == "" })
+		if got := role(one, classic); got != "" {
+			t.Errorf("without the file, her token has the role %s", got)
+		}
+		left := events.Logins{People: []events.Person{ops}, Provider: &events.Provider{}}
+		testkit.Eventually(t, "there is a warning about the group", func() bool {
+			return strings.Contains(strings.Join(StillAdmitted(data, left, time.Now()), ""), "a group may still admit ann@example.com: ops (operator)")
+		})
+		if got := StillAdmitted(data, left, time.Now().Add(SessionLife)); len(got) > 0 {
+			t.Errorf("after 30 days: %q", got)
+		}
+		viewer.Edited = time.Now()
+		configure(t, b, viewer, ops)
+		testkit.Eventually(t, "a new token works", func() bool { return role(one, tokenOf(ring, "ann")) == Viewer })
+		if one.useLink(link) == nil || role(one, tokenOf(ring, "ops")) != Operator {
+			t.Error("her link works, or another person's token doesn't")
+		}
+		fresh := start(t, b, ring, "")
+		fresh.ahead.Store(int64(300 * 24 * time.Hour))
+		testkit.Eventually(t, "a new node refuses her tokens", func() bool { return role(fresh, personal)+role(fresh, classic) == "" })
+		if fresh.ledger.save(); role(fresh, personal) != "" {
+			t.Error("the removal is forgotten while the token is valid")
+		}
 	})
-	if got := StillAdmitted(data, left, time.Now().Add(SessionLife)); len(got) > 0 {
-		t.Errorf("after 30 days: %q", got)
-	}
-	viewer.Edited = time.Now()
-	configure(t, b, viewer, ops)
-	testkit.Eventually(t, "a new token works", func() bool { return role(one, tokenOf(ring, "ann")) == Viewer })
-	if one.useLink(link) == nil || role(one, tokenOf(ring, "ops")) != Operator {
-		t.Error("her link works, or another person's token doesn't")
-	}
-	fresh := start(t, b, ring, "")
-	fresh.ahead.Store(int64(300 * 24 * time.Hour))
-	testkit.Eventually(t, "a new node refuses her tokens", func() bool { return role(fresh, personal)+role(fresh, classic) == "" })
-	if fresh.ledger.save(); role(fresh, personal) != "" {
-		t.Error("the removal is forgotten while the token is valid")
-	}
 }
 
 // A file that moves or is restored ends no token. Each story has the people in force, minute after minute.

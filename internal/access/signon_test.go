@@ -17,6 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -91,13 +93,13 @@ func newProvider(t *testing.T) *provider {
 	})
 	serve("/token", func() object { return object{"access_token": "a", "token_type": "Bearer", "id_token": p.token} })
 	serve("/info", func() object { return p.info })
-	p.Server = httptest.NewServer(mux)
+	p.Server = memnet.Server(t, mux)
 	t.Cleanup(p.Close)
 	return p
 }
 
 func signOnNodes(t *testing.T) (*provider, *node, *node) {
-	b, ring, p := bustest.New(t, 1).Bus(0), bustest.NewRing(t), newProvider(t)
+	b, ring, p := faketime.Member(t).Bus(0), bustest.NewRing(t), newProvider(t)
 	err := b.PutContribution(t.Context(), events.Contribution{
 		Node: "n0", Time: time.Now(),
 		Secrets: []events.Secret{ // A part of the client secret is by name.
@@ -136,95 +138,98 @@ func (p *provider) claims(q url.Values) object {
 // Only a token that the provider has signed for this very login counts, and only for a verified address with a file. A login can
 // begin on one node and end on another.
 func TestSignOn(t *testing.T) {
-	t.Parallel()
-	p, one, two := signOnNodes(t)
-	foreign := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
-	withSecret := func(c object) string {
-		text, mac := b64([]byte(`{"alg":"HS256"}`))+"."+b64(must(json.Marshal(c))), hmac.New(sha256.New, []byte(clientSecret))
-		mac.Write([]byte(text))
-		return text + "." + b64(mac.Sum(nil))
-	}
-	for name, tc := range map[string]struct {
-		claims, info object
-		sign         func(object) string
-		want         string // the person, or a part of the refusal
-	}{
-		"good":                  {want: "ann editor"},
-		"by a group":            {claims: object{"email": "bob@example.com", "groups": []string{"x", "ops"}}, want: "bob-at-example-com operator"},
-		"from the user info":    {claims: object{"email": nil}, info: object{"email": "bob@example.com", "email_verified": "true", "groups": "ops"}, want: "bob-at-example-com operator"},
-		"expired":               {claims: object{"exp": time.Now().Add(-time.Minute).Unix()}, want: "expired"},
-		"of another issuer":     {claims: object{"iss": "https://other.example"}, want: "different provider"},
-		"for another client":    {claims: object{"aud": "other"}, want: "audience"},
-		"held by another one":   {claims: object{"aud": []string{"other", "dmonitor"}, "azp": "other"}, want: "another login"},
-		"for others, too":       {claims: object{"aud": []string{"other", "dmonitor"}}, want: "audience has other clients"},
-		"held by dmonitor":      {claims: object{"aud": []string{"other", "dmonitor"}, "azp": "dmonitor"}, want: "ann editor"},
-		"for another login":     {claims: object{"nonce": "old"}, want: "another login"},
-		"signed by another key": {sign: func(c object) string { return sign(foreign, c) }, want: "failed to verify"},
-		"unsigned":              {sign: func(c object) string { return sign(nil, c) }, want: "token is refused"},
-		"signed by the secret":  {sign: withSecret, want: "choose a signing key"},
-		"not verified":          {claims: object{"email_verified": false}, want: "hasn't verified"},
-		"nothing on that":       {claims: object{"email_verified": nil}, want: "hasn't verified"},
-		"another one verified":  {claims: object{"email_verified": nil}, info: object{"email": "eve@example.com", "email_verified": true}, want: "hasn't verified"},
-		"info on somebody else": {claims: object{"email": nil}, info: object{"sub": "2", "email": "ann@example.com", "email_verified": true}, want: "another person"},
-		"no address":            {claims: object{"email": nil, "groups": "ops"}, want: "didn't send"},
-		"no file":               {claims: object{"email": "eve@example.com", "groups": []string{"x"}}, want: "No file in people.d"},
-	} {
-		back, claims := p.begin(one)
-		maps.Copy(claims, tc.claims)
-		maps.Copy(p.info, tc.info)
-		if p.token = sign(p.key, claims); tc.sign != nil {
-			p.token = tc.sign(claims)
+	faketime.Test(t, func(t *testing.T) {
+		p, one, two := signOnNodes(t)
+		foreign := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
+		withSecret := func(c object) string {
+			text, mac := b64([]byte(`{"alg":"HS256"}`))+"."+b64(must(json.Marshal(c))), hmac.New(sha256.New, []byte(clientSecret))
+			mac.Write([]byte(text))
+			return text + "." + b64(mac.Sum(nil))
 		}
-		w := httptest.NewRecorder()
-		to, err := two.EndSignOn(w, back)
-		got, session := fmt.Sprint(err), cookieOf(w, SessionCookie)
-		if err == nil {
-			who := must(one.Person(request("/", session)))
-			if got = who.Name + " " + string(who.Role); time.Until(session.Expires).Round(time.Hour) != ProviderLife || to != "/nodes" {
-				t.Errorf("%s: the session ends at %v, and begins at %s", name, session.Expires, to)
+		for name, tc := range map[string]struct {
+			claims, info object
+			sign         func(object) string
+			want         string // the person, or a part of the refusal
+		}{
+			"good":                  {want: "ann editor"},
+			"by a group":            {claims: object{"email": "bob@example.com", "groups": []string{"x", "ops"}}, want: "bob-at-example-com operator"},
+			"from the user info":    {claims: object{"email": nil}, info: object{"email": "bob@example.com", "email_verified": "true", "groups": "ops"}, want: "bob-at-example-com operator"},
+			"expired":               {claims: object{"exp": time.Now().Add(-time.Minute).Unix()}, want: "expired"},
+			"of another issuer":     {claims: object{"iss": "https://other.example"}, want: "different provider"},
+			"for another client":    {claims: object{"aud": "other"}, want: "audience"},
+			"held by another one":   {claims: object{"aud": []string{"other", "dmonitor"}, "azp": "other"}, want: "another login"},
+			"for others, too":       {claims: object{"aud": []string{"other", "dmonitor"}}, want: "audience has other clients"},
+			"held by dmonitor":      {claims: object{"aud": []string{"other", "dmonitor"}, "azp": "dmonitor"}, want: "ann editor"},
+			"for another login":     {claims: object{"nonce": "old"}, want: "another login"},
+			"signed by another key": {sign: func(c object) string { return sign(foreign, c) }, want: "failed to verify"},
+			"unsigned":              {sign: func(c object) string { return sign(nil, c) }, want: "token is refused"},
+			"signed by the secret":  {sign: withSecret, want: "choose a signing key"},
+			"not verified":          {claims: object{"email_verified": false}, want: "hasn't verified"},
+			"nothing on that":       {claims: object{"email_verified": nil}, want: "hasn't verified"},
+			"another one verified":  {claims: object{"email_verified": nil}, info: object{"email": "eve@example.com", "email_verified": true}, want: "hasn't verified"},
+			"info on somebody else": {claims: object{"email": nil}, info: object{"sub": "2", "email": "ann@example.com", "email_verified": true}, want: "another person"},
+			"no address":            {claims: object{"email": nil, "groups": "ops"}, want: "didn't send"},
+			"no file":               {claims: object{"email": "eve@example.com", "groups": []string{"x"}}, want: "No file in people.d"},
+		} {
+			back, claims := p.begin(one)
+			maps.Copy(claims, tc.claims)
+			maps.Copy(p.info, tc.info)
+			if p.token = sign(p.key, claims); tc.sign != nil {
+				p.token = tc.sign(claims)
+			}
+			w := httptest.NewRecorder()
+			to, err := two.EndSignOn(w, back)
+			got, session := fmt.Sprint(err), cookieOf(w, SessionCookie)
+			if err == nil {
+				who := must(one.Person(request("/", session)))
+				if got = who.Name + " " + string(who.Role); time.Until(session.Expires).Round(time.Hour) != ProviderLife || to != "/nodes" {
+					t.Errorf("%s: the session ends at %v, and begins at %s", name, session.Expires, to)
+				}
+			}
+			if !strings.Contains(got, tc.want) || (session == nil) != (err != nil) {
+				t.Errorf("%s: %s, want %s", name, got, tc.want)
 			}
 		}
-		if !strings.Contains(got, tc.want) || (session == nil) != (err != nil) {
-			t.Errorf("%s: %s, want %s", name, got, tc.want)
+		mine, claims := p.begin(one)
+		p.token = sign(p.key, claims)
+		for name, r := range map[string]*http.Request{"another browser": request(mine.URL.String()), "another state": request("/sso?code=c&state=x", mine.Cookies()...)} {
+			if _, err := two.EndSignOn(httptest.NewRecorder(), r); status(err) != http.StatusUnauthorized {
+				t.Errorf("%s: %v", name, err)
+			}
 		}
-	}
-	mine, claims := p.begin(one)
-	p.token = sign(p.key, claims)
-	for name, r := range map[string]*http.Request{"another browser": request(mine.URL.String()), "another state": request("/sso?code=c&state=x", mine.Cookies()...)} {
-		if _, err := two.EndSignOn(httptest.NewRecorder(), r); status(err) != http.StatusUnauthorized {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
+	})
 }
 
 // The provider sends the browser back to the address in cluster.yaml, although the proxy has removed its path.
 func TestPageFromClusterFile(t *testing.T) {
-	t.Parallel()
-	_, one, _ := signOnNodes(t)
-	r := request("/sso")
-	r.Host = "monitor.example.com"
-	if one.Provider(r) == "" || one.Page(r, "") != "https://monitor.example.com/dm" {
-		t.Errorf("the page is %s", one.Page(r, ""))
-	}
+	faketime.Test(t, func(t *testing.T) {
+		_, one, _ := signOnNodes(t)
+		r := request("/sso")
+		r.Host = "monitor.example.com"
+		if one.Provider(r) == "" || one.Page(r, "") != "https://monitor.example.com/dm" {
+			t.Errorf("the page is %s", one.Page(r, ""))
+		}
+	})
 }
 
 // A provider that fails is counted and logged, without the client secret. Tokens go on working.
 func TestProviderFails(t *testing.T) {
-	t.Parallel()
-	p, one, two := signOnNodes(t)
-	back, _ := p.begin(one)
-	_, err := one.EndSignOn(httptest.NewRecorder(), back)
-	if status(err) != http.StatusBadGateway || one.log.Count("answered 500") != 1 || strings.Contains(err.Error()+one.log.String(), clientSecret) {
-		t.Errorf("it refuses the code: %v\n%s", err, one.log.String())
-	}
-	p.Close()
-	_, err = two.BeginSignOn(httptest.NewRecorder(), request("/sso"), "http://localhost/sso", "/")
-	if status(err) != http.StatusBadGateway || count(one.metrics.provider)+count(two.metrics.provider) != 2 {
-		t.Errorf("it is down: %v", err)
-	}
-	if two.role(two.logIn(tokenOf(two.o.Key(), "ann"))) != Editor {
-		t.Error("a token doesn't work")
-	}
+	faketime.Test(t, func(t *testing.T) {
+		p, one, two := signOnNodes(t)
+		back, _ := p.begin(one)
+		_, err := one.EndSignOn(httptest.NewRecorder(), back)
+		if status(err) != http.StatusBadGateway || one.log.Count("answered 500") != 1 || strings.Contains(err.Error()+one.log.String(), clientSecret) {
+			t.Errorf("it refuses the code: %v\n%s", err, one.log.String())
+		}
+		p.Close()
+		_, err = two.BeginSignOn(httptest.NewRecorder(), request("/sso"), "http://localhost/sso", "/")
+		if status(err) != http.StatusBadGateway || count(one.metrics.provider)+count(two.metrics.provider) != 2 {
+			t.Errorf("it is down: %v", err)
+		}
+		if two.role(two.logIn(tokenOf(two.o.Key(), "ann"))) != Editor {
+			t.Error("a token doesn't work")
+		}
+	})
 }
 
 // The provider sends the browser back to the name under which it has opened the page.

@@ -15,6 +15,7 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -99,65 +100,68 @@ func TestVendors(t *testing.T) {
 
 // A client may be registered for either way to send its secret.
 func TestSecretInTheForm(t *testing.T) {
-	t.Parallel()
-	p, one, _ := signOnNodes(t)
-	back, claims := p.begin(one)
-	p.token, p.inForm = sign(p.key, claims), true
-	if _, err := one.EndSignOn(httptest.NewRecorder(), back); err != nil {
-		t.Error(err, one.log.String())
-	}
+	faketime.Test(t, func(t *testing.T) {
+		p, one, _ := signOnNodes(t)
+		back, claims := p.begin(one)
+		p.token, p.inForm = sign(p.key, claims), true
+		if _, err := one.EndSignOn(httptest.NewRecorder(), back); err != nil {
+			t.Error(err, one.log.String())
+		}
+	})
 }
 
 // Whichever part of the provider fails, that is counted as its failure, and not as a person's. A part that isn't needed may fail.
 func TestPartOfProviderFails(t *testing.T) {
-	t.Parallel()
-	p, one, _ := signOnNodes(t)
-	for _, tc := range []struct {
-		broken, address, query string
-		want                   int
-	}{
-		{broken: "/info", want: http.StatusOK},
-		{broken: "/info", address: "bob@example.com", want: http.StatusBadGateway},
-		{broken: "/keys", want: http.StatusBadGateway},
-		{query: "&error=temporarily_unavailable", want: http.StatusBadGateway},
-	} {
-		back, claims := p.begin(one)
-		claims["email"], back.URL.RawQuery = cmp.Or(tc.address, "ann@example.com"), back.URL.RawQuery+tc.query
-		p.token, p.broken = sign(p.key, claims), tc.broken
-		if _, err := one.EndSignOn(httptest.NewRecorder(), back); status(err) != tc.want {
-			t.Errorf("%+v: %v", tc, err)
+	faketime.Test(t, func(t *testing.T) {
+		p, one, _ := signOnNodes(t)
+		for _, tc := range []struct {
+			broken, address, query string
+			want                   int
+		}{
+			{broken: "/info", want: http.StatusOK},
+			{broken: "/info", address: "bob@example.com", want: http.StatusBadGateway},
+			{broken: "/keys", want: http.StatusBadGateway},
+			{query: "&error=temporarily_unavailable", want: http.StatusBadGateway},
+		} {
+			back, claims := p.begin(one)
+			claims["email"], back.URL.RawQuery = cmp.Or(tc.address, "ann@example.com"), back.URL.RawQuery+tc.query
+			p.token, p.broken = sign(p.key, claims), tc.broken
+			if _, err := one.EndSignOn(httptest.NewRecorder(), back); status(err) != tc.want {
+				t.Errorf("%+v: %v", tc, err)
+			}
 		}
-	}
-	if its, theirs := count(one.metrics.provider), count(one.metrics.failed.WithLabelValues("sso")); its != 3 || theirs != 0 {
-		t.Errorf("%v failures of the provider, and %v of people", its, theirs)
-	}
+		if its, theirs := count(one.metrics.provider), count(one.metrics.failed.WithLabelValues("sso")); its != 3 || theirs != 0 {
+			t.Errorf("%v failures of the provider, and %v of people", its, theirs)
+		}
+	})
 }
 
 // Each tab can finish the login that it began, and the cookies of abandoned ones don't pile up.
 func TestLoginInManyTabs(t *testing.T) {
-	t.Parallel()
-	p, one, _ := signOnNodes(t)
-	jar, page := must(cookiejar.New(nil)), must(url.Parse("http://localhost/sso"))
-	var tabs []url.Values
-	for i := range 40 {
-		w := httptest.NewRecorder()
-		tabs = append(tabs, must(url.Parse(must(one.BeginSignOn(w, request("/sso", jar.Cookies(page)...), page.String(), fmt.Sprint("/", i))))).Query())
-		jar.SetCookies(page, w.Result().Cookies())
-	}
-	if size := len(request("/", jar.Cookies(page)...).Header.Get("Cookie")); size > 6000 {
-		t.Errorf("the browser sends %d bytes of cookies", size)
-	}
-	for _, tab := range []struct {
-		number int
-		want   string
-	}{{35, "/35"}, {39, "/39"}, {37, "/37"}, {37, ""}} { // The last one has pressed Back.
-		q, w := tabs[tab.number], httptest.NewRecorder()
-		p.challenge, p.token = q.Get("code_challenge"), sign(p.key, p.claims(q))
-		if to, err := one.EndSignOn(w, request("/sso?code=c&state="+q.Get("state"), jar.Cookies(page)...)); err != nil || to != tab.want {
-			t.Errorf("tab %d: %q, %v", tab.number, to, err)
+	faketime.Test(t, func(t *testing.T) {
+		p, one, _ := signOnNodes(t)
+		jar, page := must(cookiejar.New(nil)), must(url.Parse("http://localhost/sso"))
+		var tabs []url.Values
+		for i := range 40 {
+			w := httptest.NewRecorder()
+			tabs = append(tabs, must(url.Parse(must(one.BeginSignOn(w, request("/sso", jar.Cookies(page)...), page.String(), fmt.Sprint("/", i))))).Query())
+			jar.SetCookies(page, w.Result().Cookies())
 		}
-		jar.SetCookies(page, w.Result().Cookies())
-	}
+		if size := len(request("/", jar.Cookies(page)...).Header.Get("Cookie")); size > 6000 {
+			t.Errorf("the browser sends %d bytes of cookies", size)
+		}
+		for _, tab := range []struct {
+			number int
+			want   string
+		}{{35, "/35"}, {39, "/39"}, {37, "/37"}, {37, ""}} { // The last one has pressed Back.
+			q, w := tabs[tab.number], httptest.NewRecorder()
+			p.challenge, p.token = q.Get("code_challenge"), sign(p.key, p.claims(q))
+			if to, err := one.EndSignOn(w, request("/sso?code=c&state="+q.Get("state"), jar.Cookies(page)...)); err != nil || to != tab.want {
+				t.Errorf("tab %d: %q, %v", tab.number, to, err)
+			}
+			jar.SetCookies(page, w.Result().Cookies())
+		}
+	})
 }
 
 func TestEachAddressHasItsOwnName(t *testing.T) {

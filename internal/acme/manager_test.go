@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -44,42 +45,43 @@ func must(t *testing.T, err error) {
 
 // The cluster's record is encrypted, follows the key, and is repaired from a node's disk.
 func TestRecordSurvives(t *testing.T) {
-	t.Parallel()
-	b, ctx, old, next := bustest.New(t, 1).Bus(0), t.Context(), key.New(), key.New()
-	ring := bustest.NewRing(t, old)
-	o := options(t, b, nil)
-	o.Key = func() *key.Ring { return ring }
-	s := newShared(o, "a.test")
-	stored := store.Certificate(b, s.id)
-	put := func(text string, got time.Time) {
-		s.issued(record{PEM: text, Got: got})
+	faketime.Test(t, func(t *testing.T) {
+		b, ctx, old, next := faketime.Member(t).Bus(0), t.Context(), key.New(), key.New()
+		ring := bustest.NewRing(t, old)
+		o := options(t, b, nil)
+		o.Key = func() *key.Ring { return ring }
+		s := newShared(o, "a.test")
+		stored := store.Certificate(b, s.id)
+		put := func(text string, got time.Time) {
+			s.issued(record{PEM: text, Got: got})
+			must(t, s.update(ctx, nil))
+		}
+		newNode := func() string { return newShared(options(t, b, ring), "a.test").fresh(ctx).PEM }
+		put("PRIVATE 1", t0)
+		backup, _, err := stored.Get(ctx)
+		must(t, err)
+		if disk, err := os.ReadFile(s.file()); err != nil || key.SealedBy(string(disk)) == "" || key.SealedBy(backup.Text) == "" {
+			t.Errorf("not encrypted: %q, %q, %v", backup, disk, err)
+		}
+		put("PRIVATE 2", t0.Add(day))
+		_, seq, err := stored.Get(ctx)
+		must(t, err)
+		must(t, stored.Put(ctx, backup, seq))
+		must(t, newShared(o, "a.test").update(ctx, nil))
+		if got := newNode(); got != "PRIVATE 2" {
+			t.Errorf("after a restore: %q", got)
+		}
+		ring = bustest.NewRing(t, next) // The old key is gone before the node has noticed the new one.
 		must(t, s.update(ctx, nil))
-	}
-	newNode := func() string { return newShared(options(t, b, ring), "a.test").fresh(ctx).PEM }
-	put("PRIVATE 1", t0)
-	backup, _, err := stored.Get(ctx)
-	must(t, err)
-	if disk, err := os.ReadFile(s.file()); err != nil || key.SealedBy(string(disk)) == "" || key.SealedBy(backup.Text) == "" {
-		t.Errorf("not encrypted: %q, %q, %v", backup, disk, err)
-	}
-	put("PRIVATE 2", t0.Add(day))
-	_, seq, err := stored.Get(ctx)
-	must(t, err)
-	must(t, stored.Put(ctx, backup, seq))
-	must(t, newShared(o, "a.test").update(ctx, nil))
-	if got := newNode(); got != "PRIVATE 2" {
-		t.Errorf("after a restore: %q", got)
-	}
-	ring = bustest.NewRing(t, next) // The old key is gone before the node has noticed the new one.
-	must(t, s.update(ctx, nil))
-	if got, disk := newNode(), newShared(o, "a.test").now.Load().PEM; got != "PRIVATE 2" || disk != got {
-		t.Errorf("with a new key: %q, and on disk %q", got, disk)
-	}
-	_, seq, _ = stored.Get(ctx)
-	must(t, s.update(ctx, nil))
-	if _, after, _ := stored.Get(ctx); after != seq {
-		t.Error("a record that is right was written again")
-	}
+		if got, disk := newNode(), newShared(o, "a.test").now.Load().PEM; got != "PRIVATE 2" || disk != got {
+			t.Errorf("with a new key: %q, and on disk %q", got, disk)
+		}
+		_, seq, _ = stored.Get(ctx)
+		must(t, s.update(ctx, nil))
+		if _, after, _ := stored.Get(ctx); after != seq {
+			t.Error("a record that is right was written again")
+		}
+	})
 }
 
 // Three nodes ask once, all report the authority's reason, and the problem goes with the name.

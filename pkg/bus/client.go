@@ -19,6 +19,7 @@ func (b *Bus) openClient(context.Context) error {
 	}
 	b.kind, b.name, b.membership = who.Kind, who.Name, client{b}
 	err = b.connect(append(proof,
+		nats.SetCustomDialer(b.o.Dialer),
 		nats.ConnectHandler(func(*nats.Conn) { b.connected("connected to the bus", b.distrust.failed.Load()) }),
 		nats.ReconnectHandler(func(*nats.Conn) { b.connected("connected to the bus again", true) }),
 	)...)

@@ -26,6 +26,8 @@ import (
 type Options struct {
 	// URL is where to connect, a comma-separated list (DMONITOR_BUS_URL). Empty: embed a member.
 	URL string
+	// Dialer makes the connections to URL; nil: net.Dialer.
+	Dialer nats.CustomDialer
 	// Creds is a credentials file (DMONITOR_BUS_CREDS), used with URL. If it has the members' certificate authority, the
 	// connection is TLS, and this process refuses members without a certificate of that authority.
 	Creds string

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/desktest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -93,82 +94,87 @@ func (s *stage) acknowledgedHosts() (hosts []string) {
 }
 
 func TestAcknowledgeAllNamesWhatWasShown(t *testing.T) {
-	t.Parallel()
-	s, _, tokens := peopleStage(t)
-	ann := s.logIn(tokens["operator"])
-	s.storm(6, 5)
-	s.post("/do/silence", url.Values{"pattern": {"api0"}, "for": {"1h"}}, ann)
-	page := s.see("/", ann, "6 outages on 6 hosts<span>, 5 not")
-	inOrder(t, page, "Too many connections", "4 of 6 hosts of @api", "status 503 &lt;b&gt;", `data-host="api0"`)
+	faketime.Test(t, func(t *testing.T) {
+		s, _, tokens := peopleStage(t)
+		ann := s.logIn(tokens["operator"])
+		s.storm(6, 5)
+		s.post("/do/silence", url.Values{"pattern": {"api0"}, "for": {"1h"}}, ann)
+		page := s.see("/", ann, "6 outages on 6 hosts<span>, 5 not")
+		inOrder(t, page, "Too many connections", "4 of 6 hosts of @api", "status 503 &lt;b&gt;", `data-host="api0"`)
 
-	s.post("/do/silence", url.Values{"pattern": {"api1"}, "for": {"1h"}}, ann)
-	s.post("/do/acknowledge", url.Values{"check": {"api2/health"}}, s.logIn(tokens["editor"]))
-	s.open(health(5), "status 503 <b>")
-	s.see("/", ann, "7 outages")
-	s.press(page, "Acknowledge all 5 outages", ann)
-	if got := s.acknowledgedHosts(); !slices.Equal(got, []string{"api2", "api3", "api4", "db1"}) {
-		t.Fatalf("acknowledged: %v", got)
-	}
-	s.press(s.see("/", ann, "Acknowledged 3 outages."), "Undo the acknowledgement of health on 2 of 6", ann)
-	s.see("/", ann, ", 3 not acknowledged")
+		s.post("/do/silence", url.Values{"pattern": {"api1"}, "for": {"1h"}}, ann)
+		s.post("/do/acknowledge", url.Values{"check": {"api2/health"}}, s.logIn(tokens["editor"]))
+		s.open(health(5), "status 503 <b>")
+		s.see("/", ann, "7 outages")
+		s.press(page, "Acknowledge all 5 outages", ann)
+		if got := s.acknowledgedHosts(); !slices.Equal(got, []string{"api2", "api3", "api4", "db1"}) {
+			t.Fatalf("acknowledged: %v", got)
+		}
+		s.press(s.see("/", ann, "Acknowledged 3 outages."), "Undo the acknowledgement of health on 2 of 6", ann)
+		s.see("/", ann, ", 3 not acknowledged")
+	})
 }
 
 func TestAcknowledgeAllKeepsToRights(t *testing.T) {
-	t.Parallel()
-	s, _, tokens := peopleStage(t)
-	s.storm(3, 3)
-	page := s.see("/", s.logIn(tokens["operator"]), "4 outages on")
-	for _, name := range []string{"viewer", "outside"} {
-		who := s.logIn(tokens[name])
-		if got := s.press(page, "Acknowledge all 4", who); got.code != http.StatusForbidden || strings.Contains(s.with("/", who).body, `name="shown"`) {
-			t.Errorf("%s gets a button, or the status %d", name, got.code)
+	faketime.Test(t, func(t *testing.T) {
+		s, _, tokens := peopleStage(t)
+		s.storm(3, 3)
+		page := s.see("/", s.logIn(tokens["operator"]), "4 outages on")
+		for _, name := range []string{"viewer", "outside"} {
+			who := s.logIn(tokens[name])
+			if got := s.press(page, "Acknowledge all 4", who); got.code != http.StatusForbidden || strings.Contains(s.with("/", who).body, `name="shown"`) {
+				t.Errorf("%s gets a button, or the status %d", name, got.code)
+			}
 		}
-	}
-	inside := s.logIn(tokens["inside"])
-	s.press(s.with("/", inside).body, "Acknowledge your 1", inside)
-	inOrder(t, s.with("/", inside).body, "Left out 3 outages")
-	if got := s.acknowledgedHosts(); !slices.Equal(got, []string{"db1"}) {
-		t.Errorf("acknowledged: %v", got)
-	}
+		inside := s.logIn(tokens["inside"])
+		s.press(s.with("/", inside).body, "Acknowledge your 1", inside)
+		inOrder(t, s.with("/", inside).body, "Left out 3 outages")
+		if got := s.acknowledgedHosts(); !slices.Equal(got, []string{"db1"}) {
+			t.Errorf("acknowledged: %v", got)
+		}
+	})
 }
 
 // Behind a load balancer, another node may get the form. It is far from the log's leader.
 func TestAcknowledgeAllOnAnotherNode(t *testing.T) {
-	t.Parallel()
-	const outages = 30
-	ring := bustest.NewRing(t)
-	s := newStage(t, Options{Key: func() *key.Ring { return ring }})
-	s.storm(outages, outages)
-	page := s.see("/", s.logIn(token(t, ring, "ann", time.Now())), "31 outages on")
-	line := desktest.NewLine(t, s.bus)
-	other := newStage(t, Options{Bus: line.Client(t), Key: func() *key.Ring { return ring }})
-	other.until("/api/overview", "30 DOWN")
-	other.awaitBoard()
-	ann := other.logIn(token(t, ring, "ann", time.Now()))
-	if got := other.post("/do/acknowledge", url.Values{"shown": {"forgotten"}}, ann); got.code != http.StatusConflict {
-		t.Errorf("an unknown digest gets the status %d", got.code)
-	}
-	line.Within(t, 2*outages, "the press", func() { other.press(page, "Acknowledge all 30: health on all 30 hosts of @api", ann) })
-	if got := len(s.acknowledgedHosts()); got != outages {
-		t.Errorf("%d are acknowledged", got)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		const outages = 30
+		ring := bustest.NewRing(t)
+		s := newStage(t, Options{Key: func() *key.Ring { return ring }})
+		s.storm(outages, outages)
+		page := s.see("/", s.logIn(token(t, ring, "ann", time.Now())), "31 outages on")
+		line := desktest.NewLine(t, s.bus)
+		other := newStage(t, Options{Bus: line.Client(t), Key: func() *key.Ring { return ring }})
+		other.until("/api/overview", "30 DOWN")
+		other.awaitBoard()
+		ann := other.logIn(token(t, ring, "ann", time.Now()))
+		if got := other.post("/do/acknowledge", url.Values{"shown": {"forgotten"}}, ann); got.code != http.StatusConflict {
+			t.Errorf("an unknown digest gets the status %d", got.code)
+		}
+		line.Within(t, 2*outages, "the press", func() { other.press(page, "Acknowledge all 30: health on all 30 hosts of @api", ann) })
+		if got := len(s.acknowledgedHosts()); got != outages {
+			t.Errorf("%d are acknowledged", got)
+		}
+	})
 }
 
 func TestHugeGroupIsOneRowAndOnePress(t *testing.T) {
-	hosts := testkit.Volume(5000, 200) // It isn't parallel, because it would starve the other tests.
-	s, _, tokens := peopleStage(t)
-	ann := s.logIn(tokens["operator"])
-	s.storm(hosts, hosts)
-	page := s.see("/", ann, fmt.Sprintf("%d outages on", hosts+1))
-	outages, _, _ := strings.Cut(page, `id="troubles"`)
-	inOrder(t, outages, "Too many connections", fmt.Sprintf("all %d hosts of @api", hosts))
-	if len(outages) > 25_000 || len(page) > 120_000 {
-		t.Errorf("the page has %d bytes, %d of them up to the last outage", len(page), len(outages))
-	}
-	pressed := s.press(page, fmt.Sprint("Acknowledge all ", hosts+1), ann)
-	if got := len(s.acknowledgedHosts()); got != hosts+1 {
-		t.Errorf("%d are acknowledged; status %d:\n%s", got, pressed.code, pressed.body)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		hosts := testkit.Volume(5000, 200) // It isn't parallel, because it would starve the other tests.
+		s, _, tokens := peopleStage(t)
+		ann := s.logIn(tokens["operator"])
+		s.storm(hosts, hosts)
+		page := s.see("/", ann, fmt.Sprintf("%d outages on", hosts+1))
+		outages, _, _ := strings.Cut(page, `id="troubles"`)
+		inOrder(t, outages, "Too many connections", fmt.Sprintf("all %d hosts of @api", hosts))
+		if len(outages) > 25_000 || len(page) > 120_000 {
+			t.Errorf("the page has %d bytes, %d of them up to the last outage", len(page), len(outages))
+		}
+		pressed := s.press(page, fmt.Sprint("Acknowledge all ", hosts+1), ann)
+		if got := len(s.acknowledgedHosts()); got != hosts+1 {
+			t.Errorf("%d are acknowledged; status %d:\n%s", got, pressed.code, pressed.body)
+		}
+	})
 }
 
 func TestShownSetsAreBounded(t *testing.T) {
@@ -212,45 +218,47 @@ func TestButtonForAllRows(t *testing.T) {
 }
 
 func TestSilenceWhatASearchFinds(t *testing.T) {
-	t.Parallel()
-	s, _, tokens := peopleStage(t)
-	ann := s.logIn(tokens["operator"])
-	s.storm(3, 2)
-	s.see("/", ann, "3 outages on")
-	const alert = "db1/conn-1a2b3c4d"
-	for find, want := range map[string]string{
-		"many+Connections": alert, "team%3Dstorage": alert, "db1": "db1", "@api": "@api", "health": "@api/health", "down+@api": "api0/health api1/health", "nothing": "",
-	} {
-		_, found, _ := strings.Cut(s.with("/?find="+find, ann).body, `id="found"`)
-		var got []string
-		for _, m := range regexp.MustCompile(`name="pattern" value="([^"]*)"`).FindAllStringSubmatch(found, -1) {
-			got = append(got, m[1])
+	faketime.Test(t, func(t *testing.T) {
+		s, _, tokens := peopleStage(t)
+		ann := s.logIn(tokens["operator"])
+		s.storm(3, 2)
+		s.see("/", ann, "3 outages on")
+		const alert = "db1/conn-1a2b3c4d"
+		for find, want := range map[string]string{
+			"many+Connections": alert, "team%3Dstorage": alert, "db1": "db1", "@api": "@api", "health": "@api/health", "down+@api": "api0/health api1/health", "nothing": "",
+		} {
+			_, found, _ := strings.Cut(s.with("/?find="+find, ann).body, `id="found"`)
+			var got []string
+			for _, m := range regexp.MustCompile(`name="pattern" value="([^"]*)"`).FindAllStringSubmatch(found, -1) {
+				got = append(got, m[1])
+			}
+			if strings.Join(got, " ") != want || strings.Contains(found, "Too many connections") != strings.HasPrefix(want, "db1") {
+				t.Errorf("%s silences %q: want %q, in\n%s", find, got, want, found)
+			}
 		}
-		if strings.Join(got, " ") != want || strings.Contains(found, "Too many connections") != strings.HasPrefix(want, "db1") {
-			t.Errorf("%s silences %q: want %q, in\n%s", find, got, want, found)
+		page := s.with("/?find=down", ann).body
+		for _, step := range []struct {
+			who  string
+			want int
+		}{{"inside", 0}, {"operator", 3}} {
+			s.press(page, "Silence api0/health, ", s.logIn(tokens[step.who]))
+			if all, err := s.bus.Silences(t.Context()); err != nil || len(all) != step.want {
+				t.Errorf("after %s has pressed: %v, %v", step.who, all, err)
+			}
 		}
-	}
-	page := s.with("/?find=down", ann).body
-	for _, step := range []struct {
-		who  string
-		want int
-	}{{"inside", 0}, {"operator", 3}} {
-		s.press(page, "Silence api0/health, ", s.logIn(tokens[step.who]))
-		if all, err := s.bus.Silences(t.Context()); err != nil || len(all) != step.want {
-			t.Errorf("after %s has pressed: %v, %v", step.who, all, err)
-		}
-	}
+	})
 }
 
 func TestACommentKeepsTheRow(t *testing.T) {
-	t.Parallel()
-	s, _, tokens := peopleStage(t)
-	ann := s.logIn(tokens["operator"])
-	s.storm(3, 3)
-	s.see("/", ann, "4 outages on")
-	for i := range 3 {
-		text := fmt.Sprint("ticket ", i)
-		s.post("/do/comment", url.Values{"check": {health(i).String()}, "because": {text}}, ann)
-		inOrder(t, s.see("/", ann, "“"+text+"”"), "all 3 hosts of @api", "Add to the timeline", text)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s, _, tokens := peopleStage(t)
+		ann := s.logIn(tokens["operator"])
+		s.storm(3, 3)
+		s.see("/", ann, "4 outages on")
+		for i := range 3 {
+			text := fmt.Sprint("ticket ", i)
+			s.post("/do/comment", url.Values{"check": {health(i).String()}, "because": {text}}, ann)
+			inOrder(t, s.see("/", ann, "“"+text+"”"), "all 3 hosts of @api", "Add to the timeline", text)
+		}
+	})
 }

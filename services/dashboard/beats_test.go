@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -14,21 +15,22 @@ import (
 
 // Everybody who sees the page sees deadlines and runs, with the job's output as text. Only operators see the address.
 func TestPageOfAHeartbeatCheck(t *testing.T) {
-	t.Parallel()
-	const address = "https://mon.example.com/ping/secret/backup"
-	ring, c := bustest.NewRing(t), events.Check{Host: "db", Test: "backup"}
-	s := newStage(t, Options{Key: func() *key.Ring { return ring }, BeatAddress: func(events.Catalog, events.Check) string { return address }})
-	run := events.Run{Check: c, Plugin: events.BeatPlugin, Args: []string{"--expect=daily 03:00 UTC"}, Timeout: events.Millis(time.Second)}
-	must(t, s.bus.PutContribution(t.Context(), events.Contribution{
-		Node: "files", Time: time.Now(), Checks: []events.Definition{{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: time.Now()}},
-	}))
-	failed := beat.Beat{Time: time.Now(), Node: "a", Kind: beat.Failed, Exit: 2, Elapsed: events.Millis(41 * time.Minute)}
-	must(t, store.NewBeats(s.bus).Put(t.Context(), beat.Note{Check: c, Record: beat.Record{Beats: []beat.Beat{failed}}, Text: "copying\n<script>x</script>"}))
-	s.until("/check/db/backup", "daily 03:00 UTC, grace 1 h", "deadline", "FAIL, exit code 2", "41 min", "copying\n&lt;script&gt;")
-	ann := s.logIn(token(t, ring, "ann", time.Now()))
-	for _, path := range []string{"/check/db/backup", "/api/check/db/backup"} {
-		if strings.Contains(s.get(path).body, address) || !strings.Contains(s.with(path, ann).body, address) {
-			t.Errorf("%s shows the address to strangers, or not to an operator", path)
+	faketime.Test(t, func(t *testing.T) {
+		const address = "https://mon.example.com/ping/secret/backup"
+		ring, c := bustest.NewRing(t), events.Check{Host: "db", Test: "backup"}
+		s := newStage(t, Options{Key: func() *key.Ring { return ring }, BeatAddress: func(events.Catalog, events.Check) string { return address }})
+		run := events.Run{Check: c, Plugin: events.BeatPlugin, Args: []string{"--expect=daily 03:00 UTC"}, Timeout: events.Millis(time.Second)}
+		must(t, s.bus.PutContribution(t.Context(), events.Contribution{
+			Node: "files", Time: time.Now(), Checks: []events.Definition{{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: time.Now()}},
+		}))
+		failed := beat.Beat{Time: time.Now(), Node: "a", Kind: beat.Failed, Exit: 2, Elapsed: events.Millis(41 * time.Minute)}
+		must(t, store.NewBeats(s.bus).Put(t.Context(), beat.Note{Check: c, Record: beat.Record{Beats: []beat.Beat{failed}}, Text: "copying\n<script>x</script>"}))
+		s.until("/check/db/backup", "daily 03:00 UTC, grace 1 h", "deadline", "FAIL, exit code 2", "41 min", "copying\n&lt;script&gt;")
+		ann := s.logIn(token(t, ring, "ann", time.Now()))
+		for _, path := range []string{"/check/db/backup", "/api/check/db/backup"} {
+			if strings.Contains(s.get(path).body, address) || !strings.Contains(s.with(path, ann).body, address) {
+				t.Errorf("%s shows the address to strangers, or not to an operator", path)
+			}
 		}
-	}
+	})
 }

@@ -13,9 +13,10 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,7 +32,7 @@ type stage struct {
 func newStage(t *testing.T, o Options) *stage {
 	t.Helper()
 	if o.Bus == nil {
-		o.Bus = bustest.New(t, 1).Bus(0)
+		o.Bus = faketime.Member(t).Bus(0)
 	}
 	o.Node, o.Version, o.Log = "n0", "test", zerolog.New(zerolog.NewTestWriter(t))
 	d, err := New(o)
@@ -45,7 +46,7 @@ func newStage(t *testing.T, o Options) *stage {
 			t.Errorf("run: %v", err)
 		}
 	})
-	srv := httptest.NewServer(d)
+	srv := memnet.Server(t, d)
 	t.Cleanup(func() { stop(); running.Wait(); srv.Close() })
 	return &stage{t, o.Bus, srv, d}
 }
@@ -67,6 +68,7 @@ func (s *stage) get(path string) answer {
 // ask sends a request and returns the response. It doesn't follow redirects.
 func (s *stage) ask(r *http.Request) answer {
 	s.t.Helper()
+	time.Sleep(time.Millisecond) // Otherwise it would be at the same instant as what came before.
 	r.RequestURI = ""
 	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience()/2) // otherwise a stream that should have been refused would never end
 	defer stop()
@@ -95,11 +97,7 @@ func must(t *testing.T, err error) {
 // until polls a page until it contains all these texts, and returns it.
 func (s *stage) until(path string, want ...string) string {
 	s.t.Helper()
-	deadline := time.Now().Add(testrun.Patience())
-	if end, ok := s.t.Deadline(); ok && end.Before(deadline) {
-		deadline = end.Add(-5 * time.Second) // so that there is time to report the missing text
-	}
-	for {
+	for began := time.Now(); ; time.Sleep(20*time.Millisecond + time.Since(began)/10) {
 		body := s.get(path).body
 		lacks := ""
 		for _, w := range want {
@@ -110,10 +108,9 @@ func (s *stage) until(path string, want ...string) string {
 		if lacks == "" {
 			return body
 		}
-		if time.Now().After(deadline) {
+		if time.Since(began) > testrun.Patience() {
 			s.t.Fatalf("%s never had %q:\n%s", path, lacks, body)
 		}
-		time.Sleep(20 * time.Millisecond)
 	}
 }
 
@@ -149,6 +146,7 @@ func (s *stage) open(c events.Check, output string) events.Outage {
 	o := opening(c, output)
 	_, err := s.bus.Propose(context.Background(), o, 0)
 	must(s.t, err)
+	time.Sleep(10 * time.Millisecond) // What follows is later.
 	return o
 }
 
@@ -169,52 +167,53 @@ func opening(c events.Check, output string) events.Outage {
 
 // An outage appears on the page at once, with the nodes that reported it. Plugin output, notes and reasons can't inject HTML.
 func TestPages(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, Options{Public: []string{"www.*"}})
-	ssh := events.Check{Host: "www.example.com", Test: "ssh"}
-	s.configure(ssh)
-	s.until("/", `data-host="www.example.com"`, "last known: 0 OK, 1 pending")
-	s.result(ssh, "fra", events.Fail, nasty)
-	s.until("/", `data-state="suspected"`)
-	o := s.open(ssh, nasty)
-	s.until("/", `data-outage="`+o.Outage+`"`, "1 DOWN, 0 OK", "the only node reports down")
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, Options{Public: []string{"www.*"}})
+		ssh := events.Check{Host: "www.example.com", Test: "ssh"}
+		s.configure(ssh)
+		s.until("/", `data-host="www.example.com"`, "last known: 0 OK, 1 pending")
+		s.result(ssh, "fra", events.Fail, nasty)
+		s.until("/", `data-state="suspected"`)
+		o := s.open(ssh, nasty)
+		s.until("/", `data-outage="`+o.Outage+`"`, "1 DOWN, 0 OK", "the only node reports down")
 
-	for _, who := range []string{"a@example.com", "b@example.com"} {
-		n := events.Notice{ID: events.NoticeID(o.Outage, o.Event, who), Recipient: who, Created: time.Now(), Outage: o}
-		must(t, s.bus.PutNotice(context.Background(), n))
-	}
-	s.until("/notices", `data-rota="ops"><a href="./oncall">On call (ops)</a>: <b>oncall`, " until <time", "2 notifications queued", `data-recipient="a@example.com"`, `data-recipient="b@example.com"`)
+		for _, who := range []string{"a@example.com", "b@example.com"} {
+			n := events.Notice{ID: events.NoticeID(o.Outage, o.Event, who), Recipient: who, Created: time.Now(), Outage: o}
+			must(t, s.bus.PutNotice(context.Background(), n))
+		}
+		s.until("/notices", `data-rota="ops"><a href="./oncall">On call (ops)</a>: <b>oncall`, " until <time", "2 notifications queued", `data-recipient="a@example.com"`, `data-recipient="b@example.com"`)
 
-	for _, path := range []string{"/", "/host/www.example.com", "/check/www.example.com/ssh", "/outage/" + o.Outage, "/nodes", "/notices", "/status", "/login", "/nowhere"} {
-		got := s.get(path)
-		body := got.body
-		if path == "/status" && strings.Contains(body, "oncall") {
-			t.Errorf("the public page says who is on call:\n%s", body)
+		for _, path := range []string{"/", "/host/www.example.com", "/check/www.example.com/ssh", "/outage/" + o.Outage, "/nodes", "/notices", "/status", "/login", "/nowhere"} {
+			got := s.get(path)
+			body := got.body
+			if path == "/status" && strings.Contains(body, "oncall") {
+				t.Errorf("the public page says who is on call:\n%s", body)
+			}
+			if path != "/nowhere" && path != "/login" && path != "/nodes" && path != "/notices" && !strings.Contains(body, ">www.example.com") {
+				t.Errorf("%s doesn't name the host:\n%s", path, body)
+			}
+			if csp := got.header.Get("Content-Security-Policy"); csp != policy || strings.Contains(csp, "unsafe") {
+				t.Errorf("%s: the policy is %q", path, csp)
+			}
+			if strings.Contains(body, "<script>") || strings.Contains(body, "<img") || strings.Contains(body, "' onmouseover") {
+				t.Errorf("%s: a plugin's output is part of the markup:\n%s", path, body)
+			}
+			if !strings.HasSuffix(strings.TrimSpace(body), "</html>") {
+				t.Errorf("%s: not a whole page:\n%s", path, body)
+			}
+			if path == "/status" && (strings.Contains(body, "fra") || strings.Contains(body, "alert(")) {
+				t.Errorf("/status shows nodes or plugin output:\n%s", body)
+			}
+			if strings.HasPrefix(path, "/outage/") && !strings.Contains(body, "</svg>pending</td>") {
+				t.Errorf("%s: a node that was slower than the others isn't marked as such:\n%s", path, body)
+			}
+			if path == "/nowhere" || path == "/login" {
+				continue
+			}
+			got = s.get("/api" + map[bool]string{true: "/overview", false: path}[path == "/"])
+			if got.code != http.StatusOK || !json.Valid([]byte(got.body)) {
+				t.Errorf("/api%s: %d %s", path, got.code, got.body)
+			}
 		}
-		if path != "/nowhere" && path != "/login" && path != "/nodes" && path != "/notices" && !strings.Contains(body, ">www.example.com") {
-			t.Errorf("%s doesn't name the host:\n%s", path, body)
-		}
-		if csp := got.header.Get("Content-Security-Policy"); csp != policy || strings.Contains(csp, "unsafe") {
-			t.Errorf("%s: the policy is %q", path, csp)
-		}
-		if strings.Contains(body, "<script>") || strings.Contains(body, "<img") || strings.Contains(body, "' onmouseover") {
-			t.Errorf("%s: a plugin's output is part of the markup:\n%s", path, body)
-		}
-		if !strings.HasSuffix(strings.TrimSpace(body), "</html>") {
-			t.Errorf("%s: not a whole page:\n%s", path, body)
-		}
-		if path == "/status" && (strings.Contains(body, "fra") || strings.Contains(body, "alert(")) {
-			t.Errorf("/status shows nodes or plugin output:\n%s", body)
-		}
-		if strings.HasPrefix(path, "/outage/") && !strings.Contains(body, "</svg>pending</td>") {
-			t.Errorf("%s: a node that was slower than the others isn't marked as such:\n%s", path, body)
-		}
-		if path == "/nowhere" || path == "/login" {
-			continue
-		}
-		got = s.get("/api" + map[bool]string{true: "/overview", false: path}[path == "/"])
-		if got.code != http.StatusOK || !json.Valid([]byte(got.body)) {
-			t.Errorf("/api%s: %d %s", path, got.code, got.body)
-		}
-	}
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -96,71 +97,74 @@ func (s *team) sends(who, path string, form url.Values, code int) answer {
 
 // A turn's page has only the buttons that its reader may use, and the others are refused.
 func TestWhoMaySwap(t *testing.T) {
-	t.Parallel()
-	s := newTeam(t)
-	const turn, take, give = turnPath + "?rota=ops", `id="take"`, `id="give"`
-	form := filled(t, s.sees("ann", turn, "ann is on call", "!"+take, give, `!value="new"`, `!value="ann"`), "/do/swap")
-	s.sees("bob", turn, take, "!"+give)
-	s.sees("boss", turn, take, give)
-	for who, why := range map[string]string{"viewer": "Only operators", "limited": "Only operators", "new": "with steps", "classic": "with steps", "nobody": "Log in</a> to take"} {
-		s.sees(who, turn, why, "!"+take, "!"+give)
-	}
-	form.Set("give", "1")
-	s.sends("ann", "/do/swap", form, http.StatusBadRequest) // to nobody
-	form.Set("person", "boss")
-	for _, who := range []string{"bob", "viewer", "limited", "classic", "nobody"} {
-		s.sends(who, "/do/swap", form, http.StatusForbidden)
-	}
-	s.sees("ann", "/oncall", "Now: <b>ann</b>", "!data-swap")
-	s.sends("ann", "/do/swap", form, http.StatusSeeOther)
-	undo := filled(t, s.sees("ann", "/oncall", "Now: <b>boss</b>"), "/do/undo")
-	s.sees("bob", "/oncall", "boss is on call in ops", "!/do/undo")
-	s.sends("bob", "/do/undo", undo, http.StatusForbidden)
-	for _, wrong := range []string{"?rota=none", "?rota=ops&at=soon", "?rota=ops&at=99999999999999999", "?rota=ops&zone=Mars/Base"} {
-		if got := s.get(turnPath + wrong); got.code != http.StatusNotFound && got.code != http.StatusBadRequest {
-			t.Errorf("%s: %d", wrong, got.code)
+	faketime.Test(t, func(t *testing.T) {
+		s := newTeam(t)
+		const turn, take, give = turnPath + "?rota=ops", `id="take"`, `id="give"`
+		form := filled(t, s.sees("ann", turn, "ann is on call", "!"+take, give, `!value="new"`, `!value="ann"`), "/do/swap")
+		s.sees("bob", turn, take, "!"+give)
+		s.sees("boss", turn, take, give)
+		for who, why := range map[string]string{"viewer": "Only operators", "limited": "Only operators", "new": "with steps", "classic": "with steps", "nobody": "Log in</a> to take"} {
+			s.sees(who, turn, why, "!"+take, "!"+give)
 		}
-	}
+		form.Set("give", "1")
+		s.sends("ann", "/do/swap", form, http.StatusBadRequest) // to nobody
+		form.Set("person", "boss")
+		for _, who := range []string{"bob", "viewer", "limited", "classic", "nobody"} {
+			s.sends(who, "/do/swap", form, http.StatusForbidden)
+		}
+		s.sees("ann", "/oncall", "Now: <b>ann</b>", "!data-swap")
+		s.sends("ann", "/do/swap", form, http.StatusSeeOther)
+		undo := filled(t, s.sees("ann", "/oncall", "Now: <b>boss</b>"), "/do/undo")
+		s.sees("bob", "/oncall", "boss is on call in ops", "!/do/undo")
+		s.sends("bob", "/do/undo", undo, http.StatusForbidden)
+		for _, wrong := range []string{"?rota=none", "?rota=ops&at=soon", "?rota=ops&at=99999999999999999", "?rota=ops&zone=Mars/Base"} {
+			if got := s.get(turnPath + wrong); got.code != http.StatusNotFound && got.code != http.StatusBadRequest {
+				t.Errorf("%s: %d", wrong, got.code)
+			}
+		}
+	})
 }
 
 // Bob takes one night of ann's week with a double tap. Both see one swap, each in her or his zone, and the next page has it at once.
 func TestSwapOneNight(t *testing.T) {
-	t.Parallel()
-	s := newTeam(t)
-	evening := time.Now().UTC().Truncate(24 * time.Hour).Add(42 * time.Hour)
-	form := filled(t, s.sees("bob", turnLink("ops", evening.Add(-18*time.Hour), time.UTC)+"&night=1"), "/do/swap")
-	for range 2 {
-		s.sends("bob", "/do/swap", form, http.StatusSeeOther)
-	}
-	if body := s.sees("bob", "/oncall", "<b>18:00</b> <span>bob</span> <small>swapped</small>", "<b>09:00</b> <span>ann</span>"); strings.Count(body, "data-swap") != 1 {
-		t.Errorf("not one swap:\n%s", body)
-	}
-	s.sees("ann", mePath, "on call now", "bob is on call in ops", evening.AddDate(0, 0, 1).Format("Mon 2 Jan")+" 03:00 to ")
-	s.sees("boss", mePath, "!data-swap")
-	undo := filled(t, s.sees("bob", mePath, evening.Format("Mon 2 Jan")+" 18:00 to "), "/do/undo")
-	for range 2 {
-		s.sends("bob", "/do/undo", undo, http.StatusSeeOther)
-	}
-	s.sees("ann", "/oncall", "!data-swap", "!swapped")
+	faketime.Test(t, func(t *testing.T) {
+		s := newTeam(t)
+		evening := time.Now().UTC().Truncate(24 * time.Hour).Add(42 * time.Hour)
+		form := filled(t, s.sees("bob", turnLink("ops", evening.Add(-18*time.Hour), time.UTC)+"&night=1"), "/do/swap")
+		for range 2 {
+			s.sends("bob", "/do/swap", form, http.StatusSeeOther)
+		}
+		if body := s.sees("bob", "/oncall", "<b>18:00</b> <span>bob</span> <small>swapped</small>", "<b>09:00</b> <span>ann</span>"); strings.Count(body, "data-swap") != 1 {
+			t.Errorf("not one swap:\n%s", body)
+		}
+		s.sees("ann", mePath, "on call now", "bob is on call in ops", evening.AddDate(0, 0, 1).Format("Mon 2 Jan")+" 03:00 to ")
+		s.sees("boss", mePath, "!data-swap")
+		undo := filled(t, s.sees("bob", mePath, evening.Format("Mon 2 Jan")+" 18:00 to "), "/do/undo")
+		for range 2 {
+			s.sends("bob", "/do/undo", undo, http.StatusSeeOther)
+		}
+		s.sees("ann", "/oncall", "!data-swap", "!swapped")
+	})
 }
 
 // An absence that leaves nobody on call is stored only after its warning.
 func TestAbsenceWarnsFirst(t *testing.T) {
-	t.Parallel()
-	s := newTeam(t)
-	day := time.Now().UTC().AddDate(0, 0, 7).Format(time.DateOnly)
-	warning := s.sends("bob", "/do/away", url.Values{"first": {day}, "last": {day}, "back": {mePath}}, http.StatusConflict).body
-	if s.sees("bob", mePath, "!data-absence"); !strings.Contains(warning, "Nobody would be on call (solo)") {
-		t.Errorf("the warning:\n%s", warning)
-	}
-	form := filled(t, warning, "/do/away")
-	form.Set("confirmed", "1")
-	if to := s.sends("bob", "/do/away", form, http.StatusSeeOther).to; to != mePath {
-		t.Errorf("led to %s", to)
-	}
-	s.sees("ann", "/oncall", "bob away</p>", "<span>nobody</span>", "bob is away", "!/do/undo")
-	s.sends("bob", "/do/undo", filled(t, s.sees("bob", mePath, "data-absence"), "/do/undo"), http.StatusSeeOther)
-	s.sees("bob", mePath, "!data-absence")
+	faketime.Test(t, func(t *testing.T) {
+		s := newTeam(t)
+		day := time.Now().UTC().AddDate(0, 0, 7).Format(time.DateOnly)
+		warning := s.sends("bob", "/do/away", url.Values{"first": {day}, "last": {day}, "back": {mePath}}, http.StatusConflict).body
+		if s.sees("bob", mePath, "!data-absence"); !strings.Contains(warning, "Nobody would be on call (solo)") {
+			t.Errorf("the warning:\n%s", warning)
+		}
+		form := filled(t, warning, "/do/away")
+		form.Set("confirmed", "1")
+		if to := s.sends("bob", "/do/away", form, http.StatusSeeOther).to; to != mePath {
+			t.Errorf("led to %s", to)
+		}
+		s.sees("ann", "/oncall", "bob away</p>", "<span>nobody</span>", "bob is away", "!/do/undo")
+		s.sends("bob", "/do/undo", filled(t, s.sees("bob", mePath, "data-absence"), "/do/undo"), http.StatusSeeOther)
+		s.sees("bob", mePath, "!data-absence")
+	})
 }
 
 // A form keeps the exact times of its turn, also in the hour that comes twice, and after it was open for a while.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -113,29 +114,30 @@ func TestFirstSteps(t *testing.T) {
 
 // A newly opened page shows earlier states and response times of each check, from the results stored on the bus.
 func TestStoredResults(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, Options{})
-	ssh := events.Check{Host: "www.example.com", Test: "ssh"}
-	run := events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)}
-	def := events.Definition{Run: run, Interval: events.Millis(2 * time.Second), Agree: 2, Edited: time.Now()}
-	must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Checks: []events.Definition{def}}))
-	for _, status := range []events.Status{events.OK, events.Fail} {
-		for _, n := range []string{"fra", "nyc"} {
-			s.result(ssh, n, status, string(status))
-		}
-		testkit.Eventually(t, "both results are stored", func() bool { // Their turn depends on when that was.
-			stored := 0
-			err := s.bus.EachLastResult(t.Context(), func(r bus.Arrived) {
-				if r.Status == status {
-					stored++
-				}
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, Options{})
+		ssh := events.Check{Host: "www.example.com", Test: "ssh"}
+		run := events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+		def := events.Definition{Run: run, Interval: events.Millis(2 * time.Second), Agree: 2, Edited: time.Now()}
+		must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Checks: []events.Definition{def}}))
+		for _, status := range []events.Status{events.OK, events.Fail} {
+			for _, n := range []string{"fra", "nyc"} {
+				s.result(ssh, n, status, string(status))
+			}
+			testkit.Eventually(t, "both results are stored", func() bool { // Their turn depends on when that was.
+				stored := 0
+				err := s.bus.EachLastResult(t.Context(), func(r bus.Arrived) {
+					if r.Status == status {
+						stored++
+					}
+				})
+				return err == nil && stored == 2
 			})
-			return err == nil && stored == 2
-		})
-		time.Sleep(2 * time.Second) // the next results belong to another turn
-	}
-	s.until("/", " suspected, ", " OK</title>") // the strip's text for screen readers
-	s.until("/check/"+ssh.String(), `aria-label="Response times: fra 7 ms to 7 ms, now 7 ms; nyc 7 ms to 7 ms, now 7 ms"`)
+			time.Sleep(2 * time.Second) // the next results belong to another turn
+		}
+		s.until("/", " suspected, ", " OK</title>") // the strip's text for screen readers
+		s.until("/check/"+ssh.String(), `aria-label="Response times: fra 7 ms to 7 ms, now 7 ms; nyc 7 ms to 7 ms, now 7 ms"`)
+	})
 }
 
 // The overview says who is on call in each of a few rotas, and counts further ones.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
@@ -12,23 +13,24 @@ import (
 )
 
 func TestAFailedReplyNeedsALogin(t *testing.T) {
-	t.Parallel()
-	ring := bustest.NewRing(t)
-	s := newStage(t, Options{Key: func() *key.Ring { return ring }})
-	c := events.Check{Host: "www.example.com", Test: "http"}
-	s.configure(c)
-	s.until("/", c.Host)
-	must(t, s.bus.Publish(&events.Result{
-		ID: "1", Node: "fra", Site: "fra", Check: c, Status: events.Fail, Output: "status 503", Started: time.Now(), Reply: "<i>no database",
-	}))
-	ann := s.logIn(token(t, ring, "ann", time.Now()))
-	for _, page := range []string{"/check/", "/why/"} {
-		path := page + c.String()
-		testkit.Eventually(t, path+" has the reply", func() bool { return strings.Contains(s.with(path, ann).body, "&lt;i&gt;no database") })
-		for _, open := range []string{path, "/api" + path} {
-			if strings.Contains(s.until(open, "status 503"), "no database") {
-				t.Errorf("%s has the reply without a login", open)
+	faketime.Test(t, func(t *testing.T) {
+		ring := bustest.NewRing(t)
+		s := newStage(t, Options{Key: func() *key.Ring { return ring }})
+		c := events.Check{Host: "www.example.com", Test: "http"}
+		s.configure(c)
+		s.until("/", c.Host)
+		must(t, s.bus.Publish(&events.Result{
+			ID: "1", Node: "fra", Site: "fra", Check: c, Status: events.Fail, Output: "status 503", Started: time.Now(), Reply: "<i>no database",
+		}))
+		ann := s.logIn(token(t, ring, "ann", time.Now()))
+		for _, page := range []string{"/check/", "/why/"} {
+			path := page + c.String()
+			testkit.Eventually(t, path+" has the reply", func() bool { return strings.Contains(s.with(path, ann).body, "&lt;i&gt;no database") })
+			for _, open := range []string{path, "/api" + path} {
+				if strings.Contains(s.until(open, "status 503"), "no database") {
+					t.Errorf("%s has the reply without a login", open)
+				}
 			}
 		}
-	}
+	})
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"net/http/cookiejar"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"regexp"
@@ -15,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -157,46 +158,51 @@ func (s *stage) below(named bool) string {
 	}}
 	mux := http.NewServeMux()
 	mux.Handle("/monitor/", http.StripPrefix("/monitor", proxy))
-	srv := httptest.NewServer(mux)
+	srv := memnet.Server(s.t, mux)
 	s.t.Cleanup(srv.Close)
 	return srv.URL + "/monitor/"
+}
+
+// newFullStage is a stage that has all kinds of pages.
+func newFullStage(t *testing.T) (*stage, *key.Ring) {
+	t.Helper()
+	ring := bustest.NewRing(t)
+	return newStage(t, Options{Key: func() *key.Ring { return ring }, Public: []string{"shop.*", "mail.*"}, Manual: smallManual(t)}), ring
 }
 
 // After a bad night, every page works and no link is broken: for people on this machine, for an operator, and behind a web server that
 // serves dmonitor below a path. A stranger there finds the login and the public page.
 func TestEveryLink(t *testing.T) {
-	t.Parallel()
-	ring := bustest.NewRing(t)
-	s := newStage(t, Options{Key: func() *key.Ring { return ring }, Public: []string{"shop.*", "mail.*"}, Manual: smallManual(t)})
-	open, over := s.night()
-	token := token(t, ring, "ann", time.Now())
+	faketime.Test(t, func(t *testing.T) {
+		s, ring := newFullStage(t)
+		open, over := s.night()
+		token := token(t, ring, "ann", time.Now())
 
-	asked := url.Values{"at": {time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}}.Encode()
-	every := map[string]string{ // a page for each route
-		"/{$}": "/", "/host/{host}": "/host/" + gateway.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
-		"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status",
-		"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
-		"/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
-		manualPath: manualPath, manualPath + "/{file...}": manualPath + "/index.html",
-	}
-	noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}"} // for an operator
-	for _, rt := range s.d.routes {
-		isPage := rt.method == http.MethodGet && rt.who != anybody && !strings.HasPrefix(rt.pattern, "/api/") && !slices.Contains(noPages, rt.pattern)
-		if isPage && every[rt.pattern] == "" {
-			t.Errorf("no page of %s is tried", rt.pattern)
+		asked := url.Values{"at": {time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}}.Encode()
+		every := map[string]string{ // a page for each route
+			"/{$}": "/", "/host/{host}": "/host/" + gateway.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
+			"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status",
+			"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
+			"/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
+			manualPath: manualPath, manualPath + "/{file...}": manualPath + "/index.html",
 		}
-	}
-	for _, c := range []events.Check{shop, mail, db, www, gateway} {
-		every["check "+c.String()], every["why "+c.String()] = "/check/"+c.String(), "/why/"+c.String()
-	}
-	every["over"], every["never configured"], every["behind a slash"] = "/outage/"+over, "/why/"+gone.String(), "/status/"
+		noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}"} // for an operator
+		for _, rt := range s.d.routes {
+			isPage := rt.method == http.MethodGet && rt.who != anybody && !strings.HasPrefix(rt.pattern, "/api/") && !slices.Contains(noPages, rt.pattern)
+			if isPage && every[rt.pattern] == "" {
+				t.Errorf("no page of %s is tried", rt.pattern)
+			}
+		}
+		for _, c := range []events.Check{shop, mail, db, www, gateway} {
+			every["check "+c.String()], every["why "+c.String()] = "/check/"+c.String(), "/why/"+c.String()
+		}
+		every["over"], every["never configured"], every["behind a slash"] = "/outage/"+over, "/why/"+gone.String(), "/status/"
 
-	for name, r := range map[string]*reader{
-		"on this machine": newReader(t, s.srv.URL+"/"), "operator": newReader(t, s.srv.URL+"/"),
-		"operator below a path": newReader(t, s.below(false)), "operator below a path that is named": newReader(t, s.below(true)),
-	} {
-		t.Run(name, func(t *testing.T) {
-			r.t = t
+		for name, r := range map[string]*reader{
+			"on this machine": newReader(t, s.srv.URL+"/"), "operator": newReader(t, s.srv.URL+"/"),
+			"operator below a path": newReader(t, s.below(false)), "operator below a path that is named": newReader(t, s.below(true)),
+		} {
+			t.Log(name)
 			if strings.HasPrefix(name, "operator") {
 				r.logIn(token)
 			}
@@ -211,10 +217,14 @@ func TestEveryLink(t *testing.T) {
 				}
 			}
 			r.crawl(from...)
-		})
-	}
+		}
+	})
+}
 
-	t.Run("problems", func(t *testing.T) {
+func TestUrgentProblemsAreOnEveryPage(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, _ := newFullStage(t)
+		s.night()
 		for _, page := range []string{"/", "/nodes", "/check/" + www.String(), "/why/" + www.String(), "/nowhere"} {
 			body := s.until(page, "535 5.7.8") // If the node answers late, its problems are missing until it is asked again.
 			if _, main, _ := strings.Cut(body, "<main"); !strings.Contains(strings.SplitN(main, "<h1", 2)[0], "535 5.7.8") {
@@ -226,8 +236,12 @@ func TestEveryLink(t *testing.T) {
 			t.Errorf("the page for everybody:\n%s", body)
 		}
 	})
+}
 
-	t.Run("stranger", func(t *testing.T) {
+func TestEveryLinkOfAStranger(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, _ := newFullStage(t)
+		s.night()
 		r := newReader(t, s.below(false))
 		r.crawl(r.first, r.first+"status", r.first+"login")
 		if _, at, _ := r.open(r.first + "check/shop.example.com/https"); at.String() != r.first+"login?to=%2Fcheck%2Fshop.example.com%2Fhttps" {

@@ -6,23 +6,24 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
 
 // Once all logs have been read, every later request is ready.
 func TestReadStaysRead(t *testing.T) {
-	t.Parallel()
-	w := newWatcher(bustest.New(t, 1).Bus(0), time.Now, zerolog.Nop())
-	w.patience = 0 // it has passed for all but the first requests
-	if w.withBoard(t.Context(), func(*board.Board) {}) {
-		t.Fatal("nothing has been read yet")
-	}
-	w.board = board.New()
-	close(w.full)
-	for i := range 100 {
-		if !w.withBoard(t.Context(), func(*board.Board) {}) {
-			t.Fatalf("request %d: some logs count as unread", i)
+	faketime.Test(t, func(t *testing.T) {
+		w := newWatcher(faketime.Member(t).Bus(0), time.Now, zerolog.Nop())
+		w.patience = 0 // it has passed for all but the first requests
+		if w.withBoard(t.Context(), func(*board.Board) {}) {
+			t.Fatal("nothing has been read yet")
 		}
-	}
+		w.board = board.New()
+		close(w.full)
+		for i := range 100 {
+			if !w.withBoard(t.Context(), func(*board.Board) {}) {
+				t.Fatalf("request %d: some logs count as unread", i)
+			}
+		}
+	})
 }

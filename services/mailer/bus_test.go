@@ -15,6 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
@@ -58,7 +59,8 @@ func startIn(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client
 func startMailer(t *testing.T, in timing, b *bus.Bus, name string, post *smtp.Client, log io.Writer, change ...func(*Options)) (m *Mailer, stop func()) {
 	t.Helper()
 	own := &testkit.Log{}
-	o := Options{Node: name, From: "dmonitor@example.com", Log: zerolog.New(io.MultiWriter(log, own)).Level(zerolog.DebugLevel).With().Timestamp().Logger()}
+	o := Options{Node: name, From: "dmonitor@example.com", Dial: memnet.Dial}
+	o.Log = zerolog.New(io.MultiWriter(log, own)).Level(zerolog.DebugLevel).With().Timestamp().Logger()
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the log of %s:\n%s", name, own)

@@ -56,7 +56,7 @@ type mailRoutes struct {
 func newMailRoutes(o Options, own *smtp.Client) *mailRoutes {
 	r := &mailRoutes{
 		own: own, fixed: o.SMTPURL != "", sender: o.From, fallback: o.From, page: o.Page, read: make(chan struct{}), changed: make(chan struct{}, 1),
-		client: smtp.Options{Hostname: proc.Host(), Problems: o.Problems},
+		client: smtp.Options{Hostname: proc.Host(), Dial: o.Dial, Problems: o.Problems},
 	}
 	if r.sender == "" {
 		r.fallback = proc.DefaultSender(context.Background())

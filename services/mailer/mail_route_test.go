@@ -33,50 +33,51 @@ func awaitPostponed(t *testing.T, m *Mailer) {
 // The mail about an outage waits while the password is missing, and is sent when another source brings it. After the file is removed, the
 // end of the outage goes through the default server.
 func TestServerChangesDuringAnOutage(t *testing.T) {
-	t.Parallel()
-	b, ring, problems := bustest.New(t, 1).Bus(0), bustest.NewRing(t), &problemtest.List{}
-	standard, shared := (&smtptest.Inbox{}).Serve(t), (&smtptest.Inbox{User: "me", Password: "hunter2"}).Serve(t)
-	put := func(c events.Contribution) {
-		t.Helper()
-		if c.Time = time.Now(); b.PutContribution(t.Context(), c) != nil {
-			t.Fatal("can't publish")
+	faketime.Test(t, func(t *testing.T) {
+		b, ring, problems := faketime.Member(t).Bus(0), bustest.NewRing(t), &problemtest.List{}
+		standard, shared := (&smtptest.Inbox{}).Serve(t), (&smtptest.Inbox{User: "me", Password: "hunter2"}).Serve(t)
+		put := func(c events.Contribution) {
+			t.Helper()
+			if c.Time = time.Now(); b.PutContribution(t.Context(), c) != nil {
+				t.Fatal("can't publish")
+			}
 		}
-	}
-	put(events.Contribution{Node: "git", Cluster: &events.Cluster{
-		SMTPURL: "smtp://me@" + shared.Addr, Password: "smtp", MailFrom: "shared@example.com", URL: "https://monitor.example.com",
-	}})
-	addRecipients(t, b, "ops@example.com")
-	slowly := quick()
-	slowly.First, slowly.Longest, slowly.Server = time.Hour, time.Hour, time.Hour // Only the change can bring the next attempt.
-	m, _ := startMailer(t, slowly, b, "fra", transportTo(t, "smtp://localhost", standard.Addr), io.Discard, func(o *Options) {
-		o.From, o.Problems, o.Key, o.Config = "", problems, func() *key.Ring { return ring }, t.TempDir()
+		put(events.Contribution{Node: "git", Cluster: &events.Cluster{
+			SMTPURL: "smtp://me@" + shared.Addr, Password: "smtp", MailFrom: "shared@example.com", URL: "https://monitor.example.com",
+		}})
+		addRecipients(t, b, "ops@example.com")
+		slowly := defaultTiming
+		slowly.First, slowly.Longest, slowly.Server = time.Hour, time.Hour, time.Hour // Only the change can bring the next attempt.
+		m, _ := startMailer(t, slowly, b, "fra", transportTo(t, "smtp://localhost", standard.Addr), io.Discard, func(o *Options) {
+			o.From, o.Problems, o.Key, o.Config = "", problems, func() *key.Ring { return ring }, t.TempDir()
+		})
+		opened := time.Now()
+		seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
+		testkit.Eventually(t, "the missing password is urgent", func() bool {
+			p, _ := problems.Get(routeProblem)
+			return p.Urgent && strings.Contains(p.Remedy, "secrets.d/smtp")
+		})
+		awaitPostponed(t, m)
+		sealed, err := ring.Seal([]byte("hunter2"), events.SecretContext("smtp"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		put(events.Contribution{Node: "nyc", Secrets: []events.Secret{{Name: "smtp", Sealed: sealed}}})
+		got := shared.Wait(t, 1)[0]
+		if got.From != "shared@example.com" || !strings.Contains(smtptest.Parse(t, got.Data).Text, "https://monitor.example.com/check/") {
+			t.Errorf("from %s:\n%s", got.From, got.Data)
+		}
+		testkit.Eventually(t, "the problem is over", func() bool { _, still := problems.Get(routeProblem); return !still })
+		if standard.Conns() > 0 {
+			t.Error("the default server was asked")
+		}
+		put(events.Contribution{Node: "git"})
+		testkit.Eventually(t, "the file is gone", func() bool { return m.mailRoute().client == m.routes.own })
+		commit(t, b, outageOf(ssh, "r1", events.Closed, opened, opened.Add(time.Minute)), seq)
+		if got := standard.Wait(t, 1)[0]; got.From == "shared@example.com" || strings.Contains(string(got.Data), "monitor.example.com") {
+			t.Errorf("from %s:\n%s", got.From, got.Data)
+		}
 	})
-	opened := time.Now()
-	seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
-	testkit.Eventually(t, "the missing password is urgent", func() bool {
-		p, _ := problems.Get(routeProblem)
-		return p.Urgent && strings.Contains(p.Remedy, "secrets.d/smtp")
-	})
-	awaitPostponed(t, m)
-	sealed, err := ring.Seal([]byte("hunter2"), events.SecretContext("smtp"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	put(events.Contribution{Node: "nyc", Secrets: []events.Secret{{Name: "smtp", Sealed: sealed}}})
-	got := shared.Wait(t, 1)[0]
-	if got.From != "shared@example.com" || !strings.Contains(smtptest.Parse(t, got.Data).Text, "https://monitor.example.com/check/") {
-		t.Errorf("from %s:\n%s", got.From, got.Data)
-	}
-	testkit.Eventually(t, "the problem is over", func() bool { _, still := problems.Get(routeProblem); return !still })
-	if standard.Conns() > 0 {
-		t.Error("the default server was asked")
-	}
-	put(events.Contribution{Node: "git"})
-	testkit.Eventually(t, "the file is gone", func() bool { return m.mailRoute().client == m.routes.own })
-	commit(t, b, outageOf(ssh, "r1", events.Closed, opened, opened.Add(time.Minute)), seq)
-	if got := standard.Wait(t, 1)[0]; got.From == "shared@example.com" || strings.Contains(string(got.Data), "monitor.example.com") {
-		t.Errorf("from %s:\n%s", got.From, got.Data)
-	}
 }
 
 // A variable wins, and its server never gets the password in the file.

@@ -67,6 +67,8 @@ type Options struct {
 	Settings func(events.Recipient) (events.ChannelSettings, error)
 	// Clock corrects the machine's clock; nil: nothing does.
 	Clock Clock
+	// Dial connects to mail servers; nil: net.Dialer.
+	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 	// Metrics is where the mailer registers its metrics; nil: nowhere.
 	Metrics prometheus.Registerer
 	// Problems is where the mailer reports its problems; nil: nowhere.
@@ -143,7 +145,9 @@ func New(o Options) (*Mailer, error) {
 	if _, err := mail.ParseAddress(o.From); err != nil && o.From != "" {
 		fromErr = fmt.Errorf("DMONITOR_MAIL_FROM %q: want an address such as dmonitor@example.com: %w", o.From, err)
 	}
-	post, urlErr := smtp.New(smtp.Options{URL: cmp.Or(o.SMTPURL, DefaultSMTPURL), PasswordFile: o.PasswordFile, Hostname: proc.Host(), Problems: o.Problems})
+	post, urlErr := smtp.New(smtp.Options{
+		URL: cmp.Or(o.SMTPURL, DefaultSMTPURL), PasswordFile: o.PasswordFile, Hostname: proc.Host(), Dial: o.Dial, Problems: o.Problems,
+	})
 	if o.SMTPURL == "" && o.PasswordFile != "" { // Whoever edits cluster.yaml would choose the server that gets it.
 		urlErr = errors.New("DMONITOR_SMTP_PASSWORD_FILE is set, but DMONITOR_SMTP_URL is not; set both, or write the password as smtp_password in cluster.yaml")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -142,11 +143,12 @@ func TestSecretsOfAbsentNode(t *testing.T) {
 
 // Without a cluster key a secret never leaves its node. Everybody knows the recipient, and which node can send.
 func TestSecretsWithoutKey(t *testing.T) {
-	t.Parallel()
-	c := bustest.New(t, 1)
-	publish(t, c.Bus(0), c.Name(0), nil)
-	r := awaitRecipient(t, c.Bus(0), "without a key", func(events.Recipient) bool { return true })
-	if r.Holder != c.Name(0) || r.Sealed != "" {
-		t.Errorf("%+v, want the node as its holder", r)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := faketime.Member(t)
+		publish(t, c.Bus(0), c.Name(0), nil)
+		r := awaitRecipient(t, c.Bus(0), "without a key", func(events.Recipient) bool { return true })
+		if r.Holder != c.Name(0) || r.Sealed != "" {
+			t.Errorf("%+v, want the node as its holder", r)
+		}
+	})
 }

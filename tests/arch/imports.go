@@ -63,6 +63,7 @@ var house = []layer{
 	onFloor("internal/acme"),
 	onFloor("internal/source"),
 	onFloor("internal/view"),
+	onFloor("internal/feature"),
 	onFloor("internal/mail"),
 	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
 	onFloor("internal/desk"),
@@ -72,7 +73,8 @@ var house = []layer{
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
 	{"demo", []string{"internal/base/sleep"}},
-	{"docs/examples", nil}, // People copy them.
+	{"docs/development", []string{"pkg", "internal", "services"}}, // The tour has a test.
+	{"docs/examples", nil},                                        // People copy them.
 	{"packaging", nil},
 	{"cmd", []string{"pkg", "internal", "services", "plugins", "demo", "packaging"}},
 	{"tests", []string{"pkg", "internal", "services", "plugins", "demo", "cmd"}},

@@ -19,6 +19,8 @@ var otherWriters = map[string]string{
 	"cmd/dmonitor/demo/node.go": "the demo's configuration, which is deleted at its end",
 	"internal/shape/record.go":  "test data, which git keeps",
 
+	"internal/testrun/testcert/testcert.go": "a temporary file of a test",
+
 	"docs/examples/subscriber/main.go": "an example that imports nothing of the project",
 
 	"cmd/dmonitor/setup/release/key.go": "a copy of a public key for gpgv, which is deleted when setup ends",

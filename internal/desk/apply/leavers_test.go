@@ -4,56 +4,59 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func TestAPersonWhoIsLeftInAnotherSourceIsReported(t *testing.T) {
-	t.Parallel()
-	s := newStage(t)
-	wantLeavers := func(when string, want int) {
-		t.Helper()
-		if got := source.Leavers(events.Merge(s.sources())); len(got) != want {
-			t.Errorf("%s: got %v", when, got)
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		wantLeavers := func(when string, want int) {
+			t.Helper()
+			if got := source.Leavers(events.Merge(s.sources())); len(got) != want {
+				t.Errorf("%s: got %v", when, got)
+			}
 		}
-	}
-	ann := texts{"people.d/ann": ""}
-	bob := texts{"people.d/bob": ""}
-	old := s.Now().Add(-time.Hour)
-	s.onNode("fra", ann.with(bob).with(texts{"people.d/only-here": ""}), old)
-	s.want(Request{}, bob.with(ann), Applied)
-	wantLeavers("with equal copies", 0)
-	s.want(Request{}, bob, Applied)
-	wantLeavers("after her removal", 1)
-	s.want(Request{}, bob, Unchanged)
-	s.want(Request{}, bob.with(texts{"people.d/cy": ""}), Applied)
-	wantLeavers("after another commit", 1)
-	s.want(Request{}, bob.with(ann), Applied)
-	wantLeavers("when she is back", 0)
-	s.want(Request{}, bob, Applied)
+		ann := texts{"people.d/ann": ""}
+		bob := texts{"people.d/bob": ""}
+		old := s.Now().Add(-time.Hour)
+		s.onNode("fra", ann.with(bob).with(texts{"people.d/only-here": ""}), old)
+		s.want(Request{}, bob.with(ann), Applied)
+		wantLeavers("with equal copies", 0)
+		s.want(Request{}, bob, Applied)
+		wantLeavers("after her removal", 1)
+		s.want(Request{}, bob, Unchanged)
+		s.want(Request{}, bob.with(texts{"people.d/cy": ""}), Applied)
+		wantLeavers("after another commit", 1)
+		s.want(Request{}, bob.with(ann), Applied)
+		wantLeavers("when she is back", 0)
+		s.want(Request{}, bob, Applied)
 
-	edited := events.Merge(s.sources())
-	edited.Logins.People[0].Edited = edited.Logins.Removed["ann"].Add(time.Second)
-	if got := source.Leavers(edited); len(got) > 0 {
-		t.Errorf("after an edit of the copy: got %v", got)
-	}
-	s.onNode("fra", bob, old)
-	wantLeavers("without the copy", 0)
-	s.want(Request{}, bob, Unchanged)
+		edited := events.Merge(s.sources())
+		edited.Logins.People[0].Edited = edited.Logins.Removed["ann"].Add(time.Second)
+		if got := source.Leavers(edited); len(got) > 0 {
+			t.Errorf("after an edit of the copy: got %v", got)
+		}
+		s.onNode("fra", bob, old)
+		wantLeavers("without the copy", 0)
+		s.want(Request{}, bob, Unchanged)
+	})
 }
 
 func TestRemovingASenderThatHasReportedNeedsYes(t *testing.T) {
-	t.Parallel()
-	s := newStage(t)
-	heard := store.Heard{LastRequests: store.LastRequests{Accepted: store.Request{Time: s.Now()}}}
-	sub, err := store.ServeReception(s.Bus, func() store.Reception {
-		return store.Reception{Senders: map[string]store.Heard{"prom": heard, "unused": {}}}
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		heard := store.Heard{LastRequests: store.LastRequests{Accepted: store.Request{Time: s.Now()}}}
+		sub, err := store.ServeReception(s.Bus, func() store.Reception {
+			return store.Reception{Senders: map[string]store.Heard{"prom": heard, "unused": {}}}
+		})
+		must(t, err)
+		defer sub.Stop()
+		rest := texts{"people.d/bob": ""}
+		s.want(Request{}, rest.with(texts{"inbound.d/prom": "", "inbound.d/unused": ""}), Applied)
+		s.want(Request{}, rest.with(texts{"inbound.d/prom": ""}), Applied)
+		s.want(Request{}, rest, Unconfirmed)
 	})
-	must(t, err)
-	defer sub.Stop()
-	rest := texts{"people.d/bob": ""}
-	s.want(Request{}, rest.with(texts{"inbound.d/prom": "", "inbound.d/unused": ""}), Applied)
-	s.want(Request{}, rest.with(texts{"inbound.d/prom": ""}), Applied)
-	s.want(Request{}, rest, Unconfirmed)
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -99,7 +100,7 @@ func newStage(t *testing.T) *stage {
 	t.Helper()
 	ring := bustest.NewRing(t)
 	return &stage{t: t, Applier: Applier{
-		Bus: bustest.New(t, 1).Bus(0), Node: Node{Name: "fra"}, Key: func() *key.Ring { return ring }, Now: time.Now,
+		Bus: faketime.Member(t).Bus(0), Node: Node{Name: "fra"}, Key: func() *key.Ring { return ring }, Now: time.Now,
 		nodes: []feature.Node{{Name: "fra", Format: events.Format}, {Name: "tokyo", Format: events.Format, Down: true}},
 	}}
 }

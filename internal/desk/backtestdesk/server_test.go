@@ -9,40 +9,43 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func TestOneBacktestRunsAndAFewWait(t *testing.T) {
-	s := newStage(t)
-	var running atomic.Int32
-	release := make(chan struct{})
-	s.serve(func(*backtest.History, events.Catalog, events.Catalog, func() error) (backtest.Report, error) {
-		if running.Add(1) > 1 {
-			t.Error("two trials run at once")
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		var running atomic.Int32
+		release := make(chan struct{})
+		s.serve(func(*backtest.History, events.Catalog, events.Catalog, func() error) (backtest.Report, error) {
+			if running.Add(1) > 1 {
+				t.Error("two trials run at once")
+			}
+			defer running.Add(-1)
+			select {
+			case <-release:
+			case <-t.Context().Done():
+			}
+			return backtest.Report{}, nil
+		})
+		const taken = 1 + mostWaiting
+		results := make(chan error, taken+1)
+		for range taken + 1 {
+			go func() {
+				_, err := s.ask(t.Context(), proposal(events.Contribution{}))
+				results <- err
+			}()
 		}
-		defer running.Add(-1)
-		select {
-		case <-release:
-		case <-t.Context().Done():
+		if err := <-results; err == nil || !strings.Contains(err.Error(), errBusy.Error()) {
+			t.Fatalf("the one too many: %v", err)
 		}
-		return backtest.Report{}, nil
+		close(release)
+		for range taken {
+			must(t, <-results)
+		}
 	})
-	const taken = 1 + mostWaiting
-	results := make(chan error, taken+1)
-	for range taken + 1 {
-		go func() {
-			_, err := s.ask(t.Context(), proposal(events.Contribution{}))
-			results <- err
-		}()
-	}
-	if err := <-results; err == nil || !strings.Contains(err.Error(), errBusy.Error()) {
-		t.Fatalf("the one too many: %v", err)
-	}
-	close(release)
-	for range taken {
-		must(t, <-results)
-	}
 }
 
 func TestATurnBeginsWhenTheLastOneEnds(t *testing.T) {
@@ -65,17 +68,18 @@ func TestATurnBeginsWhenTheLastOneEnds(t *testing.T) {
 }
 
 func TestABacktestMayTakeLongerThanTheSilenceOfALostMailer(t *testing.T) {
-	s := newStage(t)
-	s.timing.silence = 2 * time.Second
-	var runs atomic.Int32
-	s.serve(func(*backtest.History, events.Catalog, events.Catalog, func() error) (backtest.Report, error) {
-		runs.Add(1)
-		<-time.After(s.timing.silence * 3 / 2) // That is its work.
-		return backtest.Report{}, nil
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		var runs atomic.Int32
+		s.serve(func(*backtest.History, events.Catalog, events.Catalog, func() error) (backtest.Report, error) {
+			runs.Add(1)
+			<-time.After(s.timing.silence * 3 / 2) // That is its work.
+			return backtest.Report{}, nil
+		})
+		if _, err := s.ask(t.Context(), proposal(events.Contribution{})); err != nil || runs.Load() != 1 {
+			t.Errorf("%d runs: %v", runs.Load(), err)
+		}
 	})
-	if _, err := s.ask(t.Context(), proposal(events.Contribution{})); err != nil || runs.Load() != 1 {
-		t.Errorf("%d runs: %v", runs.Load(), err)
-	}
 }
 
 // dying starts a server that ends in the middle of its first backtest. Just before, it calls then.
@@ -93,55 +97,62 @@ func (s *stage) dying(then func()) {
 }
 
 func TestAnotherMailerTakesOver(t *testing.T) {
-	s := newStage(t)
-	s.timing.silence = 2 * time.Second
-	s.dying(func() { s.serve(counting) })
-	r, err := s.ask(t.Context(), proposal(events.Contribution{Checks: checksOn("a")}))
-	must(t, err)
-	if r.Alerts != 1 || len(s.entries()) != 1 {
-		t.Errorf("%+v, with the entries %v", r, s.entries())
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.dying(func() { s.serve(counting) })
+		r, err := s.ask(t.Context(), proposal(events.Contribution{Checks: checksOn("a")}))
+		must(t, err)
+		if r.Alerts != 1 || len(s.entries()) != 1 {
+			t.Errorf("%+v, with the entries %v", r, s.entries())
+		}
+	})
 }
 
 // Perhaps it is the backtest that kills them, so it must not go on to the last node.
 func TestThereIsNoThirdTry(t *testing.T) {
-	s := newStage(t)
-	s.timing.silence = 2 * time.Second
-	s.dying(func() { s.dying(func() { s.serve(counting) }) })
-	s.wantError("the mailer has stopped answering")
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.dying(func() { s.dying(func() { s.serve(counting) }) })
+		s.wantError("the mailer has stopped answering")
+	})
 }
 
 func TestABacktestHasADeadline(t *testing.T) {
-	s := newStage(t)
-	s.timing.run = time.Second
-	s.serve(endless(func() {}))
-	s.wantError("the mailer on fra: it gave up after 1 s")
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.serve(endless(func() {}))
+		s.wantError("the mailer on fra: it gave up after " + events.Span(defaultTiming.run))
+	})
 }
 
 func TestABacktestEndsWhenItsAskerIsGone(t *testing.T) {
-	s := newStage(t)
-	s.timing.run = time.Hour
-	ctx, leave := context.WithCancel(t.Context())
-	s.serve(func(h *backtest.History, inForce, proposed events.Catalog, goOn func() error) (backtest.Report, error) {
-		if ctx.Err() == nil {
-			return endless(leave)(h, inForce, proposed, goOn)
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.timing.run = time.Hour
+		ctx, leave := context.WithCancel(t.Context())
+		s.serve(func(h *backtest.History, inForce, proposed events.Catalog, goOn func() error) (backtest.Report, error) {
+			if ctx.Err() == nil {
+				return endless(leave)(h, inForce, proposed, goOn)
+			}
+			return backtest.Report{}, nil
+		})
+		if _, err := s.ask(ctx, proposal(events.Contribution{})); !errors.Is(err, context.Canceled) {
+			t.Fatal(err)
 		}
-		return backtest.Report{}, nil
+		_, err := s.ask(t.Context(), proposal(events.Contribution{}))
+		must(t, err)
 	})
-	if _, err := s.ask(ctx, proposal(events.Contribution{})); !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
-	}
-	_, err := s.ask(t.Context(), proposal(events.Contribution{}))
-	must(t, err)
 }
 
 func TestAPanicEndsOnlyTheBacktest(t *testing.T) {
-	s := newStage(t)
-	s.serve(func(*backtest.History, events.Catalog, events.Catalog, func() error) (backtest.Report, error) {
-		panic("a bug")
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.serve(func(*backtest.History, events.Catalog, events.Catalog, func() error) (backtest.Report, error) {
+			panic("a bug")
+		})
+		s.wantError("please report it")
+		s.wantError("please report it") // The first one has given up its turn.
 	})
-	s.wantError("please report it")
-	s.wantError("please report it") // The first one has given up its turn.
 }
 
 func TestABacktestPausesForNotifications(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,14 +31,11 @@ type stage struct {
 
 func newStage(t *testing.T) *stage {
 	t.Helper()
-	t.Parallel()
-	return stageOn(t, bustest.New(t, 1).Bus(0))
+	return stageOn(t, faketime.Member(t).Bus(0))
 }
 
 func stageOn(t *testing.T, b *bus.Bus) *stage {
-	quick := defaultTiming
-	quick.working = 50 * time.Millisecond
-	return &stage{asker{b, quick}, t}
+	return &stage{asker{b, defaultTiming}, t}
 }
 
 // serve runs a server until the test ends, or until stop is called.

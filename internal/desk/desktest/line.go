@@ -6,12 +6,12 @@ import (
 	"io"
 	"net"
 	"os"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -23,18 +23,14 @@ type Line struct {
 	trips atomic.Int64
 }
 
-// silentFor is how long a client must send nothing. A busy machine adds a few round trips, so leave room for those.
+// silentFor is how long a client must send nothing. On the real clock, a busy machine adds a few round trips.
 const silentFor = 40 * time.Millisecond
 
 // NewLine returns a line that ends with the test.
 func NewLine(t *testing.T, member *bus.Bus) *Line {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	listener := memnet.Listen(t)
 	l := &Line{URL: "nats://" + listener.Addr().String()}
-	_, address, _ := strings.Cut(member.ClientURL(), "://")
 	var running sync.WaitGroup
 	t.Cleanup(func() { listener.Close(); running.Wait() })
 	running.Go(func() {
@@ -43,7 +39,7 @@ func NewLine(t *testing.T, member *bus.Bus) *Line {
 			if err != nil {
 				return
 			}
-			server, err := net.Dial("tcp", address)
+			server, err := member.Conn().Opts.InProcessServer.InProcessConn()
 			if err != nil {
 				client.Close()
 				continue
@@ -79,7 +75,7 @@ func (l *Line) carry(server, client net.Conn) {
 // Client connects to a member that has no cluster key.
 func (l *Line) Client(t *testing.T) *bus.Bus {
 	t.Helper()
-	b, err := bus.Open(t.Context(), bus.Options{URL: l.URL, Node: "far"})
+	b, err := bus.Open(t.Context(), bus.Options{URL: l.URL, Node: "far", Dialer: memnet.Dialer{}})
 	if err != nil {
 		t.Fatal(err)
 	}

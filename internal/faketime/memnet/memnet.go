@@ -49,6 +49,7 @@ func Server(t testing.TB, h http.Handler) *httptest.Server {
 	t.Helper()
 	s := &httptest.Server{Listener: Listen(t), Config: &http.Server{Handler: h}}
 	s.Start()
+	s.Client().Transport = &http.Transport{DialContext: Dial}
 	return s
 }
 
@@ -75,6 +76,14 @@ func Dial(ctx context.Context, network, addr string) (net.Conn, error) {
 		_, _ = near.Close(), far.Close()
 		return nil, ctx.Err()
 	}
+}
+
+// Dialer is Dial for a client of the bus.
+type Dialer struct{}
+
+// Dial implements nats.CustomDialer.
+func (Dialer) Dial(network, addr string) (net.Conn, error) {
+	return Dial(context.Background(), network, addr)
 }
 
 // bufferedPipe is net.Pipe with room for one write in each direction. Without that, two ends that say goodbye at once would wait for each other.

@@ -9,12 +9,14 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
@@ -270,10 +272,14 @@ func (c *Cluster) Client(t testing.TB) *bus.Bus {
 	}
 	ctx, stop := context.WithTimeout(context.Background(), testrun.Patience())
 	defer stop()
-	b, err := bus.Open(ctx, bus.Options{
+	o := bus.Options{
 		URL: strings.Join(urls, ","), Node: "client", Key: c.members[0].opts.Key,
 		Log: zerolog.New(c.log).With().Timestamp().Str("node", "client").Logger(),
-	})
+	}
+	if testrun.InFakeTime() {
+		o.Dialer = inProcess{c.Bus(0).Conn().Opts.InProcessServer}
+	}
+	b, err := bus.Open(ctx, o)
 	if err != nil {
 		t.Fatalf("bustest: connect: %v", err)
 	}
@@ -287,6 +293,12 @@ func (c *Cluster) Client(t testing.TB) *bus.Bus {
 	}
 	return b
 }
+
+// inProcess leads every connection to a member that has no port.
+type inProcess struct{ member nats.InProcessConnProvider }
+
+// Dial implements nats.CustomDialer.
+func (d inProcess) Dial(string, string) (net.Conn, error) { return d.member.InProcessConn() }
 
 // stop ends everything. Members stop together: a single one would first search for a majority to hand over to.
 func (c *Cluster) stop() {

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -211,34 +211,36 @@ func TestAlertmanagerRepeatsInEveryFormat(t *testing.T) {
 
 // A refusal is a problem until the next good request, and can be asked for after a restart.
 func TestRefusalIsShown(t *testing.T) {
-	o := Options{Bus: bustest.New(t, 1).Bus(0), Data: t.TempDir()}
-	c := files(events.Inbound{Name: "derived"}, events.Inbound{Name: "twin", KeyHash: beat.HashID(otherKey)})
-	testkit.Eventually(t, "the configuration is stored", func() bool { return o.Bus.PutContribution(t.Context(), c) == nil })
-	run := func(do func(*world)) {
-		w, done := newWorld(o), make(chan error)
-		ctx, stop := context.WithCancel(t.Context())
-		go func() { done <- w.Run(ctx) }()
-		testkit.Eventually(t, "files without a key of their own are reported", func() bool {
-			_, derived := w.problems.Get("inbound key derived")
-			_, twin := w.problems.Get("inbound key twin")
-			return derived && twin
-		})
-		do(w)
-		if stop(); <-done != nil {
-			t.Error("it didn't stop without an error")
+	faketime.Test(t, func(t *testing.T) {
+		o := Options{Bus: faketime.Member(t).Bus(0), Data: t.TempDir()}
+		c := files(events.Inbound{Name: "derived"}, events.Inbound{Name: "twin", KeyHash: beat.HashID(otherKey)})
+		testkit.Eventually(t, "the configuration is stored", func() bool { return o.Bus.PutContribution(t.Context(), c) == nil })
+		run := func(do func(*world)) {
+			w, done := newWorld(o), make(chan error)
+			ctx, stop := context.WithCancel(t.Context())
+			go func() { done <- w.Run(ctx) }()
+			testkit.Eventually(t, "files without a key of their own are reported", func() bool {
+				_, derived := w.problems.Get("inbound key derived")
+				_, twin := w.problems.Get("inbound key twin")
+				return derived && twin
+			})
+			do(w)
+			if stop(); <-done != nil {
+				t.Error("it didn't stop without an error")
+			}
 		}
-	}
-	run(func(w *world) { w.post(key, `{"id":"a","status":"ok"}`) })
-	run(func(w *world) {
-		testkit.Eventually(t, "the node answers with the reason", func() bool {
-			all := store.AskReceptions(t.Context(), o.Bus)
-			return len(all) == 1 && strings.HasPrefix(all[0].Senders["tool"].Refused.Reason, "status:")
+		run(func(w *world) { w.post(key, `{"id":"a","status":"ok"}`) })
+		run(func(w *world) {
+			testkit.Eventually(t, "the node answers with the reason", func() bool {
+				all := store.AskReceptions(t.Context(), o.Bus)
+				return len(all) == 1 && strings.HasPrefix(all[0].Senders["tool"].Refused.Reason, "status:")
+			})
+			_, before := w.problems.Get("inbound refused tool")
+			w.post(key, plain)
+			if _, after := w.report(nil)["refused tool"]; !before || after {
+				t.Errorf("a problem before a good request: %t, after it: %t", before, after)
+			}
 		})
-		_, before := w.problems.Get("inbound refused tool")
-		w.post(key, plain)
-		if _, after := w.report(nil)["refused tool"]; !before || after {
-			t.Errorf("a problem before a good request: %t, after it: %t", before, after)
-		}
 	})
 }
 

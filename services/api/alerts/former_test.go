@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -87,23 +87,26 @@ func TestHowLongAFormerKeyIsAProblem(t *testing.T) {
 }
 
 func TestThePresentKeyAtAnotherNodeEndsTheProblem(t *testing.T) {
-	b := bustest.New(t, 1).Bus(0)
-	here := withOldKey(Options{Data: t.TempDir(), Bus: b})
-	there := withOldKey(Options{Data: t.TempDir()})
-	here.only("tool")
-	there.only("tool")
-	sub, err := store.ServeReception(b, there.reception)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer sub.Stop()
-	here.post(key, plain)
-	here.askAboutFormerKeys(t.Context())
-	here.wantProblems(t, "before", "former tool")
-	there.post(newKey, plain)
-	here.askAboutFormerKeys(t.Context())
-	here.wantProblems(t, "afterwards", "")
-	here.restarted("tool").wantProblems(t, "after a restart", "")
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		here := withOldKey(Options{Data: t.TempDir(), Bus: b})
+		there := withOldKey(Options{Data: t.TempDir()})
+		here.only("tool")
+		there.only("tool")
+		sub, err := store.ServeReception(b, there.reception)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer sub.Stop()
+		here.post(key, plain)
+		here.askAboutFormerKeys(t.Context())
+		here.wantProblems(t, "before", "former tool")
+		time.Sleep(time.Minute)
+		there.post(newKey, plain)
+		here.askAboutFormerKeys(t.Context())
+		here.wantProblems(t, "afterwards", "")
+		here.restarted("tool").wantProblems(t, "after a restart", "")
+	})
 }
 
 func (w *world) restarted(sender string) *world {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/shape"
@@ -23,64 +24,65 @@ var update = flag.Bool("update", false, "add new routes and fields to testdata/s
 // The answers keep all fields that are recorded in testdata/shapes, and every route has a record. A route that this test doesn't name gets
 // the example of its description.
 func TestJSONShapes(t *testing.T) {
-	t.Parallel()
-	s, today := newStage(t), map[string]shape.Shape{}
-	s.fill()
-	var mu sync.Mutex
-	// ask returns the answer to a request. The question is the name of its record.
-	ask := func(question, request, body string, refused bool) []byte {
-		method, target, _ := strings.Cut(request, " ")
-		w := shape.NewWriter()
-		New(s.options).ServeHTTP(w, s.request("admin", method, target, body))
-		got, err := w.Shape()
-		if err != nil || refused != (w.Code >= http.StatusBadRequest) {
-			t.Errorf("%s: %d %s(%v)", request, w.Code, w.Body, err)
-			return nil
+	faketime.Test(t, func(t *testing.T) {
+		s, today := newStage(t), map[string]shape.Shape{}
+		s.fill()
+		var mu sync.Mutex
+		// ask returns the answer to a request. The question is the name of its record.
+		ask := func(question, request, body string, refused bool) []byte {
+			method, target, _ := strings.Cut(request, " ")
+			w := shape.NewWriter()
+			New(s.options).ServeHTTP(w, s.request("admin", method, target, body))
+			got, err := w.Shape()
+			if err != nil || refused != (w.Code >= http.StatusBadRequest) {
+				t.Errorf("%s: %d %s(%v)", request, w.Code, w.Body, err)
+				return nil
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			today[question] = got
+			return w.Body.Bytes()
 		}
-		mu.Lock()
-		defer mu.Unlock()
-		today[question] = got
-		return w.Body.Bytes()
-	}
 
-	// These need what an earlier request has made.
-	var i customer.Incident
-	s.must(json.Unmarshal(ask("POST /incidents", "POST /incidents", `{"page":"shop","title":"Slow"}`, false), &i))
-	examples := strings.NewReplacer("{host}/{test}", "new.example.com/ssh", "incidents/{id}", "incidents/"+i.ID, "{update}", i.Entries[0].ID)
-	for _, r := range [][2]string{
-		{"GET /incidents/{id}"},
-		{"POST /incidents/{id}/updates", `{"text":"We look into it."}`},
-		{"PUT /incidents/{id}/updates/{update}", `{"text":"Better words"}`},
-		{"PUT /checks/{host}/{test}", "timeout: 1s"},
-		{"GET /checks/{host}/{test}"},
-		{"POST /checks/{host}/{test}/pause"},
-		{"POST /checks/{host}/{test}/resume"},
-		{"DELETE /checks/{host}/{test}"},
-	} {
-		ask(r[0], examples.Replace(r[0]), r[1], false)
-	}
-	var made roster.Outcome
-	s.must(json.Unmarshal(ask("POST /oncall/swaps", "POST /oncall/swaps", `{"rota":"ops","person":"operator","for":"1h"}`, false), &made))
-	ask("DELETE /oncall/swaps/{id}", "DELETE /oncall/swaps/"+made.Swap.ID, "", false)
-	s.must(json.Unmarshal(ask("POST /oncall/absences", "POST /oncall/absences", `{"person":"operator"}`, false), &made))
-	ask("DELETE /oncall/absences/{id}", "DELETE /oncall/absences/"+made.Absence.ID, "", false)
-	ask("an error", "GET /nowhere", "", true)
-	ask("a check that a file defines", "PUT /checks/db1/ssh", "timeout: 2s", true)
-
-	operations := described(t)
-	var lists sync.WaitGroup // They wait for nodes, so they wait together.
-	for _, r := range slices.DeleteFunc(New(s.options).routes(), func(r route) bool { return today[r.method+" "+r.path] != nil }) {
-		question := r.method + " " + r.path
-		target, body := example(t, r, operations[question])
-		if r.method == http.MethodGet {
-			lists.Go(func() { ask(question, r.method+" "+target, body, false) })
-		} else {
-			ask(question, r.method+" "+target, body, false)
+		// These need what an earlier request has made.
+		var i customer.Incident
+		s.must(json.Unmarshal(ask("POST /incidents", "POST /incidents", `{"page":"shop","title":"Slow"}`, false), &i))
+		examples := strings.NewReplacer("{host}/{test}", "new.example.com/ssh", "incidents/{id}", "incidents/"+i.ID, "{update}", i.Entries[0].ID)
+		for _, r := range [][2]string{
+			{"GET /incidents/{id}"},
+			{"POST /incidents/{id}/updates", `{"text":"We look into it."}`},
+			{"PUT /incidents/{id}/updates/{update}", `{"text":"Better words"}`},
+			{"PUT /checks/{host}/{test}", "timeout: 1s"},
+			{"GET /checks/{host}/{test}"},
+			{"POST /checks/{host}/{test}/pause"},
+			{"POST /checks/{host}/{test}/resume"},
+			{"DELETE /checks/{host}/{test}"},
+		} {
+			ask(r[0], examples.Replace(r[0]), r[1], false)
 		}
-	}
-	lists.Wait()
-	shape.Check(t, today, *update)
-	describesFields(t, today)
+		var made roster.Outcome
+		s.must(json.Unmarshal(ask("POST /oncall/swaps", "POST /oncall/swaps", `{"rota":"ops","person":"operator","for":"1h"}`, false), &made))
+		ask("DELETE /oncall/swaps/{id}", "DELETE /oncall/swaps/"+made.Swap.ID, "", false)
+		s.must(json.Unmarshal(ask("POST /oncall/absences", "POST /oncall/absences", `{"person":"operator"}`, false), &made))
+		ask("DELETE /oncall/absences/{id}", "DELETE /oncall/absences/"+made.Absence.ID, "", false)
+		ask("an error", "GET /nowhere", "", true)
+		ask("a check that a file defines", "PUT /checks/db1/ssh", "timeout: 2s", true)
+
+		operations := described(t)
+		var lists sync.WaitGroup // They wait for nodes, so they wait together.
+		for _, r := range slices.DeleteFunc(New(s.options).routes(), func(r route) bool { return today[r.method+" "+r.path] != nil }) {
+			question := r.method + " " + r.path
+			target, body := example(t, r, operations[question])
+			if r.method == http.MethodGet {
+				lists.Go(func() { ask(question, r.method+" "+target, body, false) })
+			} else {
+				ask(question, r.method+" "+target, body, false)
+			}
+		}
+		lists.Wait()
+		shape.Check(t, today, *update)
+		describesFields(t, today)
+	})
 }
 
 // fill gives the stage what the examples of the description are about, and a node that is up.

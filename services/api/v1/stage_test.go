@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
@@ -40,7 +41,7 @@ var stageFiles = map[string]string{
 // newStage returns a stage with a person for each role, named after it; web, who may edit only web*; and revoked.
 func newStage(t *testing.T) *stage {
 	t.Helper()
-	s, now := &stage{t: t, bus: bustest.New(t, 1).Bus(0), ring: bustest.NewRing(t)}, time.Now()
+	s, now := &stage{t: t, bus: faketime.Member(t).Bus(0), ring: bustest.NewRing(t)}, time.Now()
 	files := fstest.MapFS{}
 	for name, text := range stageFiles {
 		files[name] = &fstest.MapFile{Data: []byte(text), ModTime: now}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -23,25 +24,26 @@ func (s *stage) diagnose() {
 }
 
 func TestOutagesSayWhere(t *testing.T) {
-	t.Parallel()
-	s := newStage(t)
-	began := time.Now().AddDate(0, 0, -30)
-	s.open("db1/ssh", began)
-	s.diagnose()
-	const where = `"where":{"kind":"host","text":"Nothing answers."}`
-	until := func(target string, parts ...string) { // After a stall, a reply lacks the diagnosis.
-		testkit.Eventually(t, target+" has "+strings.Join(parts, " and "), func() bool {
-			body := s.expect("viewer", "GET "+target, "", 200)
-			return !slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(body, p) })
-		})
-	}
-	until("/outages", where+"}")
-	until("/status", where)
-	until("/outages/db1-ssh", `"state":"open"`, where+`,"traces":[{`)
-	s.expect("viewer", "GET /outages/nope", "", 404, "no such outage")
-	_, err := s.bus.Propose(t.Context(), events.Outage{
-		ID: "db1-ssh-removed", Outage: "db1-ssh", Event: events.Removed, Check: events.Check{Host: "db1", Test: "ssh"}, Time: time.Now(), Opened: began, Agree: 2,
-	}, 1)
-	s.must(err)
-	until("/outages/db1-ssh", `"state":"removed"`, `"node":"b"`, where)
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		began := time.Now().AddDate(0, 0, -30)
+		s.open("db1/ssh", began)
+		s.diagnose()
+		const where = `"where":{"kind":"host","text":"Nothing answers."}`
+		until := func(target string, parts ...string) { // After a stall, a reply lacks the diagnosis.
+			testkit.Eventually(t, target+" has "+strings.Join(parts, " and "), func() bool {
+				body := s.expect("viewer", "GET "+target, "", 200)
+				return !slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(body, p) })
+			})
+		}
+		until("/outages", where+"}")
+		until("/status", where)
+		until("/outages/db1-ssh", `"state":"open"`, where+`,"traces":[{`)
+		s.expect("viewer", "GET /outages/nope", "", 404, "no such outage")
+		_, err := s.bus.Propose(t.Context(), events.Outage{
+			ID: "db1-ssh-removed", Outage: "db1-ssh", Event: events.Removed, Check: events.Check{Host: "db1", Test: "ssh"}, Time: time.Now(), Opened: began, Agree: 2,
+		}, 1)
+		s.must(err)
+		until("/outages/db1-ssh", `"state":"removed"`, `"node":"b"`, where)
+	})
 }

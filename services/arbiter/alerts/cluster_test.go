@@ -12,6 +12,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -84,37 +85,39 @@ func TestThreeNodes(t *testing.T) {
 
 // A single arbiter, as in docker-compose.yml, or one whose disk fails, answers when the bus has the alert.
 func TestWithoutASecondJournalTheBusHasIt(t *testing.T) {
-	t.Parallel()
-	b, blocked := bustest.New(t, 1).Client(t), filepath.Join(t.TempDir(), "file")
-	if err := store.NewIntake(b, "page", time.Now).Accept(t.Context(), []alert.Report{fire("a")}); !errors.Is(err, alert.ErrUnsafe) {
-		t.Errorf("without an arbiter: %v", err)
-	}
-	if err := os.WriteFile(blocked, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for i, data := range []string{t.TempDir(), "", blocked} {
-		n, r := start(t, Options{Bus: b, Node: "arbiter", Data: data}), fire(fmt.Sprint(i))
-		for marks := 1; marks <= 2; marks++ { // The second one is a repetition.
-			n.accept(r)
-			if got, _, err := n.records.Newest(t.Context(), r.ID()); err != nil || len(got.Marks) < marks {
-				t.Errorf("data %q: the bus has %+v, %v", data, got, err)
-			}
+	faketime.Test(t, func(t *testing.T) {
+		b, blocked := faketime.Member(t).Client(t), filepath.Join(t.TempDir(), "file")
+		if err := store.NewIntake(b, "page", time.Now).Accept(t.Context(), []alert.Report{fire("a")}); !errors.Is(err, alert.ErrUnsafe) {
+			t.Errorf("without an arbiter: %v", err)
 		}
-		awaitHistory(t, b, r, events.Opened)
-		n.stop()
-	}
+		if err := os.WriteFile(blocked, nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for i, data := range []string{t.TempDir(), "", blocked} {
+			n, r := start(t, Options{Bus: b, Node: "arbiter", Data: data}), fire(fmt.Sprint(i))
+			for marks := 1; marks <= 2; marks++ { // The second one is a repetition.
+				n.accept(r)
+				if got, _, err := n.records.Newest(t.Context(), r.ID()); err != nil || len(got.Marks) < marks {
+					t.Errorf("data %q: the bus has %+v, %v", data, got, err)
+				}
+			}
+			awaitHistory(t, b, r, events.Opened)
+			n.stop()
+		}
+	})
 }
 
 func TestAnInvalidReportSpoilsItsBatch(t *testing.T) {
-	t.Parallel()
-	n, bad := start(t, Options{Bus: bustest.New(t, 1).Bus(0), Node: "a"}), fire("bad")
-	bad.Host = "no host"
-	configured := alert.Report{Action: alert.Close, Check: events.Check{Host: "db1", Test: "ssh"}, By: "ann"}
-	for _, r := range []alert.Report{bad, configured} {
-		if err := n.intake.Accept(t.Context(), []alert.Report{fire("a"), r}); err == nil || errors.Is(err, alert.ErrUnsafe) || n.summary().Known > 0 {
-			t.Errorf("%+v: %v, %+v", r, err, n.summary())
+	faketime.Test(t, func(t *testing.T) {
+		n, bad := start(t, Options{Bus: faketime.Member(t).Bus(0), Node: "a"}), fire("bad")
+		bad.Host = "no host"
+		configured := alert.Report{Action: alert.Close, Check: events.Check{Host: "db1", Test: "ssh"}, By: "ann"}
+		for _, r := range []alert.Report{bad, configured} {
+			if err := n.intake.Accept(t.Context(), []alert.Report{fire("a"), r}); err == nil || errors.Is(err, alert.ErrUnsafe) || n.summary().Known > 0 {
+				t.Errorf("%+v: %v, %+v", r, err, n.summary())
+			}
 		}
-	}
+	})
 }
 
 func TestARestoredAlertIsOpenAndCanExpire(t *testing.T) {
@@ -139,48 +142,50 @@ func TestARestoredAlertIsOpenAndCanExpire(t *testing.T) {
 }
 
 func TestPruningLeavesChecksAndOpenAlerts(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	n := start(t, Options{Bus: b, Node: "a"})
-	for _, key := range []string{"old", "new"} {
-		n.accept(fire(key), resolve(key))
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		n := start(t, Options{Bus: b, Node: "a"})
+		for _, key := range []string{"old", "new"} {
+			n.accept(fire(key), resolve(key))
+			n.awaitIdle()
+		}
+		n.accept(fire("open"))
+		check, old := awaitHistory(t, b, fire("open"), events.Opened)[0], history(t, b, fire("old"))[0]
+		check.Test, check.Alert, check.ReportedBy, check.Note = "ssh", nil, "", "x"+events.AlertMark
+		_, err := b.Propose(t.Context(), check, 0)
+		for _, o := range []events.Outage{old, history(t, b, fire("new"))[0], check} {
+			err = errors.Join(err, b.PutDelivery(t.Context(), events.Delivery{
+				Notice: events.NoticeID(o.Outage, o.Event, "ann@example.com"), Outcome: events.Sent, Outage: o.Outage, Event: o.Event, Check: o.Check,
+				Recipient: "ann@example.com", Time: time.Now(), Attempts: 1,
+			}))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		n.stop()
+		shares := map[string]alert.Share{events.StreamOutages: {Messages: 2, Bytes: 1 << 20}}
+		if removed, _, err := store.PruneAlerts(t.Context(), b, shares, time.Now().Add(2*time.Hour)); err != nil || removed != 3 {
+			t.Fatalf("removed %d: %v", removed, err)
+		}
+		n = start(t, Options{Bus: b, Node: "a"})
+		testkit.Eventually(t, "the records are read", func() bool { return n.summary().Known == 3 })
 		n.awaitIdle()
-	}
-	n.accept(fire("open"))
-	check, old := awaitHistory(t, b, fire("open"), events.Opened)[0], history(t, b, fire("old"))[0]
-	check.Test, check.Alert, check.ReportedBy, check.Note = "ssh", nil, "", "x"+events.AlertMark
-	_, err := b.Propose(t.Context(), check, 0)
-	for _, o := range []events.Outage{old, history(t, b, fire("new"))[0], check} {
-		err = errors.Join(err, b.PutDelivery(t.Context(), events.Delivery{
-			Notice: events.NoticeID(o.Outage, o.Event, "ann@example.com"), Outcome: events.Sent, Outage: o.Outage, Event: o.Event, Check: o.Check,
-			Recipient: "ann@example.com", Time: time.Now(), Attempts: 1,
-		}))
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.stop()
-	shares := map[string]alert.Share{events.StreamOutages: {Messages: 2, Bytes: 1 << 20}}
-	if removed, _, err := store.PruneAlerts(t.Context(), b, shares, time.Now().Add(2*time.Hour)); err != nil || removed != 3 {
-		t.Fatalf("removed %d: %v", removed, err)
-	}
-	n = start(t, Options{Bus: b, Node: "a"})
-	testkit.Eventually(t, "the records are read", func() bool { return n.summary().Known == 3 })
-	n.awaitIdle()
-	if got := count(t, b); got[events.Opened] != 3 || got[events.Closed] != 1 || len(history(t, b, fire("old"))) > 0 {
-		t.Errorf("events: %v", got)
-	}
+		if got := count(t, b); got[events.Opened] != 3 || got[events.Closed] != 1 || len(history(t, b, fire("old"))) > 0 {
+			t.Errorf("events: %v", got)
+		}
+	})
 }
 
 // An arbiter of format 6 copies a fast clock's firing to the next Tick. A resolve must come after that copy, too.
 func TestAResolveLeavesRoomAfterAFastClocksFiring(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	n := start(t, Options{Bus: b, Node: "a"})
-	acceptAhead(t, b, time.Hour, fire("a"))
-	n.accept(resolve("a"))
-	all := awaitHistory(t, b, fire("a"), events.Opened, events.Closed)
-	if gap := all[1].Time.Sub(all[0].Time); gap <= alert.Tick {
-		t.Errorf("the resolve is dated %v after the firing", gap)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		n := start(t, Options{Bus: b, Node: "a"})
+		acceptAhead(t, b, time.Hour, fire("a"))
+		n.accept(resolve("a"))
+		all := awaitHistory(t, b, fire("a"), events.Opened, events.Closed)
+		if gap := all[1].Time.Sub(all[0].Time); gap <= alert.Tick {
+			t.Errorf("the resolve is dated %v after the firing", gap)
+		}
+	})
 }

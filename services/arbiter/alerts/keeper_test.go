@@ -10,10 +10,10 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -107,42 +107,43 @@ func awaitHistory(t *testing.T, b *bus.Bus, r alert.Report, want ...events.Event
 }
 
 func TestReportsBecomeEventsAndWarnings(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	n, r := start(t, Options{Bus: b, Node: "fra", Data: t.TempDir()}), fire("a")
-	n.accept(resolve("unknown"), r, r, alert.Report{Sender: "prom", Key: "a", Action: alert.Acknowledge, By: "Ann B."})
-	o := awaitHistory(t, b, r, events.Opened)[0]
-	if o.Agree != 1 || len(o.Votes) != 1 || o.Votes[0].Node != "fra" || o.ReportedBy != "prom" || o.Alert.Title != r.Alert.Title {
-		t.Errorf("opened: %+v", o)
-	}
-	n.awaitIdle()
-	var remarks []events.Remark
-	_ = b.Remarks(t.Context(), time.Time{}, func(r events.Remark) error { remarks = append(remarks, r); return nil })
-	if by := events.AcknowledgedBy(o.Outage, remarks); by == nil || by.By != "Ann B." || len(remarks) != 1 {
-		t.Errorf("remarks: %+v", remarks)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		n, r := start(t, Options{Bus: b, Node: "fra", Data: t.TempDir()}), fire("a")
+		n.accept(resolve("unknown"), r, r, alert.Report{Sender: "prom", Key: "a", Action: alert.Acknowledge, By: "Ann B."})
+		o := awaitHistory(t, b, r, events.Opened)[0]
+		if o.Agree != 1 || len(o.Votes) != 1 || o.Votes[0].Node != "fra" || o.ReportedBy != "prom" || o.Alert.Title != r.Alert.Title {
+			t.Errorf("opened: %+v", o)
+		}
+		n.awaitIdle()
+		var remarks []events.Remark
+		_ = b.Remarks(t.Context(), time.Time{}, func(r events.Remark) error { remarks = append(remarks, r); return nil })
+		if by := events.AcknowledgedBy(o.Outage, remarks); by == nil || by.By != "Ann B." || len(remarks) != 1 {
+			t.Errorf("remarks: %+v", remarks)
+		}
 
-	r.Warning = true
-	n.accept(resolve("a"), r)
-	n.awaitIdle()
-	awaitHistory(t, b, r, events.Opened, events.Closed)
-	if f, err := b.LastFinding(t.Context(), events.FindingWarning, o.Check); err != nil || !f.Ended.IsZero() || f.ReportedBy != "prom" {
-		t.Errorf("warning: %+v, %v", f, err)
-	}
-	if open, err := openAlerts(t.Context(), b); err != nil || open["prom"] != 1 {
-		t.Errorf("open alerts: %v, %v", open, err)
-	}
+		r.Warning = true
+		n.accept(resolve("a"), r)
+		n.awaitIdle()
+		awaitHistory(t, b, r, events.Opened, events.Closed)
+		if f, err := b.LastFinding(t.Context(), events.FindingWarning, o.Check); err != nil || !f.Ended.IsZero() || f.ReportedBy != "prom" {
+			t.Errorf("warning: %+v, %v", f, err)
+		}
+		if open, err := openAlerts(t.Context(), b); err != nil || open["prom"] != 1 {
+			t.Errorf("open alerts: %v, %v", open, err)
+		}
 
-	r.Warning = false
-	n.accept(r, resolve("a"), r, alert.Report{Action: alert.Close, Check: o.Check, By: "bob", Reason: "known"})
-	n.awaitIdle()
-	all := awaitHistory(t, b, r, events.Opened, events.Closed, events.Opened, events.Closed, events.Opened, events.Removed)
-	if got := all[5].Reason; got != "closed by bob: known" {
-		t.Errorf("reason: %q", got)
-	}
-	if open, err := openAlerts(t.Context(), b); err != nil || len(open) != 0 {
-		t.Errorf("open alerts: %v, %v", open, err)
-	}
+		r.Warning = false
+		n.accept(r, resolve("a"), r, alert.Report{Action: alert.Close, Check: o.Check, By: "bob", Reason: "known"})
+		n.awaitIdle()
+		all := awaitHistory(t, b, r, events.Opened, events.Closed, events.Opened, events.Closed, events.Opened, events.Removed)
+		if got := all[5].Reason; got != "closed by bob: known" {
+			t.Errorf("reason: %q", got)
+		}
+		if open, err := openAlerts(t.Context(), b); err != nil || len(open) != 0 {
+			t.Errorf("open alerts: %v, %v", open, err)
+		}
+	})
 }
 
 // openAlerts counts the open outages and warnings of each file in inbound.d.
@@ -167,20 +168,21 @@ func openAlerts(ctx context.Context, b *bus.Bus) (map[string]int, error) {
 }
 
 func TestWaitingSinceLastsUntilTheAlertIsCommitted(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
-	log, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
-	if err == nil {
-		err = b.JetStream().DeleteStream(t.Context(), events.StreamOutages)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := start(t, Options{Bus: b, Node: "a", Data: t.TempDir()})
-	n.accept(fire("a"))
-	testkit.Eventually(t, "the alert waits", func() bool { return !n.WaitingSince().IsZero() })
-	if _, err := b.JetStream().CreateStream(t.Context(), log.CachedInfo().Config); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "no alert waits", func() bool { return n.WaitingSince().IsZero() })
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		log, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
+		if err == nil {
+			err = b.JetStream().DeleteStream(t.Context(), events.StreamOutages)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		n := start(t, Options{Bus: b, Node: "a", Data: t.TempDir()})
+		n.accept(fire("a"))
+		testkit.Eventually(t, "the alert waits", func() bool { return !n.WaitingSince().IsZero() })
+		if _, err := b.JetStream().CreateStream(t.Context(), log.CachedInfo().Config); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "no alert waits", func() bool { return n.WaitingSince().IsZero() })
+	})
 }

@@ -76,6 +76,7 @@ func (a *account) prepare(node Node, secrets named.Secrets) error {
 	if a.client == nil || !reflect.DeepEqual(options, a.options) {
 		a.close()
 		a.options = options
+		options.Dial = node.Dial // Functions can't be compared, so a.options lacks it.
 		a.client, err = smtp.New(options)
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
@@ -20,102 +21,106 @@ import (
 
 // A customer subscribes and leaves. On her way she reads each text, in the page's own words.
 func TestSubscribeConfirmUnsubscribe(t *testing.T) {
-	t.Parallel()
-	s := newShop(t, &smtptest.Inbox{})
-	s.page.Words = map[string]string{}
-	for _, k := range words.Keys() {
-		if words.OfSignup(k) {
-			s.page.Words[k] = "⟦" + k + "⟧"
-		}
-	}
-	s.run(s.Service)
-	read := s.visit(get(shopURL+"/subscribe?email=bob@example.net"), 200) + s.visit(form("annika"), 400)
-	step := func(r *http.Request, status int, want subscriber.Counts) {
-		t.Helper()
-		read += s.visit(r, status)
-		if got := s.counts(); got != want {
-			t.Fatalf("after %s %s: %+v, want %+v", r.Method, r.URL, got, want)
-		}
-	}
-	step(form("annika@bücher.example"), 200, subscriber.Counts{Unconfirmed: 1})
-	confirm := linkIn(s.mail(1), subscriber.Confirm)
-	step(get(confirm), 200, subscriber.Counts{Unconfirmed: 1})
-	step(post(confirm+"0"), 404, subscriber.Counts{Unconfirmed: 1})
-	step(post(confirm), 200, subscriber.Counts{Subscribed: 1})
-
-	s.Offer(s.incident())
-	update := s.mail(2)
-	if got := update.Get(t, "Subject"); got != "[Shop] Investigating: Cards fail" || !strings.Contains(update.HTML, "We &lt;look&gt; into it.") {
-		t.Errorf("%s\n%s", got, update.HTML)
-	}
-	leave := linkIn(update, subscriber.Unsubscribe)
-	for _, m := range s.inbox.All() {
-		for _, header := range []string{"List-Unsubscribe: <" + leave + ">\r\n", "List-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n"} {
-			if !strings.Contains(string(m.Data), header) {
-				t.Errorf("a mail lacks %s%s", header, m.Data)
+	faketime.Test(t, func(t *testing.T) {
+		s := newShop(t, &smtptest.Inbox{})
+		s.page.Words = map[string]string{}
+		for _, k := range words.Keys() {
+			if words.OfSignup(k) {
+				s.page.Words[k] = "⟦" + k + "⟧"
 			}
 		}
-		read += smtptest.Parse(t, m.Data).HTML
-	}
-	step(get(leave), 200, subscriber.Counts{Subscribed: 1})
-	step(post(leave), 200, subscriber.Counts{})
-	step(post(leave), 200, subscriber.Counts{})
-	step(post(confirm), 410, subscriber.Counts{})
-
-	gone, cancel := context.WithCancel(t.Context())
-	cancel()
-	step(post(leave).WithContext(gone), 503, subscriber.Counts{})
-	s.add(subscriber.Most)
-	step(form("annika@example.net"), 422, subscriber.Counts{Subscribed: subscriber.Most})
-	s.page.Mail = nil
-	read += s.visit(post(leave), 200)
-	for _, text := range s.page.Words {
-		if !strings.Contains(read, text) {
-			t.Errorf("nobody reads the text %s", text)
+		s.run(s.Service)
+		read := s.visit(get(shopURL+"/subscribe?email=bob@example.net"), 200) + s.visit(form("annika"), 400)
+		step := func(r *http.Request, status int, want subscriber.Counts) {
+			t.Helper()
+			read += s.visit(r, status)
+			if got := s.counts(); got != want {
+				t.Fatalf("after %s %s: %+v, want %+v", r.Method, r.URL, got, want)
+			}
 		}
-	}
-	if strings.Contains(read+s.log.String(), "annika") {
-		t.Error("her address is in an answer, the text of a mail, or the log")
-	}
+		step(form("annika@bücher.example"), 200, subscriber.Counts{Unconfirmed: 1})
+		confirm := linkIn(s.mail(1), subscriber.Confirm)
+		step(get(confirm), 200, subscriber.Counts{Unconfirmed: 1})
+		step(post(confirm+"0"), 404, subscriber.Counts{Unconfirmed: 1})
+		step(post(confirm), 200, subscriber.Counts{Subscribed: 1})
+
+		s.Offer(s.incident())
+		update := s.mail(2)
+		if got := update.Get(t, "Subject"); got != "[Shop] Investigating: Cards fail" || !strings.Contains(update.HTML, "We &lt;look&gt; into it.") {
+			t.Errorf("%s\n%s", got, update.HTML)
+		}
+		leave := linkIn(update, subscriber.Unsubscribe)
+		for _, m := range s.inbox.All() {
+			for _, header := range []string{"List-Unsubscribe: <" + leave + ">\r\n", "List-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n"} {
+				if !strings.Contains(string(m.Data), header) {
+					t.Errorf("a mail lacks %s%s", header, m.Data)
+				}
+			}
+			read += smtptest.Parse(t, m.Data).HTML
+		}
+		step(get(leave), 200, subscriber.Counts{Subscribed: 1})
+		step(post(leave), 200, subscriber.Counts{})
+		step(post(leave), 200, subscriber.Counts{})
+		step(post(confirm), 410, subscriber.Counts{})
+
+		gone, cancel := context.WithCancel(t.Context())
+		cancel()
+		step(post(leave).WithContext(gone), 503, subscriber.Counts{})
+		s.add(subscriber.Most)
+		step(form("annika@example.net"), 422, subscriber.Counts{Subscribed: subscriber.Most})
+		s.page.Mail = nil
+		read += s.visit(post(leave), 200)
+		for _, text := range s.page.Words {
+			if !strings.Contains(read, text) {
+				t.Errorf("nobody reads the text %s", text)
+			}
+		}
+		if strings.Contains(read+s.log.String(), "annika") {
+			t.Error("her address is in an answer, the text of a mail, or the log")
+		}
+	})
 }
 
 func TestTheFormAnswersTheSameForEveryAddress(t *testing.T) {
-	t.Parallel()
-	s := newShop(t, &smtptest.Inbox{})
-	s.add(1)
-	want := s.visit(form("new@example.net"), 200)
-	for _, address := range []string{"new@example.net", "customer0@example.net"} {
-		if got := s.visit(form(address), 200); got != want {
-			t.Errorf("%s gets another answer: %s", address, got)
+	faketime.Test(t, func(t *testing.T) {
+		s := newShop(t, &smtptest.Inbox{})
+		s.add(1)
+		want := s.visit(form("new@example.net"), 200)
+		for _, address := range []string{"new@example.net", "customer0@example.net"} {
+			if got := s.visit(form(address), 200); got != want {
+				t.Errorf("%s gets another answer: %s", address, got)
+			}
 		}
-	}
+	})
 }
 
 func TestAFloodHarmsOnlyItsSender(t *testing.T) {
-	t.Parallel()
-	s := newShop(t, &smtptest.Inbox{})
-	from := func(peer, forwarded string) *http.Request {
-		r := form("ann@example.net")
-		r.RemoteAddr = peer + ":1024"
-		r.Header.Set("X-Forwarded-For", forwarded)
-		return r
-	}
-	for i := range visitorAtOnce {
-		s.visit(from("192.0.2.1", fmt.Sprint("198.51.100.", i)), 200)
-	}
-	s.visit(from("192.0.2.1", "203.0.113.1"), 429)
-	s.visit(from("10.0.0.1", "203.0.113.1, 192.0.2.1"), 429)
-	s.visit(from("10.0.0.1", "203.0.113.1"), 200)
+	faketime.Test(t, func(t *testing.T) {
+		s := newShop(t, &smtptest.Inbox{})
+		from := func(peer, forwarded string) *http.Request {
+			r := form("ann@example.net")
+			r.RemoteAddr = peer + ":1024"
+			r.Header.Set("X-Forwarded-For", forwarded)
+			return r
+		}
+		for i := range visitorAtOnce {
+			s.visit(from("192.0.2.1", fmt.Sprint("198.51.100.", i)), 200)
+		}
+		s.visit(from("192.0.2.1", "203.0.113.1"), 429)
+		s.visit(from("10.0.0.1", "203.0.113.1, 192.0.2.1"), 429)
+		s.visit(from("10.0.0.1", "203.0.113.1"), 200)
 
-	secret, _ := s.lists.Secret("shop")
-	s.visit(post(secret.Link(shopURL, subscriber.Unsubscribe, secret.ID("ann@example.net"))), 200) // also from 192.0.2.1
+		secret, _ := s.lists.Secret("shop")
+		s.visit(post(secret.Link(shopURL, subscriber.Unsubscribe, secret.ID("ann@example.net"))), 200) // also from 192.0.2.1
+	})
 }
 
 // Without a list there is no secret, and the zero value must not serve as one.
 func TestNoLinkIsValidWithoutAList(t *testing.T) {
-	t.Parallel()
-	var none subscriber.Secret
-	newShop(t, &smtptest.Inbox{}).visit(post(none.Link(shopURL, subscriber.Unsubscribe, none.ID("ann@example.net"))), 404)
+	faketime.Test(t, func(t *testing.T) {
+		var none subscriber.Secret
+		newShop(t, &smtptest.Inbox{}).visit(post(none.Link(shopURL, subscriber.Unsubscribe, none.ID("ann@example.net"))), 404)
+	})
 }
 
 func TestALaneServesOneAndLetsFewWait(t *testing.T) {

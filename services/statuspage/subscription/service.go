@@ -2,6 +2,7 @@ package subscription
 
 import (
 	"context"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -36,6 +37,8 @@ type Node struct {
 	Ring     key.Source
 	Config   string       // its folder
 	Pager    smtp.Options // DMONITOR_SMTP_URL and DMONITOR_SMTP_PASSWORD_FILE
+
+	Dial func(ctx context.Context, network, addr string) (net.Conn, error) // to mail servers; nil: net.Dialer
 }
 
 // Service looks after the subscribers of all pages. Create it with New.

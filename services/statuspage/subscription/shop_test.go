@@ -16,6 +16,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
@@ -37,7 +39,7 @@ type shop struct {
 
 const shopURL = "https://status.example.com"
 
-func newShop(t testing.TB, inbox *smtptest.Inbox) *shop {
+func newShop(t *testing.T, inbox *smtptest.Inbox) *shop {
 	t.Helper()
 	s := &shop{t: t, inbox: inbox.Serve(t)}
 	s.page = events.StatusPage{
@@ -46,7 +48,7 @@ func newShop(t testing.TB, inbox *smtptest.Inbox) *shop {
 	}
 	ring := bustest.NewRing(t, key.New())
 	s.Service = New(Options{
-		Node: Node{Name: "fra", Hostname: "fra.example", Ring: func() *key.Ring { return ring }}, Bus: bustest.New(t, 1).Bus(0),
+		Node: Node{Name: "fra", Hostname: "fra.example", Ring: func() *key.Ring { return ring }, Dial: memnet.Dial}, Bus: faketime.Member(t).Bus(0),
 		Now: time.Now, Unsettled: func() bool { return false }, Problems: &s.problems, Log: zerolog.New(&s.log),
 	})
 	return s
