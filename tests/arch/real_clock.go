@@ -18,7 +18,7 @@ var onRealClock = map[string]int{
 	"services/mailer":         5,
 	"services/prober":         12,
 	"services/prober/trace":   1,
-	"services/scheduler":      4,
+	"services/scheduler":      3,
 	"tests/browser":           1,
 	"tests/examples":          1,
 	"tests/sim":               1,
