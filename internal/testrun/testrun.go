@@ -32,7 +32,7 @@ func UseFakeTime(t testing.TB) {
 func InFakeTime() bool { return fakeTime.Load() }
 
 // Patience returns how long a test waits for what must come. Only a test that fails takes longer because of it. A busy machine
-// needs more than the default, so the gate and the heavy targets set TEST_PATIENCE.
+// needs more than the default, so the race detector and the heavy targets have TEST_PATIENCE.
 func Patience() time.Duration {
 	text := os.Getenv(envPatience)
 	if text == "" {
