@@ -33,7 +33,7 @@ jobs:
     # make runs "go test" twice. Go names a hanging test after 12 minutes (HANGS in the Makefile), so the job must wait longer.
     timeout-minutes: 45
     env:
-      # A shared runner can be slow, so tests wait as long as they do in the gate.
+      # A shared runner can be slow, so tests wait longer than the usual 20 s.
       TEST_PATIENCE: 4m
     steps:
       # "make test" needs neither the history nor tags. Targets that build an earlier commit, such as test-upgrade, need fetch-depth: 0.

@@ -94,7 +94,7 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 		return result, err
 	}
 	if applier.Node, err = apply.AskNode(ctx, b); err != nil {
-		return result, hintError{err, "is a node with dmonitor run up? All nodes must be upgraded first: dmonitor nodes shows their versions"}
+		return result, hintError{err, "is a node with dmonitor run up? dmonitor nodes lists the nodes and their versions"}
 	}
 	if validate.SameFolder(e.Config, applier.Node.Config) && runsHere(&e) {
 		applier.CreatePing = func() ([]string, error) { return a.createPingForApply(&e) }

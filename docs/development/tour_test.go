@@ -1,9 +1,12 @@
-package development_test
+// Package development has the test of the tour.
+package development
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,8 +27,8 @@ func TestTheWayOfAnOutage(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, inbox := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
 		start(t, b, inbox)
-		var round string
-		_, err := bus.Subscribe(b, events.AllConfirm, func(c events.Confirmation) { round = c.ID })
+		var round atomic.Pointer[string] // the id of the arbiter's last question
+		_, err := bus.Subscribe(b, events.AllConfirm, func(c events.Confirmation) { round.Store(&c.ID) })
 		must(t, err)
 		report := func(node string, status events.Status, confirms string) {
 			now := time.Now()
@@ -40,14 +43,14 @@ func TestTheWayOfAnOutage(t *testing.T) {
 			for _, m := range inbox.All() {
 				got = append(got, strings.Fields(smtptest.Parse(t, m.Data).Get(t, "Subject"))[0])
 			}
-			if strings.Join(got, " ") != strings.Join(want, " ") {
+			if !slices.Equal(got, want) {
 				t.Fatalf("%s, Ann has the mails %q, want %q", when, got, want)
 			}
 		}
 
 		report("fra", events.Fail, "")
 		wantMails("after one FAIL")
-		report("nyc", events.Fail, round)
+		report("nyc", events.Fail, *round.Load())
 		wantMails("after the second FAIL", "DOWN")
 
 		_, err = b.Do(t.Context(), events.Order{Kind: events.OrderAcknowledge, Check: &ssh, By: "ann"}, nil)
@@ -56,17 +59,15 @@ func TestTheWayOfAnOutage(t *testing.T) {
 		wantMails("four hours after her acknowledgement", "DOWN")
 
 		report("fra", events.OK, "")
-		report("nyc", events.OK, round)
+		report("nyc", events.OK, *round.Load())
 		wantMails("after the recovery", "DOWN", "UP")
 	})
 }
 
 // start stores Ann's files, and runs the services until the test ends.
 func start(t *testing.T, b *bus.Bus, inbox *smtptest.Inbox) {
-	check := events.Definition{
-		Run:      events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(10 * time.Second)},
-		Interval: events.Millis(time.Minute), Agree: 2, Remind: events.Millis(events.DefaultRemind),
-	}
+	check := events.Definition{Interval: events.Millis(time.Minute), Agree: 2, Remind: events.Millis(events.DefaultRemind)}
+	check.Run = events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(10 * time.Second)}
 	must(t, b.PutContribution(t.Context(), events.Contribution{
 		Node: "fra", Time: time.Now(), Checks: []events.Definition{check}, Recipients: []events.Recipient{{Address: "ann@example.com"}},
 	}))

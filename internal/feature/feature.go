@@ -1,7 +1,7 @@
 // Package feature says which format each node and remote prober has, and so what it can do.
 //
 // Only the last release runs beside today's. An older node that is up is a problem, whichever features are in use. A node that is down counts
-// with the format that it had last, until somebody forgets it.
+// with the format that it had last, but LastFormat at least, until somebody forgets it.
 package feature
 
 import (

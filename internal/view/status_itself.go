@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -336,7 +337,8 @@ func (s *Status) findDifferences(time.Time) (found []Finding) {
 			versions[cmp.Or(r.Version, "?")] = append(versions[cmp.Or(r.Version, "?")], r.Node)
 		}
 	}
-	if len(versions) > 1 {
+	oneIsTooOld := slices.ContainsFunc(s.Problems, func(p NodeProblem) bool { return p.Kind == problem.KindUpgrade })
+	if len(versions) > 1 && !oneIsTooOld {
 		var who []string
 		for _, v := range slices.Sorted(maps.Keys(versions)) {
 			who = append(who, v+" on "+strings.Join(versions[v], ", "))

@@ -8,7 +8,7 @@ import (
 )
 
 // Without returns the snapshot as if the files with these problems had had them when they were read. So Keep puts their previous content
-// back in force. It knows the files that can use a feature which older nodes lack.
+// back in force. It leaves the files of hosts and the lists of groups as they are.
 func (s Snapshot) Without(problems Problems) Snapshot {
 	s.dropChecks(problems)
 	s.Recipients = slices.DeleteFunc(slices.Clone(s.Recipients), func(r events.Recipient) bool { return problems.Cover(recipientFile(r.Address)) })

@@ -138,7 +138,7 @@ func New(o Options) (*Arbiter, error) {
 	}
 	a.dismissals = rate.NewLimiter(rate.Every(dismissedEvery), dismissedAtOnce)
 	a.metrics = newMetrics(o.Metrics)
-	a.formats = feature.NewWatch(o.Bus, nil) // The scheduler reports the nodes that lack a feature.
+	a.formats = feature.NewWatch(o.Bus, nil) // The scheduler reports the nodes that are too old.
 	a.starts = newStarts()
 	a.hearing = newHearing(o)
 	a.alerts = alerts.New(alerts.Options{

@@ -12,9 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/oapi-codegen/runtime"
+	"go.yaml.in/yaml/v3"
 )
 
 // Defines values for CheckState.
@@ -2160,7 +2159,7 @@ type ClientInterface interface {
 
 	// UpdateIncidentWithBody Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 	//
-	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -2169,7 +2168,7 @@ type ClientInterface interface {
 
 	// UpdateIncident Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 	//
-	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -2691,7 +2690,7 @@ func (c *Client) GetIncident(ctx context.Context, id string, reqEditors ...Reque
 
 // UpdateIncidentWithBody Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 //
-// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 //
 // Takes any type of body and a specified content type.
 //
@@ -2710,7 +2709,7 @@ func (c *Client) UpdateIncidentWithBody(ctx context.Context, id string, contentT
 
 // UpdateIncident Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 //
-// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5776,7 +5775,7 @@ type ClientWithResponsesInterface interface {
 
 	// UpdateIncidentWithBodyWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 	//
-	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -5785,7 +5784,7 @@ type ClientWithResponsesInterface interface {
 
 	// UpdateIncidentWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 	//
-	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+	// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -8286,7 +8285,7 @@ func (c *ClientWithResponses) GetIncidentWithResponse(ctx context.Context, id st
 
 // UpdateIncidentWithBodyWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 //
-// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -8301,7 +8300,7 @@ func (c *ClientWithResponses) UpdateIncidentWithBodyWithResponse(ctx context.Con
 
 // UpdateIncidentWithResponse Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
 //
-// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates. That is refused with 422 until all nodes have a version that knows it.
+// The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no further updates.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

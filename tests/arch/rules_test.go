@@ -41,7 +41,7 @@ func sound() files {
 			tree[dir+"/"+name[:1]+".go"] = src(name, "slices")
 		}
 	}
-	tree["services/mailer/real_test.go"] = "package mailer\nvar c = bustest.New(t, 1)"
+	tree["services/mailer/real_test.go"] = "package mailer\nfunc newBus() { bustest.New(t, 1) }"
 	return tree
 }
 
@@ -72,7 +72,8 @@ var broken = []struct {
 	{name: "an allocated problem to fill in", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = new(events.Problem)`}, want: "problem.New"},
 	{name: "a problem in a map", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = map[int]events.Problem{1: {Kind: "x"}}`}, want: "problem.New"},
 	{name: "a code without a row", rule: "problems", edit: files{"pkg/bus/x.go": src("bus") + `var p = problem.New("x", events.Problem{})`}, want: "problem.New"},
-	{name: "a lone bus on the real clock", rule: "fake-time", edit: files{"services/arbiter/x_test.go": "package arbiter\nvar c = bustest.New(t, 1)"}, want: "use faketime.Test"},
+	{name: "a lone bus on the real clock", rule: "fake-time", edit: files{"services/arbiter/x_test.go": "package arbiter\nfunc TestX() { bustest.New(t, 1) }"}, want: "use faketime.Test"},
+	{name: "the same through an old helper", rule: "fake-time", edit: files{"services/mailer/x_test.go": "package mailer\nfunc TestX() { newBus() }"}, want: "use faketime.Test"},
 	{name: "a converted package stays in the list", rule: "fake-time", edit: files{"services/mailer/real_test.go": "package mailer"}, want: "to 0"},
 	{name: "the tour names a function that is gone", rule: "tour", edit: files{tourPage: "1. **`sooner`** in `services/arbiter/round/r.go`"}, want: "tour.md:1: names no function"},
 	{name: "the tour is too long", rule: "tour", edit: files{tourPage: strings.Repeat("1. **`later`** in `services/arbiter/round/r.go`\n", 16)}, want: "has 16 functions"},

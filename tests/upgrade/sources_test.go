@@ -110,6 +110,9 @@ func TestAnOlderNodeIsAProblem(t *testing.T) {
 	s, _, today := mixedWith(t, format6, "www")
 	const tooOld = " runs a release before 1.1"
 	says(t, today, "status", "node-1"+tooOld, "upgrade node-1, or stop it", "node-3"+tooOld)
+	if out, _ := today.Run("status"); strings.Count(out, tooOld) != 2 || strings.Contains(out, "which works") {
+		t.Errorf("want one line for each older node, and none that contradicts them:\n%s", out)
+	}
 	ready := func() bool { code, _ := rig.Get("http://"+today.Addr+":8080/readyz", ""); return code == http.StatusOK }
 	rig.Until(t, "/readyz reports the older nodes", func() bool { return !ready() })
 

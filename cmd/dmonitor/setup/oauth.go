@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
 )
 
-// The client secret has a file of its own. While an older node keeps the previous cluster.yaml in force, that still needs its password.
+// The client secret has a file of its own. While a mistake keeps the previous cluster.yaml in force, that still needs its password.
 const clientSecretByName = "{{secret.smtp-oauth}}"
 
 // wantedOAuth returns the flags for OAuth. Microsoft has only one scope for mail, so people needn't type it.

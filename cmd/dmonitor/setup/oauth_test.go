@@ -33,7 +33,7 @@ func TestOAuthIsWrittenAndFound(t *testing.T) {
 	}
 }
 
-// While an older node keeps the new cluster.yaml from coming into force, smtp_password must still find the password in its file.
+// While a mistake keeps the new cluster.yaml from coming into force, smtp_password must still find the password in its file.
 func TestClientSecretHasItsOwnFile(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]plan.Mail{

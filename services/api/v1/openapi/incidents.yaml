@@ -67,7 +67,7 @@ paths:
       summary: Add an update. The statuses resolved and withdrawn are refused with 409 while the incident's checks are down.
       description: >-
         The status withdrawn marks the incident as a mistake. It stays on the page, but no longer counts for the page's availability, and gets no
-        further updates. That is refused with 422 until all nodes have a version that knows it.
+        further updates.
       x-role: operator
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}, example: 7k2m4x}
