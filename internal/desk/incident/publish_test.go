@@ -73,3 +73,60 @@ func TestNodesPublishOneRecord(t *testing.T) {
 		}
 	})
 }
+
+// A node has read the beginning of an outage, but its copy of the log lacks the end. The outage was too short for an incident. So the node
+// waits for its copy, reads it again, and stores no incident.
+func TestANodeThatLagsStoresNoIncident(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		must := func(err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		ctx, b := t.Context(), faketime.Member(t).Bus(0)
+		page := events.StatusPage{
+			Name: "shop", Title: "Shop", Edited: time.Now(), After: events.Millis(time.Minute), Components: []events.Component{{Name: "Web", Checks: []string{"www1"}}},
+		}
+		must(b.PutContribution(ctx, events.Contribution{Node: "tokyo", Time: time.Now(), Pages: []events.StatusPage{page}}))
+		cat, err := b.Catalog(ctx)
+		must(err)
+		d := NewDesk(b, time.Now)
+		f, err := d.Logs(ctx, cat)
+		must(err)
+		must(d.Publish(ctx, &f))
+
+		time.Sleep(time.Minute)
+		now := time.Now()
+		o := events.Outage{
+			V: 1, ID: "a1-opened", Outage: "a1", Event: events.Opened, Check: events.Check{Host: "www1", Test: "https"}, Time: now, Opened: now,
+			Agree: 1, Able: 1, Round: "a1", Reason: "down", By: "tokyo",
+			Votes: []events.NodeVote{{Node: "tokyo", Site: "tokyo", Vote: events.Down, Status: events.Fail, Time: now}},
+		}
+		seq, err := b.Propose(ctx, o, 0)
+		must(err)
+		time.Sleep(2 * time.Minute)
+		f, err = d.Logs(ctx, cat)
+		must(err)
+		if due := customer.Incidents(f.Advanced().Pages(), true); len(due) != 1 {
+			t.Fatalf("without the end, the incidents are %+v", due)
+		}
+
+		o.ID, o.Event, o.Time = "a1-closed", events.Closed, now.Add(10*time.Second)
+		o.Votes = []events.NodeVote{{Node: "tokyo", Site: "tokyo", Vote: events.Up, Status: events.OK, Time: o.Time}}
+		_, err = b.Propose(ctx, o, seq)
+		must(err)
+		const lag = 3*time.Second - time.Millisecond // The desk looks again after 3 s.
+		faketime.Lag(t, b, events.StreamOutages, lag)
+		began := time.Now()
+		must(d.Publish(ctx, &f))
+		if took := time.Since(began); took != 3*time.Second {
+			t.Errorf("the desk returned after %v, with a lag of %v", took, lag)
+		}
+		stored, err := NewDesk(b, time.Now).Logs(ctx, cat)
+		must(err)
+		if all := customer.Incidents(stored.Pages(), true); len(all) > 0 {
+			t.Errorf("customers see %+v", all)
+		}
+	})
+}
