@@ -8,8 +8,10 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -62,6 +64,26 @@ func TestClosingWaitsForTheArbiter(t *testing.T) {
 		}
 		if !New(b, "fra", time.Now, zerolog.Nop()).shows(t.Context(), false, open.Check) || asked.Load() != 3 {
 			t.Errorf("the desk returned after %d answers; the third is the first without the alert", asked.Load())
+		}
+	})
+}
+
+func TestOnlyAnOperatorOfTheHostRaisesAndCloses(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		d := New(faketime.Member(t).Bus(0), "fra", time.Now, zerolog.Nop())
+		for _, c := range []struct {
+			who       access.Person
+			forbidden bool
+		}{
+			{access.Person{Name: "viewer", Role: access.Viewer}, true},
+			{access.Person{Name: "web", Role: access.Operator, Hosts: []string{"web*"}}, true},
+			{access.Person{Name: "db", Role: access.Operator, Hosts: []string{"db*"}}, false},
+		} {
+			_, raising := d.Raise(t.Context(), c.who, Raising{Host: "db1", Title: "The disk is full"})
+			_, closing := d.Close(t.Context(), c.who, Closing{Pattern: "db1"})
+			if refusal.Is(raising, refusal.Forbidden) != c.forbidden || refusal.Is(closing, refusal.Forbidden) != c.forbidden {
+				t.Errorf("%s raises: %v; closes: %v", c.who.Name, raising, closing)
+			}
 		}
 	})
 }

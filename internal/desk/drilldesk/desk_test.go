@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -69,6 +70,22 @@ func TestWhatANodeAnswers(t *testing.T) {
 			})
 			if !strings.Contains(got, c.answer) {
 				t.Errorf("%s %s: got %s, want %s", c.operator, c.request, got, c.answer)
+			}
+		}
+	})
+}
+
+func TestOnlyAnAdminDrillsSomebodyElse(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		d := New(withAnn(t, faketime.Member(t)), time.Now)
+		for _, r := range []Request{{Person: "ann"}, {Person: "ann", Acknowledge: true}} {
+			for _, who := range []access.Person{{Name: "ed", Role: access.Editor}, {Name: "limited", Role: access.Admin, Hosts: []string{"web*"}}} {
+				if _, err := d.Do(t.Context(), who, r); !refusal.Is(err, refusal.Forbidden) {
+					t.Errorf("%s, %+v: %v", who.Name, r, err)
+				}
+			}
+			if _, err := d.Do(t.Context(), access.Person{Name: "root", Role: access.Admin}, r); err != nil {
+				t.Errorf("an admin, %+v: %v", r, err)
 			}
 		}
 	})

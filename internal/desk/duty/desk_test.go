@@ -135,3 +135,27 @@ func TestSwapText(t *testing.T) {
 		t.Errorf("%+v, %v", r, err)
 	}
 }
+
+// Ann needs the role operator for all hosts to give her turn away. Anybody else must be an admin for all hosts.
+func TestWhoMayGiveATurnAway(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		for _, who := range []access.Person{
+			{Name: "ann", Role: access.Viewer},
+			{Name: "ann", Role: access.Operator, Hosts: []string{"web*"}},
+			{Name: "carol", Role: access.Editor},
+			{Name: "carol", Role: access.Admin, Hosts: []string{"web*"}},
+		} {
+			_, previewing := s.desk().Preview(t.Context(), who, give("bob"))
+			_, doing := s.desk().Do(t.Context(), who, give("bob"))
+			if !refusal.Is(previewing, refusal.Forbidden) || !refusal.Is(doing, refusal.Forbidden) {
+				t.Fatalf("%s as %s of %v: %v; %v", who.Name, who.Role, who.Hosts, previewing, doing)
+			}
+		}
+		_, err := s.desk().Do(t.Context(), access.Person{Name: "carol", Role: access.Admin}, give("bob"))
+		s.must(err)
+		if got := s.onCall(); got != "bob" {
+			t.Errorf("%s is on call", got)
+		}
+	})
+}

@@ -310,3 +310,34 @@ func TestALimitedEditorSuppressesNobodyElse(t *testing.T) {
 		}
 	})
 }
+
+// An operator may try a check. Reading, trying or changing its text needs an editor. Both need the right to its host.
+func TestWhoMayDoWhat(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		ctx, s := t.Context(), newStage(t, nil)
+		s.put("db1/ssh", "")
+		for _, c := range []struct {
+			who     access.Person
+			allowed []string
+		}{
+			{access.Person{Name: "viewer", Role: access.Viewer}, nil},
+			{access.Person{Name: "operator", Role: access.Operator}, []string{"try"}},
+			{web, nil},
+			{access.Person{Name: "db", Role: access.Editor, Hosts: []string{"db*"}}, []string{"try", "get", "try a text", "put", "pause", "delete"}},
+		} {
+			r := request(c.who, "db1/ssh")
+			errs := map[string]error{}
+			_, errs["try"] = s.Try(ctx, c.who, r.Check)
+			_, errs["get"] = s.Get(ctx, c.who, r.Check)
+			_, errs["try a text"] = s.TryText(ctx, c.who, r.Check, "")
+			_, errs["put"] = s.Put(ctx, r, "interval: 5m")
+			_, errs["pause"] = s.Pause(ctx, r, true)
+			_, errs["delete"] = s.Delete(ctx, r)
+			for what, err := range errs {
+				if allowed := status(err) != http.StatusForbidden; allowed != slices.Contains(c.allowed, what) {
+					t.Errorf("%s, %s: %v", c.who.Name, what, err)
+				}
+			}
+		}
+	})
+}

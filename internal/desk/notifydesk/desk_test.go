@@ -158,3 +158,16 @@ func TestNtfyWithoutATopic(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAdmins(t *testing.T) {
+	t.Parallel()
+	d := Desk{Config: t.TempDir()}
+	added, err := d.Add(t.Context(), ann, topic)
+	must(t, err)
+	for _, who := range []access.Person{{Name: "ed", Role: access.Editor}, {Name: "limited", Role: access.Admin, Hosts: []string{"web*"}}} {
+		_, err := d.Add(t.Context(), who, destination.Destination{Recipient: "eve@example.com"})
+		wantRefusal(t, err, refusal.Forbidden)
+		wantRefusal(t, d.Link(t.Context(), who, "https://monitor.example.com"), refusal.Forbidden)
+		wantRefusal(t, d.Remove(t.Context(), who, added.Recipient), refusal.Forbidden)
+	}
+}

@@ -80,6 +80,18 @@ func TestJudge(t *testing.T) {
 		{"a new check with recipients", nil, files{"hosts.d/web3/ssh": ""}, nil},
 		{"a new check without recipients", nil, files{"hosts.d/mx/ssh": ""}, []string{"last_resort: 1 check (mx/ssh) would reach only the operators"}},
 		{"and without operators", files{"alert.d/boss@example.com": gone}, files{"hosts.d/mx/ssh": ""}, []string{"nobody: 1 check (mx/ssh) would reach nobody"}},
+		{
+			"an operator who can't be reached is no last resort",
+			files{"alert.d/boss@example.com": gone, "alert.d/person/kim": "hosts: off\noperator: true"},
+			files{"hosts.d/mx/ssh": ""},
+			[]string{"nobody: 1 check (mx/ssh) would reach nobody"},
+		},
+		{
+			"unless somebody stands in for that operator",
+			files{"alert.d/boss@example.com": gone, "alert.d/person/kim": "hosts: off\noperator: true\nelse: [bob@example.com]"},
+			files{"hosts.d/mx/ssh": ""},
+			[]string{"last_resort: 1 check (mx/ssh)"},
+		},
 		{"nobody is wanted", nil, files{"hosts.d/mx/ssh": "recipients: none", "hosts.d/web1/ssh": "recipients: none"}, nil},
 		{"an old orphan", files{"hosts.d/mx/ssh": ""}, files{"hosts.d/mx/ssh": "interval: 9m"}, nil},
 		{"an old orphan excuses no new one", files{"hosts.d/mx/ssh": ""}, files{"hosts.d/ns/ssh": ""}, []string{"last_resort: 1 check (ns/ssh)"}},
