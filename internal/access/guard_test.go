@@ -183,6 +183,9 @@ func TestLinkWorksOnce(t *testing.T) {
 			if all.Wait(); in.Load() != 1 {
 				t.Fatalf("%d got in with one link", in.Load())
 			}
+			if _, err := nodes[0].LinkOwner(request("/"), link); err == nil {
+				t.Fatal("a look at the used link finds it valid")
+			}
 		}
 		n := start(t, b, ring, "")
 		session := n.logIn(tokenOf(ring, "ann")).Value

@@ -224,3 +224,23 @@ func TestFinishingAnEntryHasATimeLimit(t *testing.T) {
 		}
 	})
 }
+
+// The audit stores an entry, but its answers are lost. The desk tries again, and the entry is listed once.
+func TestAnEntryThatIsStoredAgainIsListedOnce(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		s, err := b.JetStream().Stream(t.Context(), events.StreamAudit)
+		must(t, err)
+		config := s.CachedInfo().Config
+		config.NoAck = true
+		_, err = b.JetStream().UpdateStream(t.Context(), config)
+		must(t, err)
+		ctx, stop := context.WithTimeout(t.Context(), 20*time.Second) // Later, the member would open its stores again.
+		defer stop()
+		err = desk.Audit(ctx, b, store.AuditEntry{Kind: store.AuditPage, Time: time.Now(), By: "ann", Action: "changed", Target: "status.d/shop"})
+		if n := writes(t, b); err == nil || n < 2 {
+			t.Fatalf("got %v after %d writes", err, n)
+		}
+		desktest.Want(t, b, store.AuditPage, "ann changed status.d/shop")
+	})
+}

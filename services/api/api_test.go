@@ -328,3 +328,24 @@ func lastBeat(k *Keeper) (last beat.Beat) {
 	})
 	return last
 }
+
+// Once a check has got 50 beats at once, it takes 10 a second.
+func TestPaceOfBeats(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		configure(t, b, map[string]string{"backup": uuid})
+		k, _ := start(t, b, "a", t.TempDir())
+		d, _ := k.setup.Load().find(uuid)
+		admitted := func() (n int) {
+			for n < 1000 && d.admits(time.Now()) {
+				n++
+			}
+			return n
+		}
+		first := admitted()
+		time.Sleep(time.Second)
+		if later := admitted(); first != 50 || later != 10 {
+			t.Errorf("%d beats were admitted at once, and %d a second later", first, later)
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -69,6 +70,11 @@ func TestMySteps(t *testing.T) {
 		if len(asked) != ownTestsAtOnce-1 {
 			t.Errorf("%d further tests were sent", len(asked))
 		}
+		time.Sleep(5 * time.Minute) // That allows one more.
+		s.present(nodes[0], nil)
+		s.sends("viewer", "/do/steps", own, http.StatusSeeOther)
+		time.Sleep(time.Second)
+		s.sends("viewer", "/do/steps", own, http.StatusTooManyRequests)
 	})
 }
 

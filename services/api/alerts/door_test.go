@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
@@ -272,5 +273,26 @@ func TestKeyIsMaskedOnlyInTexts(t *testing.T) {
 	w.post("prometheus", `{"id":"prometheus-1","host":"prometheus.test","title":"x"}`)
 	if w.post("prometheus", `{"id":"***-1","title":"x"}`); w.reports[0].Host != "prometheus.test" || w.reports[0].ID() == w.reports[1].ID() {
 		t.Errorf("with a word as the key: %+v", w.reports)
+	}
+}
+
+// Once a sender has used up its allowance, it may bring 200 alerts and 1 MiB in each second.
+func TestPaceOfASender(t *testing.T) {
+	hundred := `{"alerts":[` + strings.Repeat(`{"fingerprint":"f","status":"resolved"},`, 99) + `{"fingerprint":"f"}]}`
+	for name, body := range map[string]string{"100 alerts": hundred, "half a MiB": plain + strings.Repeat(" ", 512<<10-len(plain))} {
+		synctest.Test(t, func(t *testing.T) {
+			w := configured(t)
+			accepted := func() (n int) {
+				for n < 1000 && w.post(key, body) == http.StatusOK {
+					n++
+				}
+				return n
+			}
+			accepted()
+			time.Sleep(3 * time.Second)
+			if n := accepted(); n != 6 {
+				t.Errorf("%d requests with %s were accepted after 3 s, want 6", n, name)
+			}
+		})
 	}
 }

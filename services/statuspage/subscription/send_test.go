@@ -194,3 +194,27 @@ func TestAPageWithoutSubscribersIsLeftAlone(t *testing.T) {
 		}
 	})
 }
+
+// Several mails go out together at a fast pace. The pause after them is as long as all of them may take.
+func TestUpdatesKeepThePagesPace(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		const people = 3 * subscriber.MostAtOnce
+		arrived := make(chan time.Time, people)
+		s := newShop(t, &smtptest.Inbox{OnData: func(int) error {
+			arrived <- time.Now()
+			return nil
+		}})
+		s.page.Mail.PerMinute = 60 * subscriber.MostAtOnce
+		s.add(people)
+		s.Offer(s.incident())
+		s.run(s.Service)
+		s.inbox.Wait(t, people)
+		first := <-arrived
+		for i := 1; i < people; i++ {
+			want := time.Duration(i/subscriber.MostAtOnce) * time.Second
+			if got := (<-arrived).Sub(first); got != want {
+				t.Errorf("mail %d came %v after the first, want %v", i+1, got, want)
+			}
+		}
+	})
+}
