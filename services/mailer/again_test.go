@@ -91,9 +91,7 @@ func TestQueuedAgainAfterRestart(t *testing.T) {
 		if err := errors.Join(b.PutDelivery(t.Context(), sentBy("mailer-2", n)), b.PutNotice(t.Context(), n)); err != nil {
 			t.Fatal(err)
 		}
-		times := defaultTiming
-		times.Election = patience
-		startIn(t, times, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 		testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
 		if got := len(in.All()); got != 0 {
 			t.Errorf("%d mails, want none", got)

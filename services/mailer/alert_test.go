@@ -113,7 +113,12 @@ func TestWarningOfAnAlertThatNobodyWants(t *testing.T) {
 			}
 		}
 		runWith(t, b, "fra", in, newHook(t), (*Mailer).bulletinSources)
-		for _, m := range in.Wait(t, 2) {
+		in.Wait(t, 2)
+		time.Sleep(aWhile)
+		if n := len(in.All()); n != 2 {
+			t.Errorf("%d mails, want 2", n)
+		}
+		for _, m := range in.All() {
 			mail := smtptest.Parse(t, m.Data)
 			if to, subject := mail.Get(t, "To"), mail.Get(t, "Subject"); subject != "Warning: www: from "+map[bool]string{true: "rota", false: "db"}[strings.Contains(to, "operator")] {
 				t.Errorf("%s got %q", to, subject)
@@ -128,7 +133,7 @@ func TestAlertReachesStepsAndFallback(t *testing.T) {
 		steps []events.PersonStep
 		want  []string
 	}{
-		"steps":    {[]events.PersonStep{{To: "first@example.com"}, {To: "second@example.com", After: events.Millis(time.Second)}}, []string{"DOWN first", "DOWN second"}},
+		"steps":    {[]events.PersonStep{{To: "first@example.com"}, {To: "second@example.com", After: events.Millis(2 * time.Minute)}}, []string{"DOWN first", "DOWN second"}},
 		"fallback": {[]events.PersonStep{{To: "gone@example.com"}}, []string{"DOWN deputy"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -148,6 +153,7 @@ func TestAlertReachesStepsAndFallback(t *testing.T) {
 				mailers(t, b, in, 2, "mailer")
 				commit(t, b, alertOf(events.Check{Host: "db1", Test: "disk-1a2b"}), 0)
 				in.Wait(t, len(c.want))
+				time.Sleep(aWhile)
 				if all := got(t, in); !slices.Equal(all, c.want) {
 					t.Errorf("%q", all)
 				}
@@ -169,6 +175,7 @@ func TestAlertInMaintenance(t *testing.T) {
 		mailers(t, b, in, 1, "mailer")
 		commit(t, b, alertOf(c), 0)
 		testkit.Eventually(t, "it is suppressed", hasRemark(t, b, events.Suppressed, c))
+		time.Sleep(aWhile)
 		if r := remarks(t, b)[0]; r.Cause != events.ByMaintenance || len(in.All()) > 0 {
 			t.Errorf("%+v, and %d mails", r, len(in.All()))
 		}

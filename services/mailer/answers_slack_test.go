@@ -195,5 +195,9 @@ func TestPlainSlackOnlyPosts(t *testing.T) {
 		if m.Blocks != "" || len(newAnswers(s.m).sources()) > 0 || !slices.Equal(s.Now().Requests, []string{"chat.postMessage"}) {
 			t.Errorf("got %+v", s.Now())
 		}
+		time.Sleep(aWhile)
+		if later := s.Now().Requests; !slices.Equal(later, []string{"chat.postMessage", "auth.test"}) {
+			t.Errorf("the requests are %q, want only the check of the token to follow", later)
+		}
 	})
 }

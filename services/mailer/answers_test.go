@@ -189,7 +189,6 @@ func TestOneButtonForAll(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
 		m, _ := idle(t, b, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
-		m.timing.Courtesy, m.timing.call = patience, patience
 		var notices []events.Notice
 		now := time.Now()
 		for i := range 201 {

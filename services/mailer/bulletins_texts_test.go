@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -27,7 +26,6 @@ func storeResult(t *testing.T, b *bus.Bus, status events.Status, output string) 
 func warnedOfDisk(t *testing.T) (*Mailer, events.Finding) {
 	t.Helper()
 	m, _ := idle(t, faketime.Member(t).Bus(0), "")
-	m.timing.mention = testrun.Patience()
 	f := warnFinding(ssh.Host, time.Now().Add(-time.Hour))
 	f.Check = ssh
 	m.warned.put(f)

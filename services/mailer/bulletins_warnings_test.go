@@ -40,9 +40,7 @@ func TestWarningBeforeAnOutage(t *testing.T) {
 		if err := b.PutNotice(t.Context(), n); err != nil {
 			t.Fatal(err)
 		}
-		times := defaultTiming
-		times.Courtesy = patience // It bounds the wait for the warnings.
-		startIn(t, times, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+		start(t, b, "fra", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 		if text := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Text; !strings.Contains(text, "Warning: since ") {
 			t.Errorf("it doesn't mention the warning:\n%s", text)
 		}
@@ -69,7 +67,7 @@ func TestWarningsAtOnce(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for _, node := range []string{"fra", "nyc"} { // Only now: on a busy machine they would notify of one before the other is stored.
+		for _, node := range []string{"fra", "nyc"} {
 			runWith(t, b, node, in, h, (*Mailer).bulletinSources)
 		}
 		m := in.Wait(t, 1)[0]
@@ -90,7 +88,9 @@ func TestWarningsAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		var to []string
-		for _, m := range in.Wait(t, 2) {
+		in.Wait(t, 2)
+		time.Sleep(aWhile)
+		for _, m := range in.All() {
 			to = append(to, m.To[0])
 		}
 		if want := []string{"now@example.com", "other@example.com"}; !slices.Equal(to, want) {
@@ -171,6 +171,10 @@ func TestWarningUnderASilence(t *testing.T) {
 			runWith(t, b, node, in, h, (*Mailer).bulletinSources)
 		}
 		in.Wait(t, 1)
+		time.Sleep(aWhile)
+		if n := len(in.All()); n != 1 {
+			t.Fatalf("%d mails during the silence, want 1", n)
+		}
 		s.Until = time.Now()
 		if err := b.PutSilence(t.Context(), s); err != nil {
 			t.Fatal(err)

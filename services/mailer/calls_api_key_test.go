@@ -16,9 +16,7 @@ func TestCallWithAPIKeyAsksForAReply(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "person/ann", "user", twiliotest.APIKey, "token", twiliotest.APISecret)
 		annsSteps(t, n.bus, "call/ann")
-		timing := defaultTiming
-		timing.phone = n.patience
-		m, _ := startMailer(t, timing, n.bus, "fra", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
+		m, _ := startMailer(t, defaultTiming, n.bus, "fra", transportTo(t, "smtp://localhost", "127.0.0.1:1"), io.Discard, func(o *Options) {
 			n.options(o)
 			o.Page = "https://203.0.113.7" // It counts as public without a resolver, and nothing connects to it.
 		})

@@ -27,7 +27,6 @@ func TestFailedCallSaysWhetherItRangInVain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				n := newNight(t, "call/ann")
-				n.patience.Reply = 0
 				n.With(func(s *twiliotest.State) {
 					s.Outcome = c.status
 					s.Refusal = c.refusal

@@ -1,7 +1,6 @@
 package mailer
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -38,15 +37,11 @@ type night struct {
 	found      *problemtest.List
 	settings   []string
 	settingsOf map[string][]string // of the recipients that have others
-	gather     time.Duration
-	round      time.Duration  // between two rounds of a fallback; 0: as outside tests
-	patience   phone.Patience // by default nothing in a test takes too long
 }
 
 func newNight(t *testing.T, recipient string, settings ...string) *night {
 	t.Helper()
 	n := &night{Server: twiliotest.New(t), t: t, cluster: faketime.Member(t), ring: bustest.NewRing(t), fallback: newHook(t), settings: settings}
-	n.patience = phone.Patience{Queued: time.Hour, Key: time.Hour, Reply: time.Hour}
 	n.bus, n.found = n.cluster.Bus(0), &problemtest.List{}
 	edited := time.Now().Add(-time.Hour)
 	c := events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: []events.Recipient{{Address: recipient, Else: []string{"webhook/bob"}, Edited: edited}}}
@@ -74,10 +69,11 @@ func (n *night) options(o *Options) {
 }
 
 func (n *night) start(name string) (m *Mailer, stop func()) {
-	in := defaultTiming
-	in.gather = n.gather
-	in.phone = n.patience
-	in.Round = cmp.Or(n.round, in.Round)
+	return n.startIn(defaultTiming, name)
+}
+
+// startIn is start with durations of its own.
+func (n *night) startIn(in timing, name string) (m *Mailer, stop func()) {
 	return startMailer(n.t, in, n.bus, name, transportTo(n.t, "smtp://localhost", "127.0.0.1:1"), io.Discard, n.options)
 }
 
@@ -199,7 +195,6 @@ func TestCallAndReply(t *testing.T) {
 func TestStormIsTwoCalls(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "call/ann", "answers", "no")
-		n.gather = 700 * time.Millisecond
 		n.With(func(s *twiliotest.State) { s.Outcome = "ringing" })
 		n.start("mailer-1")
 		n.start("mailer-2")
@@ -250,6 +245,7 @@ func TestNoSecondCallForWhatIsAcknowledged(t *testing.T) {
 		if d := n.recorded(rest, events.Opened); delivery.Reached(&d) {
 			t.Errorf("recorded %+v", d)
 		}
+		time.Sleep(aWhile)
 		n.wantCalls(1)
 	})
 }
@@ -293,6 +289,7 @@ func TestMissedCall(t *testing.T) {
 				n.fallback.wait(t, 1)
 				end()
 				n.fallback.wait(t, 2)
+				time.Sleep(aWhile)
 				n.wantCalls(1)
 			})
 		})
@@ -519,7 +516,6 @@ func TestCodeForSeveral(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "twilio/ann", "answers", "sms")
 		m, _ := idle(t, n.bus, "127.0.0.1:1", n.options)
-		m.timing.Courtesy, m.timing.call = patience, patience
 		var all []events.Notice
 		for i := range 3 {
 			o, _ := n.down(fmt.Sprintf("h%d.example.com", i), 0)
@@ -547,6 +543,7 @@ func TestSMSThatNobodyCanAnswer(t *testing.T) {
 				m, _ := n.start("mailer-1")
 				o, _ := n.down("www.example.com", 0)
 				n.recorded(o, events.Opened)
+				time.Sleep(aWhile)
 				if sent := n.Now().Messages; len(sent) != 1 || sent[0].Body != "DOWN ssh on www.example.com (2 of 3 nodes)" || len(newAnswers(m).sources()) > 0 {
 					t.Errorf("got %+v", sent)
 				}

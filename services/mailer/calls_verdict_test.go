@@ -14,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -25,6 +26,14 @@ func (n *night) wantRecorded(o events.Outage, how events.Outcome, words string) 
 	n.t.Helper()
 	if d := n.recorded(o, events.Opened); d.Outcome != how || !strings.Contains(d.Answer, words) {
 		n.t.Errorf("recorded %s: %s; want %s: %s", d.Outcome, d.Answer, how, words)
+	}
+}
+
+// wantTook fails unless about so much time has passed. The mailer and the test both poll, so it may differ by a few seconds.
+func wantTook(t *testing.T, since time.Time, want time.Duration) {
+	t.Helper()
+	if took := time.Since(since); (took - want).Abs() > 5*time.Second {
+		t.Errorf("it took %v, want %v", took, want)
 	}
 }
 
@@ -40,10 +49,12 @@ func (n *night) acknowledge(o events.Outage) {
 func TestMailbox(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "call/ann")
-		n.patience.Reply = 0
 		n.start("mailer-1")
 		o, _ := n.down("www.example.com", 0)
+		n.answeredCalls(1)
+		ended := time.Now()
 		n.wantRecorded(o, events.Failed, "was answered, perhaps by a mailbox, but nobody acknowledged it")
+		wantTook(t, ended, defaultTiming.phone.Reply)
 		n.fallback.wait(t, 1)
 		n.Receive(twiliotest.To, "OK", time.Now())
 		n.acknowledged(o, "call/ann")
@@ -51,17 +62,15 @@ func TestMailbox(t *testing.T) {
 	})
 }
 
-// TestAnswerCountsWhereNobodyCanAcknowledge: each case would otherwise wait for an hour.
+// TestAnswerCountsWhereNobodyCanAcknowledge: the call counts as soon as it is answered. Only a mailer that has lost the majority
+// waits for a reply first.
 func TestAnswerCountsWhereNobodyCanAcknowledge(t *testing.T) {
-	for name, change := range map[string]func(*night, *Mailer, *outbox.Send){
-		"answers: no":    func(n *night, _ *Mailer, _ *outbox.Send) { n.settings = []string{"answers", "no"} },
-		"no cluster key": func(n *night, _ *Mailer, _ *outbox.Send) { n.ring = nil },
-		"by turn":        func(_ *night, _ *Mailer, s *outbox.Send) { s.Turn = true },
-		"the majority is lost": func(n *night, m *Mailer, _ *outbox.Send) {
-			m.timing.phone.Reply = 0
-			n.cluster.Stop(0)
-		},
-		"a problem of dmonitor itself": func(_ *night, _ *Mailer, s *outbox.Send) {
+	for name, change := range map[string]func(*night, *outbox.Send){
+		"answers: no":          func(n *night, _ *outbox.Send) { n.settings = []string{"answers", "no"} },
+		"no cluster key":       func(n *night, _ *outbox.Send) { n.ring = nil },
+		"by turn":              func(_ *night, s *outbox.Send) { s.Turn = true },
+		"the majority is lost": func(n *night, _ *outbox.Send) { n.cluster.Stop(0) },
+		"a problem of dmonitor itself": func(_ *night, s *outbox.Send) {
 			problem := &events.Trouble{Trouble: "t", Event: events.Began, TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}
 			s.Items[0].Outage, s.Items[0].Trouble = events.Outage{}, problem
 		},
@@ -70,13 +79,15 @@ func TestAnswerCountsWhereNobodyCanAcknowledge(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				n := newNight(t, "call/ann")
 				m, _ := idle(t, n.bus, "127.0.0.1:1", n.options)
-				m.timing.phone = n.patience
 				message := &outbox.Send{Items: []letter.Item{{Notice: freshNotice("call/ann")}}}
-				change(n, m, message)
+				change(n, message)
 				began := time.Now()
 				answer, f := m.channels.send(t.Context(), message, m.letterOptions(), hold{still: func() bool { return time.Since(began) < patience }})
 				if f != nil || !strings.Contains(answer.Text, "was answered") {
 					t.Errorf("got %q, %+v", answer.Text, f)
+				}
+				if took := time.Since(began); name != "the majority is lost" && took >= defaultTiming.phone.Reply {
+					t.Errorf("it has waited for %v", took)
 				}
 			})
 		})
@@ -89,11 +100,13 @@ func TestCallThatNeverRings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				n := newNight(t, "call/ann", "answers", "no")
-				n.patience.Queued = 100 * time.Millisecond
 				n.With(func(s *twiliotest.State) { s.Outcome, s.Unavailable = "queued", unavailable })
 				n.start("mailer-1")
 				o, _ := n.down("www.example.com", 0)
+				n.wantCalls(1)
+				dialed := time.Now()
 				n.wantRecorded(o, events.Failed, "it never rang")
+				wantTook(t, dialed, defaultTiming.phone.Queued)
 				n.fallback.wait(t, 1)
 				n.With(func(s *twiliotest.State) { s.Unavailable = false })
 				testkit.Eventually(t, "it is cancelled", func() bool { return n.wantCalls(1)[0].Status == "canceled" })
@@ -108,7 +121,6 @@ func TestTries(t *testing.T) {
 		t.Run(status, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				n := newNight(t, "call/ann", "tries", "3")
-				n.gather, n.patience.Reply = 1500*time.Millisecond, 0
 				n.With(func(s *twiliotest.State) { s.Outcome = "ringing" })
 				n.start("mailer-1")
 				n.start("mailer-2")
@@ -116,7 +128,8 @@ func TestTries(t *testing.T) {
 				second, _ := n.down("db.example.com", 0)
 				n.wantCalls(1)
 				n.With(func(s *twiliotest.State) { s.Outcome = status })
-				n.fallback.wait(t, 1)
+				waits := defaultTiming.phone
+				testrun.Await(t, 3*waits.Reply+2*waits.Again, "the fallback is notified", func() bool { return len(n.fallback.all()) > 0 })
 				if calls := len(n.Now().Calls); calls < 3 {
 					t.Errorf("the fallback is notified after %d calls", calls)
 				}
@@ -128,7 +141,7 @@ func TestTries(t *testing.T) {
 	}
 }
 
-// TestNoFurtherTry: the next try would come in an hour, but the notification ends as soon as there is no reason to wake her.
+// TestNoFurtherTry: the next try would come in half a minute, but the notification ends as soon as there is no reason to wake her.
 func TestNoFurtherTry(t *testing.T) {
 	for name, happen := range map[string]func(n *night, o events.Outage, end func()){
 		"an acknowledgement": func(n *night, o events.Outage, _ func()) { n.acknowledge(o) },
@@ -143,13 +156,17 @@ func TestNoFurtherTry(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				n := newNight(t, "call/ann", "tries", "2")
-				n.patience.Again = time.Hour
 				n.With(func(s *twiliotest.State) { s.Outcome = "no-answer" })
 				n.start("mailer-1")
 				o, end := n.down("www.example.com", 0)
 				n.wantCalls(1)
+				dialed := time.Now()
 				happen(n, o, end)
 				n.wantRecorded(o, events.Failed, "nobody answered")
+				if took := time.Since(dialed); took >= defaultTiming.phone.Again/2 {
+					t.Errorf("it has ended after %v", took)
+				}
+				time.Sleep(2 * defaultTiming.phone.Again)
 				n.wantCalls(1)
 			})
 		})
@@ -160,10 +177,16 @@ func TestNoFurtherTry(t *testing.T) {
 func TestWaitingCallsHoldUpNoOther(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "call/ann", "per_hour", "60")
-		n.start("mailer-1")
+		times := defaultTiming
+		times.phone.Reply = time.Hour // Otherwise the first call would stop waiting before the last one begins.
+		n.startIn(times, "mailer-1")
 		for i := range 9 {
+			began := time.Now()
 			n.down(fmt.Sprintf("h%d.example.com", i), 2*(9-i))
 			n.answeredCalls(i + 1)
+			if took := time.Since(began); took > 2*defaultTiming.gather {
+				t.Errorf("call %d took %v", i+1, took)
+			}
 		}
 	})
 }
@@ -174,7 +197,6 @@ func TestRepeatedRound(t *testing.T) {
 		n := newNight(t, "call/ann", "per_hour", "4")
 		n.With(func(s *twiliotest.State) { s.Outcome = "no-answer" })
 		m, _ := idle(t, n.bus, "127.0.0.1:1", n.options)
-		m.timing.phone = n.patience
 		item := letter.Item{Notice: freshNotice("call/ann")}
 		for round, want := range []string{"nobody answered", "nobody answered", phone.NoRepetition} {
 			item.Again, item.Due = round, time.Now()
@@ -191,7 +213,6 @@ func TestRepeatedRound(t *testing.T) {
 func TestRoundsRingAMailboxAgain(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "person/ann")
-		n.patience.Reply, n.round = 0, time.Second
 		edited := time.Now().Add(-time.Hour)
 		ann := events.Person{Name: "ann", Role: events.Operator, Edited: edited, Steps: []events.PersonStep{{To: "call/ann"}}}
 		if err := n.bus.PutContribution(t.Context(), events.Contribution{
@@ -202,7 +223,12 @@ func TestRoundsRingAMailboxAgain(t *testing.T) {
 		}
 		n.start("mailer-1")
 		n.down("www.example.com", 0)
-		n.answeredCalls(3)
+		n.answeredCalls(1)
+		for calls := 2; calls <= 3; calls++ {
+			time.Sleep(defaultTiming.Round)
+			n.wantCalls(calls - 1) // The pause has begun only when the time for her reply was over.
+			n.answeredCalls(calls)
+		}
 	})
 }
 

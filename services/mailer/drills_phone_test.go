@@ -77,6 +77,7 @@ func TestADrillDoesNotDialDuringAnOutage(t *testing.T) {
 		if got := r.Drill.Steps[0].Result(); !strings.HasPrefix(got, "waiting, because this phone has an outage") {
 			t.Fatalf("got %q", got)
 		}
+		time.Sleep(aWhile)
 		n.wantCalls(0)
 		n.Receive(twiliotest.To, "OK", time.Now())
 		n.acknowledged(o, "twilio/ann")
@@ -109,7 +110,6 @@ func TestADrillWaitsForTheLineWithoutAClaim(t *testing.T) {
 func TestAnOutageTakesTheLineFromADrill(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "person/ann")
-		n.patience.Again = time.Hour // The step keeps its words until then.
 		n.drillsCallIs("ringing")
 		n.down("www.example.com", 0)
 		n.wantDrillHungUp()
@@ -196,6 +196,7 @@ func TestADrillRingsAsOftenAsAnOutage(t *testing.T) {
 			return len(log.Calls) == 2 && log.Calls[1].Status == "no-answer"
 		})
 		n.read()
+		time.Sleep(aWhile)
 		n.wantCalls(2)
 	})
 }

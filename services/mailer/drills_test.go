@@ -187,7 +187,9 @@ func TestAMissedCallOfADrillHasNoFallback(t *testing.T) {
 		n.start("fra")
 		startDrill(t, n.bus, 0)
 		r := awaitDrill(t, n.bus, "the call is missed", func(r drill.Record) bool { return r.Drill.Steps[0].State == drill.Missed })
-		if n.wantCalls(1); !r.Drill.Runs() || len(n.fallback.all()) > 0 {
+		time.Sleep(aWhile)
+		n.wantCalls(1)
+		if !r.Drill.Runs() || len(n.fallback.all()) > 0 {
 			t.Errorf("got %+v, and the fallback has %+v", r, n.fallback.all())
 		}
 	})

@@ -209,6 +209,11 @@ func TestAnOldCatalogIsNoEdit(t *testing.T) {
 		e.after(0, w)
 		e.after(edits.Stands, w)
 		e.wantNews()
+
+		e.write(bobsMail, time.Now(), w)
+		e.after(0, w)
+		e.after(edits.Stands, w)
+		e.wantNews(annsMail, bobsMail)
 	})
 }
 

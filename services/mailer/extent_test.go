@@ -83,7 +83,7 @@ func TestAPushWithoutItsBundleAcknowledgesItsOwnOutage(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
 		m, _ := idle(t, b, "127.0.0.1:1", func(o *Options) { o.Key = func() *key.Ring { return ring } })
-		m.timing.bundle = 0
+		m.timing.bundle = 0 // So the list of the outages is never stored in time.
 		now := time.Now()
 		own := outageOf(ssh, "r1", events.Opened, now, now)
 		commit(t, b, own, 0)

@@ -112,7 +112,11 @@ func TestServerFails(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
 				registry, log := prometheus.NewRegistry(), &testkit.Log{}
-				tr := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) { c.fault(t, in, o) })
+				tr := transportTo(t, "smtp://localhost", in.Addr, func(o *smtp.Options) {
+					o.Limits = smtp.DefaultLimits
+					o.Limits.Probe = 0 // A probe would use up the connection that fails.
+					c.fault(t, in, o)
+				})
 				addRecipients(t, b, "ops@example.com")
 				start(t, b, "mailer-1", tr, log, func(o *Options) { o.Metrics = registry })
 				now := time.Now()
@@ -171,7 +175,7 @@ func onDial(o *smtp.Options, tries *atomic.Int32, first func() (net.Conn, error)
 }
 
 // TestDownForADay: a notice that could not be sent for GiveUp is given up, recorded, logged and counted. Younger ones are sent
-// when the server is back, and none is lost. A day is six seconds here.
+// when the server is back, and none is lost.
 func TestDownForADay(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		var up atomic.Bool
@@ -184,15 +188,19 @@ func TestDownForADay(t *testing.T) {
 		b, registry, log := faketime.Member(t).Bus(0), prometheus.NewRegistry(), &testkit.Log{}
 		addRecipients(t, b, "ops@example.com")
 		day := defaultTiming
-		day.GiveUp = 6 * time.Second
+		day.GiveUp = time.Hour // A whole day would take 15 s of processor time or more.
 		startIn(t, day, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) { o.Metrics = registry })
 
 		of := func(test string) events.Check { return events.Check{Host: "www.example.com", Test: test} }
 		now := time.Now()
 		commit(t, b, outageOf(of("ssh"), "r1", events.Opened, now, now), 0)
+		time.Sleep(day.GiveUp - time.Minute)
+		if all := deliveries(t, b); len(all) > 0 {
+			t.Fatalf("recorded before the day is over: %+v", all)
+		}
 		testkit.Eventually(t, "the first is given up", func() bool {
 			all := deliveries(t, b)
-			return len(all) == 1 && all[0].Outcome == events.Failed && strings.HasPrefix(all[0].Answer, "given up after 0s: RCPT TO: 421 closed for today")
+			return len(all) == 1 && all[0].Outcome == events.Failed && strings.HasPrefix(all[0].Answer, "given up after 1h0m0s: RCPT TO: 421 closed for today")
 		})
 		now = time.Now()
 		commit(t, b, outageOf(of("http"), "r1", events.Opened, now, now), 0)

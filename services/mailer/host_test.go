@@ -46,25 +46,16 @@ func commitWeb(t *testing.T, b *bus.Bus, tests []string, e events.Event, opened 
 	}
 }
 
-// unhurried returns durations with which a mailer waits for the logs however long they take. Without an answer, nothing waits for its host.
-func unhurried() timing {
-	t := defaultTiming
-	t.Courtesy, t.Election = patience, patience
-	return t
-}
-
 // TestHostFails: five of seven checks of a host fail, and recover. With several mailers people get three mails in one thread: the first
 // outage at once, the result of all checks, and the recovery. Each notification is recorded by itself.
 func TestHostFails(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
 		configureWeb(t, b)
-		times, log := unhurried(), &testkit.Log{}
-		times.Host.Settle = times.Host.Follow // All recoveries have to be stored within that time.
-		times.TakeOver = patience             // No mailer dies here.
+		log := &testkit.Log{}
 		ring := bustest.NewRing(t)
 		for _, name := range []string{"mailer-1", "mailer-2", "mailer-3"} {
-			startIn(t, times, b, name, transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) {
+			start(t, b, name, transportTo(t, "smtp://localhost", in.Addr), log, func(o *Options) {
 				o.Page, o.Key = "https://monitor.example.com", func() *key.Ring { return ring }
 			})
 		}
@@ -78,7 +69,7 @@ func TestHostFails(t *testing.T) {
 		first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
 		recorded(1)
 		commitWeb(t, b, []string{"imap", "pop3", "smtp", "ssh"}, events.Opened, began.Add(time.Millisecond), last)
-		second := smtptest.Parse(t, in.Await(t, times.Host.Follow, 2)[1].Data)
+		second := smtptest.Parse(t, in.Await(t, defaultTiming.Host.Follow, 2)[1].Data)
 		recorded(5)
 		_, token, _ := strings.Cut(second.Text, "/ack/")
 		token, _, _ = strings.Cut(token, "?sent=")
@@ -92,7 +83,7 @@ func TestHostFails(t *testing.T) {
 		commitWeb(t, b, []string{"imap", "pop3"}, events.Closed, began.Add(time.Millisecond), last)
 		commitWeb(t, b, web[1:2], events.Closed, began, last)
 		commitWeb(t, b, []string{"smtp", "ssh"}, events.Closed, began.Add(time.Millisecond), last)
-		third := smtptest.Parse(t, in.Await(t, times.Host.Follow, 3)[2].Data)
+		third := smtptest.Parse(t, in.Await(t, defaultTiming.Host.Follow, 3)[2].Data)
 		testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 && len(deliveries(t, b)) == 10 })
 		wantSubjects(t, in, "DOWN http on web1 (2 of 3 nodes)", "DOWN 5 of 7 checks on web1", "UP 5 checks on web1")
 
@@ -129,9 +120,7 @@ func TestHostRecoversInPart(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in, log := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), &testkit.Log{}
 		configureWeb(t, b)
-		in1 := unhurried()
-		in1.Host.Follow, in1.Host.Recover = time.Second, 10*time.Second
-		stop := startIn(t, in1, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
+		stop := start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 		testkit.Eventually(t, "the mailer knows who is notified", func() bool { return log.Count("1 recipients configured") > 0 })
 		began, last := time.Now(), map[string]uint64{}
 		tests := []string{"db", "http", "ssh"}
@@ -144,7 +133,7 @@ func TestHostRecoversInPart(t *testing.T) {
 			return err == nil && n == 2
 		})
 		stop()
-		startIn(t, in1, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+		start(t, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 		got := smtptest.Parse(t, in.Await(t, defaultTiming.Claim, mails+1)[mails].Data)
 		if subject := got.Get(t, "Subject"); subject != "UP 2 checks on web1, 1 still DOWN" || !strings.Contains(got.Text, "web1: 1 of 7 checks is still DOWN (db).") {
 			t.Errorf("%s\n%s", subject, got.Text)
@@ -162,13 +151,11 @@ func TestDownAgainWhileOthersRecover(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in, log := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), &testkit.Log{}
 		configureWeb(t, b)
-		soon := unhurried()
-		soon.Host.Follow, soon.Host.Recover = time.Second, 10*time.Second
-		startIn(t, soon, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
+		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 		testkit.Eventually(t, "the mailer knows who is notified", func() bool { return log.Count("1 recipients configured") > 0 })
 		began, last := time.Now(), map[string]uint64{}
 		commitWeb(t, b, []string{"db", "http"}, events.Opened, began, last)
-		testkit.Eventually(t, "people are notified of both", func() bool { return len(deliveries(t, b)) == 2 && time.Since(began) > soon.Host.Follow })
+		testkit.Eventually(t, "people are notified of both", func() bool { return len(deliveries(t, b)) == 2 && time.Since(began) > defaultTiming.Host.Follow })
 		commitWeb(t, b, []string{"http"}, events.Closed, began, last)
 		testkit.Eventually(t, "the recovery waits", func() bool { n, err := b.CountWaiting(t.Context()); return err == nil && n == 1 })
 		again := time.Now()

@@ -66,7 +66,7 @@ func TestOnlyRepeatedWorkWaits(t *testing.T) {
 		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
 		addRecipients(t, b, "ops@example.com")
 		slow := defaultTiming
-		slow.secondHand, slow.Stuck = time.Hour, time.Hour
+		slow.secondHand, slow.Stuck = time.Hour, time.Hour // An event that waits is never handled, and no mailer steps in.
 		m, _ := startMailer(t, slow, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 		now := time.Now()
 		commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)

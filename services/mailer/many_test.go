@@ -60,7 +60,9 @@ func TestManyWait(t *testing.T) {
 		return int64(m.HeapAlloc)
 	}
 	before, began := heap(), time.Now()
-	startIn(t, patient(), b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
+	times := patient()
+	times.Election, times.call = patience, patience // The machine may be busy.
+	startIn(t, times, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), log)
 	now := time.Now()
 	commit(t, b, outageOf(ssh, "r1", events.Opened, now, now), 0)
 	in.Wait(t, 1)

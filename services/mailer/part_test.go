@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -25,7 +24,7 @@ func TestAnswerBeforeStart(t *testing.T) {
 func TestAnswerWhileTheClockIsUnsettled(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		wantAnswersDuring(t, func(m *Mailer, ctx context.Context) {
-			m.clock, m.timing.configured = unsettledClock{}, time.Hour
+			m.clock = unsettledClock{}
 			m.awaitClock(ctx)
 		})
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
@@ -115,6 +116,7 @@ func TestSilence(t *testing.T) {
 		opened := time.Now()
 		seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 		testkit.Eventually(t, "there is a remark that nobody is notified", hasRemark(t, b, events.Suppressed, ssh))
+		time.Sleep(aWhile)
 		if r := remarks(t, b)[0]; r.Cause != events.BySilence || !strings.Contains(r.Reason, "ann has silenced www.* until") || len(in.All()) > 0 {
 			t.Errorf("%+v, with %d mails", r, len(in.All()))
 		}
@@ -179,6 +181,7 @@ func TestParentAndChild(t *testing.T) {
 		}
 		seq := commit(t, b, outageOf(gateway, "r1", events.Opened, now, now), 0)
 		testkit.Eventually(t, "there is a remark that nobody is notified", hasRemark(t, b, events.Suppressed, ssh))
+		time.Sleep(aWhile)
 		wantSubjects(t, in, "DOWN ping on gw.example.com")
 		commit(t, b, outageOf(gateway, "r1", events.Closed, now, time.Now()), seq)
 		wantSubjects(t, in, "DOWN ping on gw.example.com", "UP ping on gw.example.com", "STILL DOWN ssh on www.example.com")
@@ -189,7 +192,8 @@ func TestParentAndChild(t *testing.T) {
 func TestReminders(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
-		configure(t, b, 500*time.Millisecond)
+		const every = 2 * time.Minute
+		configure(t, b, every)
 		several(t, b, in, "mailer-1", "mailer-2", "mailer-3")
 		now := time.Now()
 		commit(t, b, outageOf(gateway, "r1", events.Opened, now, now), 0)
@@ -200,11 +204,18 @@ func TestReminders(t *testing.T) {
 			}
 			return times
 		}
-		testkit.Eventually(t, "three reminders", func() bool { return len(told()) > 3 })
+		testrun.Await(t, 3*every, "three reminders", func() bool { return len(told()) > 3 })
+		if took := time.Since(now); took < 3*every {
+			t.Errorf("three reminders came within %v", took)
+		}
 		if _, err := b.Do(t.Context(), events.Order{By: "ann", Kind: events.OrderAcknowledge, Check: &gateway}, nil); err != nil {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })
+		time.Sleep(2 * every)
+		if got := len(in.All()); got != 4 {
+			t.Errorf("%d mails, want the first one and three reminders", got)
+		}
 		for remark, n := range told() {
 			if n != 1 {
 				t.Errorf("%q was sent %d times", remark, n)
@@ -295,6 +306,7 @@ func TestWithheld(t *testing.T) {
 				t.Error(err)
 			}
 		}
+		time.Sleep(aWhile)
 		if all := remarks(t, b); pending(t, b) > 0 || len(in.All()) > 0 || len(all) != 1 || all[0].Cause != events.BySilence {
 			t.Errorf("%d queued, %d mails, remarked %+v", pending(t, b), len(in.All()), all)
 		}

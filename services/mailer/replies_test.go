@@ -16,7 +16,6 @@ import (
 func TestOKAfterTheSecondTry(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "call/ann", "tries", "2", "answers", "sms")
-		n.patience.Reply, n.patience.Again = 0, 2*time.Second
 		m, _ := n.start("mailer-1")
 		o, _ := n.down("www.example.com", 0)
 		n.answeredCalls(1)
@@ -39,7 +38,6 @@ func TestOKAfterACallThatRangOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
 				n := newNight(t, "call/ann", "answers", "sms", "tries", tries)
-				n.patience.Again = time.Hour
 				n.start("mailer-1")
 				first, _ := n.down("www.example.com", 5)
 				n.answeredCalls(1)
@@ -96,7 +94,6 @@ func TestOKBesideACallThatTakesNoReplies(t *testing.T) {
 		if err := n.bus.PutContribution(t.Context(), events.Contribution{Node: "tokyo-1", Time: time.Now(), Recipients: []events.Recipient{call}}); err != nil {
 			t.Fatal(err)
 		}
-		n.gather = 500 * time.Millisecond // The call is the newer message.
 		n.start("mailer-1")
 		o, _ := n.down("www.example.com", 0)
 		n.answeredCalls(1)

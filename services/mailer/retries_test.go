@@ -25,7 +25,6 @@ import (
 // patient returns durations with which no retry comes by itself.
 func patient() timing {
 	t := defaultTiming
-	t.Election, t.call = patience, patience
 	t.First, t.Longest, t.Server, t.Again, t.TakeOver = time.Hour, time.Hour, time.Hour, time.Hour, time.Hour
 	return t
 }
@@ -69,9 +68,7 @@ func TestDeadAddress(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		times := defaultTiming // Retries, one at a time, would take too long. First also is the pause after a call on the bus has failed.
-		times.First, times.Longest = 10*time.Second, 10*time.Second
-		startIn(t, times, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
+		start(t, b, "mailer-1", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 		checks := make([]events.Check, outages)
 		for i := range checks {
 			checks[i] = hostOf(fmt.Sprint("db", i))

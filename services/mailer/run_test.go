@@ -45,7 +45,6 @@ func TestStopping(t *testing.T) {
 			return nil
 		}}).Serve(t)
 		m, _ := idle(t, b, in.Addr)
-		m.timing.grace = patience
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error, 1)
 		go func() { ended <- m.Run(ctx) }()

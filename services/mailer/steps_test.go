@@ -71,20 +71,20 @@ func got(t *testing.T, in *smtptest.Inbox) (all []string) {
 func TestLaterStep(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
-		team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(time.Hour)})
+		const delay = 5 * time.Minute
+		boss := events.Recipient{Address: "boss@example.com", After: events.Millis(delay)}
+		team(t, b, nil, events.Recipient{Address: "rota/ops"}, boss)
 		mailers(t, b, in, 2, "mailer-1", "mailer-2", "mailer-3")
 		opened := time.Now()
 		seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 		first := smtptest.Parse(t, in.Wait(t, 1)[0].Data)
-		// The boss gets the short delay only now: on a busy machine that mail would overtake the first one.
-		team(t, b, nil, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
-		second := smtptest.Parse(t, in.Wait(t, 2)[1].Data)
-		if took := time.Since(opened); took < 2*time.Second {
+		second := smtptest.Parse(t, in.Await(t, delay, 2)[1].Data)
+		if took := time.Since(opened); took < delay || took > delay+time.Minute {
 			t.Errorf("the boss was notified after %v", took)
 		}
 		for text, want := range map[string]string{
 			first.Text:  "You are on call (ops) until ",
-			second.Text: "It is still DOWN, and nobody has acknowledged it within 2 s.",
+			second.Text: "It is still DOWN, and nobody has acknowledged it within 5 min.",
 		} {
 			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 				t.Errorf("no %q in:\n%s", want, text)
@@ -95,7 +95,7 @@ func TestLaterStep(t *testing.T) {
 		team(t, b, func(c *events.Contribution) {
 			c.Rotas[0].Edited = time.Now()
 			c.Rotas[0].Turns[1].People = []string{"bob@example.com"}
-		}, events.Recipient{Address: "rota/ops"}, events.Recipient{Address: "boss@example.com", After: events.Millis(2 * time.Second)})
+		}, events.Recipient{Address: "rota/ops"}, boss)
 		in.Wait(t, 3)
 		commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
 		in.Wait(t, 6)
@@ -110,11 +110,9 @@ func TestLaterStep(t *testing.T) {
 func TestAcknowledgedInTime(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t)
-		bossAfter := func(delay time.Duration) {
-			team(t, b, nil, events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(delay)})
-		}
-		bossAfter(time.Hour)
-		log := mailers(t, b, in, 2, "mailer-1", "mailer-2")
+		const delay = 5 * time.Minute
+		team(t, b, nil, events.Recipient{Address: "ops@example.com"}, events.Recipient{Address: "boss@example.com", After: events.Millis(delay)})
+		mailers(t, b, in, 2, "mailer-1", "mailer-2")
 		opened := time.Now()
 		seq := commit(t, b, outageOf(ssh, "r1", events.Opened, opened, opened), 0)
 		in.Wait(t, 1)
@@ -122,11 +120,7 @@ func TestAcknowledgedInTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "it is acknowledged", hasRemark(t, b, events.Acknowledged, ssh))
-		// Only now is the boss due, however long the acknowledgement took.
-		before := log.Count("recipients configured")
-		bossAfter(time.Since(opened).Truncate(time.Millisecond))
-		testkit.Eventually(t, "the mailers know the shorter delay", func() bool { return log.Count("recipients configured") >= before+2 })
-		time.Sleep(10 * time.Minute)
+		time.Sleep(2 * delay)
 		commit(t, b, outageOf(ssh, "r1", events.Closed, opened, time.Now()), seq)
 		in.Wait(t, 2)
 		testkit.Eventually(t, "the queue is empty", func() bool { return pending(t, b) == 0 })

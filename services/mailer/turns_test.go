@@ -47,6 +47,7 @@ func TestReminderOfTurn(t *testing.T) {
 			}
 		}
 		testkit.Eventually(t, "everything is sent", func() bool { n, err := b.PendingNotices(t.Context()); return err == nil && n == 0 })
+		time.Sleep(aWhile)
 		if n := len(in.All()); n != 1 {
 			t.Errorf("%d mails, want 1", n)
 		}
