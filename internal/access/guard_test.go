@@ -211,7 +211,6 @@ func TestRateLimits(t *testing.T) {
 		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
 		configure(t, b, ann)
 		n := start(t, b, ring, "")
-		n.failures.every, n.writes.every = time.Hour, time.Hour
 		try := func(from, token string) int {
 			r := request("/")
 			r.RemoteAddr = from

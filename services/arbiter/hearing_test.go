@@ -133,6 +133,7 @@ func TestReadableLogsAreNoComplaint(t *testing.T) {
 		log := &testkit.Log{}
 		l.log = zerolog.New(log)
 		l.after(time.Minute, "it has just begun", 0)
+		l.after(unheard.Patience, "nothing was sent", 1)
 		if log.Count("can't read") > 0 {
 			t.Errorf("the log has:\n%s", log)
 		}

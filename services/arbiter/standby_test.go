@@ -61,6 +61,7 @@ func TestTakingOverEndsNoTrouble(t *testing.T) {
 		testkit.Eventually(t, "operators are notified that the check is blind", func() bool { return len(began()) == 1 })
 		a.onDuty(false)
 		testkit.Eventually(t, "it knows that the check is blind", func() bool { return a.view(check).Blind })
+		time.Sleep(time.Minute)
 		if all := began(); len(all) != 1 {
 			t.Errorf("the log of troubles has %v, want only the beginning", all)
 		}

@@ -33,9 +33,13 @@ func clockAt(at time.Time) *wallClock {
 func (c *wallClock) set(at time.Time) { c.ahead.Store(int64(time.Until(at))) }
 func (c *wallClock) now() time.Time   { return time.Now().Add(time.Duration(c.ahead.Load())) }
 
-// by makes an arbiter use this clock for its statistics, and write each hour as soon as it has ended.
+// by makes an arbiter use this clock for its statistics, and on the real clock write each hour as soon as it has ended.
 func (c *wallClock) by(a *Arbiter) {
-	a.statistics.now, a.statistics.again = c.now, time.Second
+	a.statistics.now = c.now
+	if testrun.InFakeTime() {
+		return
+	}
+	a.statistics.again = time.Second
 	a.statistics.delay = func(time.Duration) time.Duration { return 0 }
 }
 

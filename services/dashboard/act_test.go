@@ -99,7 +99,6 @@ func TestAcknowledgeHostTooEarly(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d.watch.patience = 0
 		w := httptest.NewRecorder()
 		d.acknowledgeHost(w, httptest.NewRequest(http.MethodPost, "/do/acknowledge", nil), "ann", "www.example.com")
 		if body := w.Body.String(); w.Code != http.StatusServiceUnavailable || !strings.Contains(body, "nothing was acknowledged") {

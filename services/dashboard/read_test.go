@@ -10,7 +10,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
-	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -25,7 +24,6 @@ func TestUnreadOutagesAreUnknown(t *testing.T) {
 		log, err := s.bus.JetStream().Stream(t.Context(), events.StreamOutages)
 		must(t, err)
 		must(t, s.bus.JetStream().DeleteStream(t.Context(), events.StreamOutages))
-		s.d.watch.patience = testrun.Patience()
 		ready := func() bool { return s.d.watch.withBoard(t.Context(), func(*board.Board) {}) }
 		if ready() {
 			t.Fatal("the board is ready without the outages")
@@ -49,7 +47,6 @@ func TestUnreadDeliveriesAreUnknown(t *testing.T) {
 		log, err := s.bus.JetStream().Stream(t.Context(), events.StreamDeliveries)
 		must(t, err)
 		must(t, s.bus.JetStream().DeleteStream(t.Context(), events.StreamDeliveries))
-		s.d.watch.patience = testrun.Patience()
 		s.until("/", "can’t read yet who was notified")
 		s.until("/outage/"+o.Outage, "can’t read yet who was notified")
 

@@ -14,7 +14,6 @@ import (
 func TestReadStaysRead(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		w := newWatcher(faketime.Member(t).Bus(0), time.Now, zerolog.Nop())
-		w.patience = 0 // it has passed for all but the first requests
 		if w.withBoard(t.Context(), func(*board.Board) {}) {
 			t.Fatal("nothing has been read yet")
 		}

@@ -128,7 +128,7 @@ func TestABacktestHasADeadline(t *testing.T) {
 func TestABacktestEndsWhenItsAskerIsGone(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.timing.run = time.Hour
+		began := time.Now()
 		ctx, leave := context.WithCancel(t.Context())
 		s.serve(func(h *backtest.History, inForce, proposed events.Catalog, goOn func() error) (backtest.Report, error) {
 			if ctx.Err() == nil {
@@ -141,6 +141,9 @@ func TestABacktestEndsWhenItsAskerIsGone(t *testing.T) {
 		}
 		_, err := s.ask(t.Context(), proposal(events.Contribution{}))
 		must(t, err)
+		if took := time.Since(began); took >= defaultTiming.run {
+			t.Errorf("the first backtest has run until its deadline: %v", took)
+		}
 	})
 }
 

@@ -25,11 +25,16 @@ func TestRunComparesUnasked(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		var compared successes
 		p := New(Options{Bus: faketime.Member(t).Bus(0), Now: time.Now, Problems: &compared})
-		p.period = time.Millisecond
 		var running sync.WaitGroup
 		running.Go(func() { _ = p.Run(t.Context()) })
 		t.Cleanup(running.Wait)
-		testkit.Eventually(t, "it compares again and again", func() bool { return compared.Load() >= 20 })
+		testkit.Eventually(t, "it has compared at its start", func() bool { return compared.Load() > 0 })
+		time.Sleep(compareEvery / 2)
+		before := compared.Load()
+		time.Sleep(20 * compareEvery)
+		if got := compared.Load() - before; got != 20 {
+			t.Errorf("%d comparisons in 20 periods", got)
+		}
 	})
 }
 
@@ -40,11 +45,11 @@ func TestRunRepairsADropThatChangesNoCatalog(t *testing.T) {
 		var compared successes
 		b := faketime.Member(t).Bus(0)
 		p := New(Options{Bus: b, Now: time.Now, Problems: &compared})
-		p.period = time.Hour
 		var running sync.WaitGroup
 		running.Go(func() { _ = p.Run(t.Context()) })
 		t.Cleanup(running.Wait)
 		testkit.Eventually(t, "it has compared at its start", func() bool { return compared.Load() > 0 })
+		began := time.Now()
 
 		check := events.Check{Host: "web1", Test: "ssh"}
 		_, err := p.Checks().Update(t.Context(), check, func(c *store.Check) (store.AuditEntry, error) {
@@ -63,6 +68,9 @@ func TestRunRepairsADropThatChangesNoCatalog(t *testing.T) {
 			cat, err := b.Catalog(t.Context())
 			return err == nil && len(cat.Checks) == 1
 		})
+		if took := time.Since(began); took >= compareEvery/2 {
+			t.Errorf("it took %v, so only the periodic comparison has repaired it", took)
+		}
 	})
 }
 

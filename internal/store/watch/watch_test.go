@@ -19,6 +19,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -43,7 +44,11 @@ func (p *problems) await(t *testing.T, want ...string) (all []events.Problem) {
 func run(t *testing.T, b *bus.Bus, ring *key.Ring, node string) (*Watcher, *problems) {
 	t.Helper()
 	found := &problems{}
-	w := New(Options{Bus: b, Node: node, Key: func() *key.Ring { return ring }, Problems: found, Now: time.Now, Every: 20 * time.Millisecond})
+	every := lookEvery
+	if !testrun.InFakeTime() {
+		every = 20 * time.Millisecond
+	}
+	w := New(Options{Bus: b, Node: node, Key: func() *key.Ring { return ring }, Problems: found, Now: time.Now, Every: every})
 	var running sync.WaitGroup
 	running.Go(func() {
 		if err := w.Run(t.Context()); err != nil {

@@ -66,12 +66,12 @@ func TestASlowUploadArrives(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		server := &httptest.Server{Listener: memnet.Listen(t), Config: &http.Server{
-			Handler: New(s.options), ReadTimeout: 300 * time.Millisecond, WriteTimeout: 300 * time.Millisecond,
+			Handler: New(s.options), ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second,
 		}}
 		server.Start()
 		defer server.Close()
 		body, w := io.Pipe()
-		defer time.AfterFunc(time.Second, func() { _, err := io.WriteString(w, tarOf("nodes.txt")); w.CloseWithError(err) }).Stop()
+		defer time.AfterFunc(40*time.Second, func() { _, err := io.WriteString(w, tarOf("nodes.txt")); w.CloseWithError(err) }).Stop()
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodPut, server.URL+Prefix+"/config/git", body)
 		s.must(err)
 		r.Header = s.request("admin", http.MethodPut, "/", "").Header

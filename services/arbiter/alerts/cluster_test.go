@@ -117,6 +117,11 @@ func TestAnInvalidReportSpoilsItsBatch(t *testing.T) {
 				t.Errorf("%+v: %v, %+v", r, err, n.summary())
 			}
 		}
+		n.accept(fire("good"))
+		awaitHistory(t, n.o.Bus, fire("good"), events.Opened)
+		if s := n.summary(); s.Known != 1 {
+			t.Errorf("after a valid report: %+v", s)
+		}
 	})
 }
 
