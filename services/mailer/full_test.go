@@ -188,11 +188,8 @@ func TestFullRecordsSilenceNoPhone(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		n := newNight(t, "call/ann", "answers", "no")
 		fillRecords(t, n.bus)
-		// A call that can't be stored is forgotten if callLogs.refresh runs while it gathers outages. That is a fault of the mailer, so this
-		// test shows only that a call which is dialed at once needs no record.
-		times := defaultTiming
-		times.gather = 0
-		n.startIn(times, "mailer-1")
+		n.start("mailer-1")
+		time.Sleep(1300 * time.Millisecond) // The call gathers outages between two readings of the log of calls.
 		o, _ := n.down("www.example.com", 0)
 		if d := n.recorded(o, events.Opened); d.Outcome != events.Sent {
 			t.Errorf("got %+v", d)
@@ -202,4 +199,27 @@ func TestFullRecordsSilenceNoPhone(t *testing.T) {
 			t.Errorf("the log of calls has the sequence %d, want none: %v", seq, err)
 		}
 	})
+}
+
+// The log of calls refuses writes just when a call begins. Whether or not that ends while the call gathers outages, the phone rings at once.
+func TestACallThatCouldNotBeStoredRings(t *testing.T) {
+	for _, lasts := range []time.Duration{3 * time.Second, 20 * time.Second} {
+		t.Run(lasts.String(), func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) {
+				n := newNight(t, "call/ann", "answers", "no")
+				n.start("mailer-1")
+				time.Sleep(time.Minute + 1300*time.Millisecond)
+				mend := refuseWrites(t, n.bus, events.StreamRecords)
+				n.down("www.example.com", 0)
+				time.Sleep(lasts)
+				mend()
+				time.Sleep(10 * time.Second)
+				if calls := n.Now().Calls; len(calls) != 1 {
+					t.Errorf("%d calls after %s, want 1", len(calls), lasts+10*time.Second)
+				}
+				time.Sleep(aWhile)
+				n.wantCalls(1)
+			})
+		})
+	}
 }

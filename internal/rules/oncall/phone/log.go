@@ -127,14 +127,23 @@ func (l Log) Learn(id, sid string, s Status, now time.Time) Log {
 	return l.With(c)
 }
 
-// Merge returns the log with the calls that a node has placed while it couldn't store them.
+// Merge returns the log with the calls that a node has begun while it couldn't store them. That includes a call that still gathers outages:
+// if it were dropped, it would begin anew after each merge, and never ring.
 func (l Log) Merge(own Log) Log {
 	for _, c := range own.Calls {
-		if stored := l.Find(c.ID); !c.Dialed.IsZero() && (stored == nil || stored.SID == "" || c.ended() && !stored.ended()) {
+		if stored := l.Find(c.ID); stored == nil || c.isFurtherThan(stored) {
 			l = l.With(c)
 		}
 	}
 	return l
+}
+
+// isFurtherThan reports whether this state of a call replaces another one.
+func (c *Call) isFurtherThan(other *Call) bool {
+	if c.Dialed.IsZero() {
+		return false
+	}
+	return other.SID == "" || c.ended() && !other.ended()
 }
 
 // FullUntil returns until when a limit for each hour allows no call; the zero time: it allows one. Tests have an equal limit of their own,

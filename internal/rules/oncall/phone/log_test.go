@@ -1,6 +1,7 @@
 package phone
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,16 +55,20 @@ func TestMerge(t *testing.T) {
 		own    Call
 		want   string
 	}{
-		"it isn't stored":           {nil, placed("c", 0, "ringing"), "[ringing]"},
-		"it was never dialed":       {nil, Call{ID: "c", Begun: night}, "[]"},
-		"Twilio has accepted it":    {[]Call{unconfirmed}, placed("c", 0, "ringing"), "[ringing]"},
-		"it has ended":              {[]Call{placed("c", 0, "ringing")}, placed("c", 0, "busy"), "[busy]"},
-		"the own copy may be older": {[]Call{placed("c", 0, "in-progress")}, placed("c", 0, "ringing"), "[in-progress]"},
-		"an end is final":           {[]Call{placed("c", 0, "completed")}, placed("c", 0, Canceled), "[completed]"},
+		"it isn't stored":            {nil, placed("c", 0, "ringing"), "[ringing]"},
+		"it still gathers outages":   {nil, Call{ID: "c", Begun: night}, "[gathers]"},
+		"another node has dialed it": {[]Call{unconfirmed}, Call{ID: "c", Begun: night}, "[dialed]"},
+		"Twilio has accepted it":     {[]Call{unconfirmed}, placed("c", 0, "ringing"), "[ringing]"},
+		"it has ended":               {[]Call{placed("c", 0, "ringing")}, placed("c", 0, "busy"), "[busy]"},
+		"the own copy may be older":  {[]Call{placed("c", 0, "in-progress")}, placed("c", 0, "ringing"), "[in-progress]"},
+		"an end is final":            {[]Call{placed("c", 0, "completed")}, placed("c", 0, Canceled), "[completed]"},
 	} {
 		var got []Status
 		for _, call := range (Log{c.stored}).Merge(Log{[]Call{c.own}}).Calls {
-			got = append(got, call.Status)
+			if call.Dialed.IsZero() {
+				call.Status = "gathers"
+			}
+			got = append(got, cmp.Or(call.Status, "dialed"))
 		}
 		if fmt.Sprint(got) != c.want {
 			t.Errorf("%s: got %v, want %s", name, got, c.want)
