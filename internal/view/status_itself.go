@@ -337,7 +337,7 @@ func (s *Status) findDifferences(time.Time) (found []Finding) {
 			versions[cmp.Or(r.Version, "?")] = append(versions[cmp.Or(r.Version, "?")], r.Node)
 		}
 	}
-	oneIsTooOld := slices.ContainsFunc(s.Problems, func(p NodeProblem) bool { return p.Kind == problem.KindUpgrade })
+	oneIsTooOld := slices.ContainsFunc(s.Problems, func(p NodeProblem) bool { return p.Kind == problem.KindUpgrade && p.Urgent })
 	if len(versions) > 1 && !oneIsTooOld {
 		var who []string
 		for _, v := range slices.Sorted(maps.Keys(versions)) {

@@ -22,7 +22,6 @@ func TestCallWithoutMajority(t *testing.T) {
 	c, twilio, log := bustest.New(t, 3), twiliotest.New(t), &testkit.Log{}
 	addRecipients(t, c.Bus(0), "call/ann")
 	in := quick()
-	in.gather = 0
 	for name, b := range map[string]*bus.Bus{"n0": c.Bus(0), "n1": c.Client(t)} {
 		startIn(t, in, b, name, transportTo(t, "smtp://localhost", "127.0.0.1:1"), log, func(o *Options) {
 			o.Settings = func(events.Recipient) (events.ChannelSettings, error) { return twilio.Settings(), nil }
@@ -55,7 +54,6 @@ func TestAnOutageTakesTheLineWithoutMajority(t *testing.T) {
 	ringing := phone.Call{ID: "drill", Test: true, Drill: "d", Begun: time.Now(), Dialed: time.Now(), SID: "CA", Status: "ringing"}
 	twilio.With(func(s *twiliotest.State) { s.Calls = []twiliotest.Resource{{SID: ringing.SID, Status: "ringing"}} })
 	in := quick()
-	in.gather = 0
 	m, _ := startMailer(t, in, c.Bus(0), "n0", transportTo(t, "smtp://localhost", "127.0.0.1:1"), log, func(o *Options) {
 		o.Settings = func(events.Recipient) (events.ChannelSettings, error) { return twilio.Settings(), nil }
 	})

@@ -38,7 +38,7 @@ type callLog struct {
 	recipient string
 	own       *callCopy
 	patience  time.Duration
-	alone     bool // the bus has failed; the attempt doesn't wait for it again
+	alone     bool // the bus has failed; the attempt doesn't wait for it again until the copy is stored
 }
 
 // open returns a recipient's log. Whoever sends by turn doesn't wait long for the bus.
@@ -60,6 +60,7 @@ func (l *callLogs) open(recipient string, byTurn bool) *callLog {
 func (l *callLog) change(ctx context.Context, edit func(phone.Log) phone.Log) {
 	l.own.changing.Lock()
 	defer l.own.changing.Unlock()
+	l.alone = l.alone && l.own.unsaved // If somebody has stored the copy meanwhile, the bus is back.
 	var next phone.Log
 	if !l.alone {
 		var err error

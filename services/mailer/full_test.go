@@ -201,7 +201,7 @@ func TestFullRecordsSilenceNoPhone(t *testing.T) {
 	})
 }
 
-// The log of calls refuses writes just when a call begins. Whether or not that ends while the call gathers outages, the phone rings at once.
+// The log of calls refuses writes just when a call begins. Whether or not that ends while the call gathers outages, the phone rings in time.
 func TestACallThatCouldNotBeStoredRings(t *testing.T) {
 	for _, lasts := range []time.Duration{3 * time.Second, 20 * time.Second} {
 		t.Run(lasts.String(), func(t *testing.T) {
@@ -209,13 +209,16 @@ func TestACallThatCouldNotBeStoredRings(t *testing.T) {
 				n := newNight(t, "call/ann", "answers", "no")
 				n.start("mailer-1")
 				time.Sleep(time.Minute + 1300*time.Millisecond)
-				mend := refuseWrites(t, n.bus, events.StreamRecords)
+				time.AfterFunc(lasts, refuseWrites(t, n.bus, events.StreamRecords))
 				n.down("www.example.com", 0)
-				time.Sleep(lasts)
-				mend()
-				time.Sleep(10 * time.Second)
+				time.Sleep(defaultTiming.gather + 2*defaultTiming.due)
 				if calls := n.Now().Calls; len(calls) != 1 {
-					t.Errorf("%d calls after %s, want 1", len(calls), lasts+10*time.Second)
+					t.Fatalf("%d calls, want 1", len(calls))
+				}
+				stored, _, err := store.Calls(n.bus, "call/ann").Get(t.Context())
+				isStored := len(stored.Calls) == 1 && !stored.Calls[0].Dialed.IsZero() // Otherwise another node could dial it, too.
+				if err != nil || isStored != (lasts < defaultTiming.gather) {
+					t.Errorf("the stored log is %+v: %v", stored, err)
 				}
 				time.Sleep(aWhile)
 				n.wantCalls(1)

@@ -150,3 +150,16 @@ func TestAClockMayBeAMinuteFast(t *testing.T) {
 		}
 	}
 }
+
+// One node has dialed a call, while another one that couldn't store its own was still gathering outages.
+func TestACallThatGathersIsNotDialedBesideOneThatRings(t *testing.T) {
+	outages := []Outage{{ID: "a", Since: night}}
+	ringing, gathering := placed("ringing", 0, "ringing"), Call{ID: "gathering", Begun: night.Add(time.Second)}
+	ringing.Newest = night
+	gathering.add(outages)
+	merged := Log{[]Call{ringing}}.Merge(Log{[]Call{gathering}})
+	_, step := merged.Next(Need{Outages: outages, Call: gathering.ID, Limit: 6, Gather: 5 * time.Second}, night.Add(10*time.Second))
+	if step.Action != Ask || step.Call.ID != ringing.ID {
+		t.Errorf("got %+v, want to ask about the call that rings", step)
+	}
+}

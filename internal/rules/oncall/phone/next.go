@@ -168,8 +168,14 @@ func (l Log) unheard(n Need, now time.Time) (left []Outage, lastHeard *Call) {
 }
 
 // callsFor returns the call that a need has joined and the other calls of its storm, the newest first.
+//
+// After a merge, a call may gather outages while another one rings. Nobody joins it then, or it would be dialed and find the line busy.
 func (l Log) callsFor(n Need, now time.Time) (all []Call) {
+	isBusy := slices.ContainsFunc(l.Calls, func(c Call) bool { return !c.Dialed.IsZero() && c.underWay(now) })
 	for _, c := range slices.Backward(l.Calls) {
+		if isBusy && c.Dialed.IsZero() {
+			continue
+		}
 		if c.ID == n.Call || c.takes(n, now) {
 			all = append(all, c)
 		}
