@@ -34,7 +34,7 @@ func tooOld(nodes []Node) map[string]events.Problem {
 		if n.Format < LastFormat {
 			all[n.Name] = problem.New(problem.NodeLacksFeatures, events.Problem{
 				Subject: n.Name, Node: n.Name, Urgent: !n.Prober,
-				Text:   n.Name + " runs a release before " + lastRelease + ", which is too old for this cluster: outages may go unreported",
+				Text:   "node " + n.Name + " runs a release before " + lastRelease + ", which is too old for this cluster: outages may go unreported",
 				Remedy: "upgrade " + n.Name + ", or stop it",
 			})
 		}

@@ -30,7 +30,7 @@ func tourStops(t *Tree) []Finding {
 		}
 		stops++
 		if m := tourStop.FindStringSubmatch(line); m == nil || !declares(t, m[2], m[1]) {
-			found = append(found, Finding{fmt.Sprintf("%s:%d", tourPage, i+1), "names no function that its file has"})
+			found = append(found, Finding{fmt.Sprintf("%s:%d", tourPage, i+1), "names no function that its file has: correct the name or the path"})
 		}
 	}
 	if stops > mostStops {
