@@ -46,6 +46,7 @@ func newStage(t *testing.T, o Options) *stage {
 			t.Errorf("run: %v", err)
 		}
 	})
+	time.Sleep(time.Millisecond) // Until it has subscribed, it would miss what the test publishes.
 	srv := memnet.Server(t, d)
 	t.Cleanup(func() { stop(); running.Wait(); srv.Close() })
 	return &stage{t, o.Bus, srv, d}

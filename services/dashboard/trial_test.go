@@ -37,6 +37,7 @@ func TestTrialOnThePage(t *testing.T) {
 				time.Sleep(time.Second)
 			}
 		}()
+		time.Sleep(2 * time.Second) // The page hears of the nodes.
 		asked, slow := make(chan events.Trial, 4), make(chan struct{})
 		sub, err := s.bus.AnswerTrials(func(about events.Trial, answer func(events.TrialResult)) {
 			answer(events.TrialResult{Node: node, Left: 1})
