@@ -77,7 +77,8 @@ func TestOnlyAdmins(t *testing.T) {
 		d := filled(t, faketime.Member(t).Bus(0), bustest.NewRing(t), 1)
 		cat := events.Catalog{Logins: events.Logins{People: []events.Person{{Name: "boss", Role: access.Admin}}}}
 		for _, who := range []access.Person{
-			{Name: "ed", Role: access.Editor}, {Name: "limited", Role: access.Admin, Hosts: []string{"web*"}},
+			{Name: "ed", Role: access.Editor},
+			{Name: "limited", Role: access.Admin, Hosts: []string{"web*"}},
 			access.OfCredentials(cat, "boss"), access.OfCredentials(cat, "no-file"),
 		} {
 			_, listing := d.List(t.Context(), who, "shop")
