@@ -60,6 +60,11 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		items := []letter.Item{{Notice: events.Notice{Recipient: "ops@example.com", Outage: second}}}
 		extent := func() string { return m.withOtherOutages(items, m.letterOptions(), m.now()).Extent }
 		testkit.Eventually(t, "the results are read", func() bool { return strings.Contains(extent(), "1 of the other 2 answered") })
+		time.Sleep(time.Minute)
+		m.readExtent(t.Context()) // No outage is new, so a message that was delayed still needs the last reading.
+		if got := extent(); !strings.Contains(got, "1 of the other 2 answered") {
+			t.Errorf("a minute later, the extent is %q", got)
+		}
 		items[0].Outage.Event = events.Closed
 		if got := extent(); got != "ssh is still DOWN on a." {
 			t.Errorf("a recovery says %q", got)
