@@ -6,12 +6,14 @@ import (
 	"io"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime/memnet"
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -39,7 +41,7 @@ func NewLine(t *testing.T, member *bus.Bus) *Line {
 			if err != nil {
 				return
 			}
-			server, err := member.Conn().Opts.InProcessServer.InProcessConn()
+			server, err := dial(member)
 			if err != nil {
 				client.Close()
 				continue
@@ -49,6 +51,15 @@ func NewLine(t *testing.T, member *bus.Bus) *Line {
 		}
 	})
 	return l
+}
+
+// dial connects to a member's port. In fake time it has none.
+func dial(member *bus.Bus) (net.Conn, error) {
+	if testrun.InFakeTime() {
+		return member.Conn().Opts.InProcessServer.InProcessConn()
+	}
+	_, address, _ := strings.Cut(member.ClientURL(), "://")
+	return net.Dial("tcp", address)
 }
 
 func (l *Line) carry(server, client net.Conn) {
