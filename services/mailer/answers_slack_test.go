@@ -59,6 +59,7 @@ func (s *slackTeam) message(n int) slacktest.Message {
 func (s *slackTeam) press(m slacktest.Message, button int, want string) {
 	s.t.Helper()
 	testkit.Eventually(s.t, "the mailer listens", func() bool { return s.Now().Listening == 1 })
+	time.Sleep(time.Second) // A person presses later than the last thing happened.
 	before := len(s.Now().Replies)
 	s.Press(m, button, "annika")
 	testkit.Eventually(s.t, "she gets a reply", func() bool { return len(s.Now().Replies) > before })
@@ -125,6 +126,7 @@ func TestSlackRemindsOfABundle(t *testing.T) {
 		m.Buttons = []slacktest.Button{{ID: "remind", Value: s.m.answerToken(notices...)}}
 		s.press(m, 0, "Acknowledged 2 outages. A reminder comes in 1")
 		m.Buttons[0].ID = "acknowledge"
+		time.Sleep(time.Second)
 		s.Press(m, 0, "bob")
 		testkit.Eventually(t, "bob has them", func() bool { return len(s.Now().Replies) == 2 })
 		s.press(m, 0, "Nothing has changed: bob pressed")
