@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,7 +26,7 @@ func OtherAddress(votes []events.NodeVote) string {
 		what = "other addresses"
 	}
 	return verb(down.nodes, "the failing node", "the failing nodes") + " used " + what + ": " +
-		phrase.ShortList(down.nodes, mostNames) + " reported DOWN at " + phrase.ShortList(down.addrs, mostNames) + "; " + phrase.ShortList(up.nodes, mostNames) + " reported OK at " + phrase.ShortList(up.addrs, mostNames)
+		alike.Few(down.nodes) + " reported DOWN at " + alike.Few(down.addrs) + "; " + alike.Few(up.nodes) + " reported OK at " + alike.Few(up.addrs)
 }
 
 // side is the nodes with one vote whose address is known.

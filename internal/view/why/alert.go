@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -77,9 +77,9 @@ func (m *incident) wantedBeforeEdit() Gate {
 	wasSuppressed := today.Silence != nil || slices.ContainsFunc(today.Remarks, func(r events.Remark) bool { return r.Kind == events.Suppressed })
 	switch {
 	case len(before) > 0 && m.endedBefore(edited):
-		return Gate{State: Passed, Why: "to " + phrase.ShortList(before, mostNames) + m.acknowledgement(today.Remarks), Remarks: today.Remarks}
+		return Gate{State: Passed, Why: "to " + alike.Few(before) + m.acknowledgement(today.Remarks), Remarks: today.Remarks}
 	case len(before) > 0:
-		today.State, today.Why = Passed, "at first to "+phrase.ShortList(before, mostNames)+"; since the edit, "+today.Why
+		today.State, today.Why = Passed, "at first to "+alike.Few(before)+"; since the edit, "+today.Why
 	case m.endedBefore(edited) && !wasSuppressed:
 		return Gate{State: Unclear, Why: "inbound.d/" + m.ReportedBy + " was edited after this alert, so its recipients of that time are unknown"}
 	}

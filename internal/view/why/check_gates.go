@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -52,20 +53,20 @@ func (m *incident) checked() Gate {
 			ran = append(ran, v.Node)
 		}
 	}
-	why := phrase.ShortList(ran, mostNames) + verb(ran, " runs it", " run it")
+	why := alike.Few(ran) + verb(ran, " runs it", " run it")
 	if !m.now() || m.happened() {
-		why = phrase.ShortList(ran, mostNames) + " ran it"
+		why = alike.Few(ran) + " ran it"
 	}
 	switch {
 	case len(silent) == 0:
 	case m.outage() != "": // enough nodes had answered
-		why += "; " + phrase.ShortList(silent, mostNames) + verb(silent, " was", " were") + " still pending"
+		why += "; " + alike.Few(silent) + verb(silent, " was", " were") + " still pending"
 	default:
-		why += "; " + phrase.ShortList(silent, mostNames) + " did not answer in time"
+		why += "; " + alike.Few(silent) + " did not answer in time"
 	}
 	can, cannot := m.ableNodes()
 	if m.now() && len(cannot) > 0 {
-		why += "; " + phrase.ShortList(cannot, mostNames)
+		why += "; " + alike.Few(cannot)
 	}
 	switch {
 	case len(ran) > 0:
@@ -74,7 +75,7 @@ func (m *incident) checked() Gate {
 		if len(cannot) == 0 {
 			cannot = []string{"no node is up"}
 		}
-		return Gate{State: Stopped, lead: "not checked", Why: phrase.ShortList(cannot, mostNames)}
+		return Gate{State: Stopped, lead: "not checked", Why: alike.Few(cannot)}
 	case m.Idle:
 		return Gate{State: Stopped, lead: "not checked", Why: "it was new, or no node was up"}
 	case m.lacks(Results), m.OldestResult.IsZero(), m.OldestResult.After(m.At.Add(-Reach(m.Definition))):
@@ -109,7 +110,7 @@ func (m *incident) overdue(can []string) string {
 		return fmt.Sprintf("it was configured %s ago, and runs every %s", fineSpan(age), fineSpan(m.Definition.Interval.Duration()))
 	}
 	parts := []string{fmt.Sprintf("no results from %s in the last %s, though it should run every %s",
-		phrase.ShortList(can, mostNames), fineSpan(Reach(m.Definition)), fineSpan(m.Definition.Interval.Duration()))}
+		alike.Few(can), fineSpan(Reach(m.Definition)), fineSpan(m.Definition.Interval.Duration()))}
 	for _, p := range m.Nodes {
 		if p.Late > 0 && slices.Contains(can, p.Node) {
 			parts = append(parts, fmt.Sprintf("%s is overloaded: it dropped %d late runs", p.Node, p.Late))
@@ -228,7 +229,7 @@ func (m *incident) whoFailed() string {
 	first := slices.MinFunc(down, earlier)
 	why := fmt.Sprintf("%s reported DOWN at %s%s", first.Node, m.clock(first.Time), aside(first.Output))
 	if others := len(down) - 1; others > 0 {
-		why += fmt.Sprintf("; %s too", phrase.ShortList(slices.DeleteFunc(m.of(events.Down), func(n string) bool { return n == first.Node }), mostNames))
+		why += fmt.Sprintf("; %s too", alike.Few(slices.DeleteFunc(m.of(events.Down), func(n string) bool { return n == first.Node })))
 	}
 	return why
 }

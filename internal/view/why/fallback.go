@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -78,7 +78,7 @@ func (m *incident) fallbacks() (parts []string) {
 			continue
 		}
 		others := m.standInsFor(&d)
-		if text := fmt.Sprintf("the fallback for %s is %s", d.Recipient, phrase.ShortList(others, mostNames)); len(others) > 0 && !slices.Contains(parts, text) {
+		if text := fmt.Sprintf("the fallback for %s is %s", d.Recipient, alike.Few(others)); len(others) > 0 && !slices.Contains(parts, text) {
 			parts = append(parts, text)
 		}
 	}
@@ -103,7 +103,7 @@ func (m *incident) rounds() (parts []string) {
 	for round := 1; round <= reach.Repetitions; round++ {
 		if tried := m.inRound(round); len(tried) > 0 {
 			parts = append(parts, fmt.Sprintf("nobody else was left to try, so dmonitor began again: %s went to %s from %s on",
-				reach.RoundName(round), phrase.ShortList(recipients(tried), mostNames), m.clock(tried[0].Time)))
+				reach.RoundName(round), alike.Few(recipients(tried)), m.clock(tried[0].Time)))
 		}
 	}
 	if next := m.nextRound(); next != "" {

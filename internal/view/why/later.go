@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -130,7 +130,7 @@ func (m *incident) reasons() string {
 			continue
 		}
 		ends := oncall.Until(m.Catalog, s.Recipient.Address, s.Due)
-		who := rotatext.Step(phrase.ShortList(s.To, mostNames), s.Name, s.Number)
+		who := rotatext.Step(alike.Few(s.To), s.Name, s.Number)
 		switch {
 		case s.Wait > 0, rota == "" && s.Due.After(start):
 			parts = append(parts, nameOf(s)+" "+conditions(s))
@@ -160,13 +160,13 @@ func (m *incident) reasons() string {
 func nameOf(s oncall.Step) string {
 	switch rota := events.RotaOf(s.Recipient.Address); {
 	case reach.Replaces(&s):
-		return fmt.Sprintf("%s, because %s,", rotatext.Step(phrase.ShortList(s.To, mostNames), s.Name, s.Number), rotatext.Absent([]string{s.Recipient.Address}))
+		return fmt.Sprintf("%s, because %s,", rotatext.Step(alike.Few(s.To), s.Name, s.Number), rotatext.Absent([]string{s.Recipient.Address}))
 	case s.Wait > 0, rota == "" && s.Name != "":
 		return rotatext.Step(strings.Join(s.To, ", "), s.Name, s.Number)
 	case rota == "":
 		return s.Recipient.Address
 	case s.Follows():
-		return fmt.Sprintf("%s, next in rota %s,", rotatext.Step(phrase.ShortList(s.To, mostNames), s.Name, s.Number), rota)
+		return fmt.Sprintf("%s, next in rota %s,", rotatext.Step(alike.Few(s.To), s.Name, s.Number), rota)
 	default:
 		return "whoever is on call in rota " + rota
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -67,15 +67,15 @@ func (m *incident) wanted() Gate {
 		}
 		return g
 	case len(due) > 0:
-		g.Why = "to " + phrase.ShortList(due, mostNames)
+		g.Why = "to " + alike.Few(due)
 		if m.toOperators() {
-			g.Why = "it has no recipients, so it goes to the operators: " + phrase.ShortList(due, mostNames)
+			g.Why = "it has no recipients, so it goes to the operators: " + alike.Few(due)
 		}
 		if who := m.reasons(); who != "" {
 			g.Why += " (" + who + ")"
 		}
 	case len(m.Recipients) > 0:
-		g.Why = "to " + phrase.ShortList(m.Recipients, mostNames)
+		g.Why = "to " + alike.Few(m.Recipients)
 	default:
 		g.Why = "it has no recipients any more"
 	}
@@ -225,14 +225,14 @@ func (m *incident) firstNotified(sent []events.Delivery) string {
 			later = append(later, d)
 		}
 	}
-	text := phrase.ShortList(recipients(first), mostNames) + " at " + m.clock(sent[0].Time)
+	text := alike.Few(recipients(first)) + " at " + m.clock(sent[0].Time)
 	switch len(later) {
 	case 0:
 		return text
 	case 1:
-		return text + ", and " + phrase.ShortList(recipients(later), mostNames) + " at " + m.clock(later[0].Time)
+		return text + ", and " + alike.Few(recipients(later)) + " at " + m.clock(later[0].Time)
 	default:
-		return text + ", and " + phrase.ShortList(recipients(later), mostNames) + " from " + m.clock(later[0].Time) + " on"
+		return text + ", and " + alike.Few(recipients(later)) + " from " + m.clock(later[0].Time) + " on"
 	}
 }
 
@@ -299,23 +299,23 @@ func (m *incident) sent() Gate {
 // gaveUp says who wasn't notified, with the reason of the last failure. The attempts of a call or an SMS aren't how often it rang.
 func gaveUp(people []string, last *events.Delivery) string {
 	if oncall.IsPhone(last.Recipient) {
-		return "did not reach " + phrase.ShortList(people, mostNames) + aside(last.Answer)
+		return "did not reach " + alike.Few(people) + aside(last.Answer)
 	}
-	return fmt.Sprintf("gave up the notification to %s after %d attempts%s", phrase.ShortList(people, mostNames), last.Attempts, aside(last.Answer))
+	return fmt.Sprintf("gave up the notification to %s after %d attempts%s", alike.Few(people), last.Attempts, aside(last.Answer))
 }
 
 // stillWaiting says why some notifications have no result yet.
 func (m *incident) stillWaiting(recipients []string, waited time.Duration) string {
 	isText := func(r string) bool { channel, _ := events.ChannelOf(r); return channel != phone.Channel }
 	if !slices.ContainsFunc(recipients, isText) {
-		return fmt.Sprintf("the call to %s has had no result for %s: it waits for an acknowledgement, its next try, or Twilio", phrase.ShortList(recipients, mostNames), fineSpan(waited))
+		return fmt.Sprintf("the call to %s has had no result for %s: it waits for an acknowledgement, its next try, or Twilio", alike.Few(recipients), fineSpan(waited))
 	}
 	reason := "the logs of the nodes have the reason"
 	if failed := m.lastAttempt(recipients[0]); failed != "" && len(recipients) == 1 {
 		reason = failed
 	}
 	return fmt.Sprintf("the notification to %s has waited for %s: %s has not accepted it yet; %s",
-		phrase.ShortList(recipients, mostNames), fineSpan(waited), serverOf(recipients), reason)
+		alike.Few(recipients), fineSpan(waited), serverOf(recipients), reason)
 }
 
 // serverOf names what has to accept notifications to these recipients.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
@@ -92,7 +91,7 @@ func (m *incident) storyOf(address string, results []events.Delivery) string {
 			part += fmt.Sprintf(" and %s, last at %s", events.Count(len(same)-1, "more time"), m.clock(same[len(same)-1].Time))
 		}
 		if others := m.fallbackFor(same); len(others) > 0 {
-			part += ", so the fallback is " + phrase.ShortList(others, mostNames)
+			part += ", so the fallback is " + alike.Few(others)
 		}
 		parts = append(parts, part)
 	}

@@ -11,9 +11,6 @@ import (
 // maxOutput is how many bytes of the output of a plugin or mail server a sentence may contain. The proof has all of it.
 const maxOutput = 160
 
-// mostNames is how many names a sentence lists.
-const mostNames = 4
-
 // verb returns the form of a verb that fits the number of names.
 func verb(names []string, one, many string) string {
 	if len(names) == 1 {

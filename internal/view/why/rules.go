@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -62,7 +62,7 @@ func (m *incident) ahead() (parts []string) {
 		parts = append(parts, "whoever comes on call is notified, too, until somebody acknowledges the outage")
 	}
 	if len(hours) > 0 && m.Definition != nil && m.Definition.Remind > 0 {
-		parts = append(parts, fmt.Sprintf("a reminder outside the hours of %s comes when they begin", phrase.ShortList(hours, mostNames)))
+		parts = append(parts, fmt.Sprintf("a reminder outside the hours of %s comes when they begin", alike.Few(hours)))
 	}
 	return parts
 }
@@ -103,7 +103,7 @@ func (m *incident) whoGetsTheEnd(notified []string) []string {
 	if len(others) == 0 || m.closed != nil {
 		return nil
 	}
-	return []string{"the end goes to those who got the beginning, also to " + phrase.ShortList(others, mostNames)}
+	return []string{"the end goes to those who got the beginning, also to " + alike.Few(others)}
 }
 
 func has(people []string, person string) bool {

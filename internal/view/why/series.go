@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/pause"
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -77,7 +77,7 @@ func (m *incident) lostFlapNews() string {
 	if len(lost) == 0 || !m.onlyFlaps() {
 		return ""
 	}
-	return "; but FLAPPING did not reach " + phrase.ShortList(recipients(lost), mostNames) + aside(lost[len(lost)-1].Answer)
+	return "; but FLAPPING did not reach " + alike.Few(recipients(lost)) + aside(lost[len(lost)-1].Answer)
 }
 
 // onlyFlaps reports whether flapping has suppressed the outage, and nothing else has. Its delays then count from its beginning.

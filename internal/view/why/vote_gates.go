@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -91,7 +92,7 @@ func (m *incident) judged() Gate {
 	why += ", and " + m.needed(agree)
 	if m.now() {
 		if _, cannot := m.ableNodes(); len(cannot) > 0 {
-			why += "; " + phrase.ShortList(cannot, mostNames)
+			why += "; " + alike.Few(cannot)
 		}
 	}
 	if none := m.of(events.None); len(none) > 0 {
@@ -107,7 +108,7 @@ func (m *incident) voter() string {
 
 // couldNotCheck names the nodes without a vote, and the reason of the first one.
 func (m *incident) couldNotCheck(nodes []string) string {
-	return phrase.ShortList(nodes, mostNames) + " could not check it" + aside(m.cast(events.None)[0].Output)
+	return alike.Few(nodes) + " could not check it" + aside(m.cast(events.None)[0].Output)
 }
 
 // needed returns how many sites have to agree, for the end of a sentence.
@@ -143,7 +144,7 @@ func (m *incident) whySure() string {
 	case 1:
 		return witnesses[0] + " reported DOWN, and one " + m.voter() + " is enough"
 	default:
-		return phrase.ShortList(witnesses, mostNames) + " reported DOWN at the same time"
+		return alike.Few(witnesses) + " reported DOWN at the same time"
 	}
 }
 
@@ -153,13 +154,13 @@ func (m *incident) whyAlone(witnesses []string, agree int) string {
 	if len(down) == 0 {
 		return fmt.Sprintf("no node reports DOWN any more (%d needed)", agree)
 	}
-	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", phrase.ShortList(m.of(events.Down), mostNames), events.Count(len(witnesses), m.voter()), agree)
+	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", alike.Few(m.of(events.Down)), events.Count(len(witnesses), m.voter()), agree)
 	why += m.whoReportedOK(slices.MinFunc(down, earlier).Time)
 	if none := m.of(events.None); len(none) > 0 {
 		why += "; " + m.couldNotCheck(none)
 	}
 	if silent := m.silent(); len(silent) > 0 {
-		why += "; " + phrase.ShortList(silent, mostNames) + " did not answer in time"
+		why += "; " + alike.Few(silent) + " did not answer in time"
 	}
 	return why
 }
@@ -180,10 +181,10 @@ func (m *incident) whoReportedOK(first time.Time) (why string) {
 		if most[1] >= 50*time.Millisecond {
 			when = fineSpan(most[1]) + " later"
 		}
-		why = fmt.Sprintf("; %s reported OK %s", phrase.ShortList(after, mostNames), when)
+		why = fmt.Sprintf("; %s reported OK %s", alike.Few(after), when)
 	}
 	if len(before) > 0 {
-		why += fmt.Sprintf("; %s had reported OK %s before", phrase.ShortList(before, mostNames), fineSpan(most[0]))
+		why += fmt.Sprintf("; %s had reported OK %s before", alike.Few(before), fineSpan(most[0]))
 	}
 	return why
 }
@@ -210,9 +211,9 @@ func (m *incident) apart() string {
 		if r.Closing || len(other) == 0 || gap.Abs() >= nearest {
 			continue
 		}
-		nearest, why = gap.Abs(), fmt.Sprintf("; %s reported DOWN too, but %s later", phrase.ShortList(other, mostNames), fineSpan(gap))
+		nearest, why = gap.Abs(), fmt.Sprintf("; %s reported DOWN too, but %s later", alike.Few(other), fineSpan(gap))
 		if gap < 0 {
-			why = fmt.Sprintf("; %s had reported DOWN too, but %s before", phrase.ShortList(other, mostNames), fineSpan(-gap))
+			why = fmt.Sprintf("; %s had reported DOWN too, but %s before", alike.Few(other), fineSpan(-gap))
 		}
 	}
 	return why
