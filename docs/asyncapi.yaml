@@ -184,7 +184,7 @@ channels:
         enum: [began, grew, ended]
         description: What happened. New values may be added; ignore those that you don't know.
       kind:
-        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes]
+        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes, upgrade]
         description: The kind of problem.
       about:
         description: The node that has the problem; "all" if it isn't about one node.
@@ -531,8 +531,8 @@ components:
       description: >-
         A problem of dmonitor itself. blind: too few nodes can run some checks. node: a node is gone. majority: there is
         none, so nothing can be committed. disk: a node's disk is almost full, or can't be written.
-        reach: some recipients can't be notified. crashes: a node keeps dying.
-      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes]
+        reach: some recipients can't be notified. crashes: a node keeps dying. upgrade: a node is too old.
+      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes, upgrade]
     TroubleEvent:
       type: string
       description: What happened to a trouble.

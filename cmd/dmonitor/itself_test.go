@@ -119,6 +119,15 @@ func TestItself(t *testing.T) {
 		{"nobody schedules", func(s *status) { s.Scheduler = "" }, true, "  JOBS  no node is the scheduler"},
 		{"nobody is notified", func(s *status) { s.Recipients, s.Operators = 0, 0 }, true, "  UNTOLD  nobody is notified of outages\n  hint:  add a file named after a mail address to alert.d, or run: dmonitor notify --add ADDRESS\n"},
 		{
+			"a node that is too old is one line, and nothing says that it works", func(s *status) {
+				s.Members.Nodes[1].Version = "v2"
+				old := problem.New(problem.NodeLacksFeatures, events.Problem{Text: "b is too old", Remedy: "upgrade b", Since: noon, Urgent: true})
+				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{old}}})
+				s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleUpgrade}, Event: events.Began, Reason: old.Text, Began: noon}}
+			}, false,
+			"a is the scheduler)\n  UPGRADE  a  b is too old, since " + moment(noon) + "\n  hint:  upgrade b\n\n",
+		},
+		{
 			"an upgrade, and what can't wait before it", func(s *status) {
 				s.Members.Nodes[1].Version = "v2"
 				s.Blind = []board.BlindCheck{{Check: up, Able: 1, Agree: 2}, {Check: down, Able: 1, Agree: 2}}

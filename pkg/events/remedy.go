@@ -37,6 +37,8 @@ func (k TroubleKey) Remedy(role Role) string {
 		return "free space under the data folder (DMONITOR_DATA) on " + k.Node + ", or repair its disk; dmonitor then continues without a restart"
 	case k.Kind == TroubleCrashes:
 		return "on " + k.Node + ", look for the reason in the log (journalctl -u dmonitor), and for a lack of memory (dmesg)"
+	case k.Kind == TroubleUpgrade:
+		return "upgrade the older nodes, or stop them; dmonitor status names them"
 	case k.Kind == TroubleReach:
 		return "check what the reason names: the mail server, the channel's service, or the file in alert.d; then try: dmonitor notify --test"
 	case k.Kind == TroubleCertificate:

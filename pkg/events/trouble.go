@@ -32,12 +32,13 @@ const (
 	TroubleCopy        TroubleKind = "copy"    // a node's copy of a log stays behind, although the node reports no fault of its disk
 	TroubleSender      TroubleKind = "sender"  // a sender of alerts keeps using its former key
 	TroubleCrashes     TroubleKind = "crashes" // a node keeps dying; it is also the kind of that node's problem
+	TroubleUpgrade     TroubleKind = "upgrade" // a node is too old for this cluster; it is also the kind of the nodes' problems about that
 )
 
 // TroubleKinds lists every kind.
 var TroubleKinds = []TroubleKind{
 	TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate, TroubleLink, TroubleCopy, TroubleSender,
-	TroubleCrashes,
+	TroubleCrashes, TroubleUpgrade,
 }
 
 // hasNode reports whether a trouble of this kind is about one node.

@@ -23,7 +23,7 @@ const (
 )
 
 // watchRecipients reports to the state machine who can't be notified, which certificates fail, which senders are refused, and which
-// nodes keep dying.
+// nodes keep dying or are too old.
 func (a *Arbiter) watchRecipients(ctx context.Context) {
 	for sleep.For(ctx, unreachedEvery) {
 		all, err := a.bus.AskHealth(ctx)

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -107,8 +108,19 @@ func keepsItsSource(t *testing.T, commit string) {
 // Somebody skips a release, and upgrades one node at a time. That is an urgent problem until the last older node is upgraded or stopped.
 func TestAnOlderNodeIsAProblem(t *testing.T) {
 	t.Parallel()
-	s, _, today := mixedWith(t, format6, "www")
+	c := quick(t, format6)
+	c.keyed = true
+	s := c.start(t, "www")
+	today := s.nodes[1]
+	today.Set("DMONITOR_GRACE", "5s")
+	s.replace(1, "")
+	mailed := func(subject string) func() bool {
+		return func() bool {
+			return slices.ContainsFunc(s.post.Letters(), func(l rig.Letter) bool { return l.Header.Get("Subject") == subject })
+		}
+	}
 	const tooOld = " runs a release before 1.1"
+	rig.Until(t, "the operator is notified", mailed("UPGRADE: a node is too old (dmonitor)"))
 	says(t, today, "status", "node-1"+tooOld, "upgrade node-1, or stop it", "node-3"+tooOld)
 	if out, _ := today.Run("status"); strings.Count(out, tooOld) != 2 || strings.Contains(out, "which works") {
 		t.Errorf("want one line for each older node, and none that contradicts them:\n%s", out)
@@ -123,4 +135,5 @@ func TestAnOlderNodeIsAProblem(t *testing.T) {
 		out, _ := today.Run("status")
 		return strings.Contains(out, "node-3") && !strings.Contains(out, tooOld)
 	})
+	rig.Until(t, "the operator hears of the end", mailed("UPGRADE: no running node is too old any more (dmonitor)"))
 }

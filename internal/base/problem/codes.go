@@ -11,7 +11,7 @@ const (
 	KindHistory     = "history"
 	KindClock       = "clock"
 	KindAgree       = "agree"
-	KindUpgrade     = "upgrade"
+	KindUpgrade     = string(events.TroubleUpgrade)
 	KindKey         = "key"
 	KindExpiry      = "expiry"
 	KindRecords     = "records"

@@ -53,6 +53,8 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeDisk(t, over)
 	case events.TroubleCrashes:
 		s = describeCrashes(t, over)
+	case events.TroubleUpgrade:
+		s = describeUpgrade(t, over)
 	case events.TroubleReach:
 		s = describeReach(t, over)
 	case events.TroubleCertificate:
@@ -240,6 +242,23 @@ func describeLink(t events.Trouble, ended bool) sheet {
 		Sentences: []string{fmt.Sprintf("Some nodes are up, but have had no connection to each other since %s.", stamp(t.Began))},
 		Facts: []fact{
 			{"Means", "checks and notifications go on; if a node fails that still reaches both sides, the majority may be lost"},
+			{"Do", t.Remedy(events.RoleUnknown)},
+		},
+	}
+}
+
+func describeUpgrade(t events.Trouble, ended bool) sheet {
+	if ended {
+		return sheet{
+			Title:     "UPGRADE: no running node is too old any more (dmonitor)",
+			Sentences: []string{fmt.Sprintf("All nodes that are up can work together, as of %s.", stamp(t.Time))},
+		}
+	}
+	return sheet{
+		Title:     "UPGRADE: a node is too old (dmonitor)",
+		Sentences: []string{fmt.Sprintf("Nodes whose releases can't work together have been running side by side since %s.", stamp(t.Began))},
+		Facts: []fact{
+			{"Means", "an older node may ignore what is in your files, such as a check or a recipient"},
 			{"Do", t.Remedy(events.RoleUnknown)},
 		},
 	}

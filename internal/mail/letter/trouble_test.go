@@ -75,6 +75,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	certificate := events.TroubleKey{Kind: events.TroubleCertificate}
 	sender := events.TroubleKey{Kind: events.TroubleSender}
 	crashes := events.TroubleKey{Kind: events.TroubleCrashes, Node: "fra"}
+	upgrade := events.TroubleKey{Kind: events.TroubleUpgrade}
 	link := events.TroubleKey{Kind: events.TroubleLink}
 	behind := events.TroubleKey{Kind: events.TroubleCopy}
 	removedProber := removed
@@ -100,6 +101,8 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-sender-ended":    plain(troubleOf(sender, events.Ended, 2, "no node reports a former key any more, after 2 h"), nil),
 		"trouble-crashes":         plain(troubleOf(crashes, events.Began, 1, "node fra: dmonitor keeps dying"), nil),
 		"trouble-crashes-ended":   plain(troubleOf(crashes, events.Ended, 2, "node fra is stable again, after 10 min"), nil),
+		"trouble-upgrade":         plain(troubleOf(upgrade, events.Began, 1, "node fra runs a release before 1.1"), nil),
+		"trouble-upgrade-ended":   plain(troubleOf(upgrade, events.Ended, 2, "no node that is up is too old, after 12 min"), nil),
 		"trouble-prober":          plain(prober, nil),
 		"trouble-node-removed":    plain(removed, nil),
 		"trouble-prober-removed":  plain(removedProber, nil),

@@ -3,6 +3,7 @@ package alike
 import (
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -17,6 +18,8 @@ func (c Cause) Repeats(t events.Trouble) bool {
 			return r.Node == t.Node && troublecode.Quotes(t, r.Problem)
 		case events.TroubleCertificate:
 			return troublecode.Quotes(t, r.Problem)
+		case events.TroubleUpgrade:
+			return problem.Code(r.Problem.Code) == problem.NodeLacksFeatures
 		default:
 			return false
 		}

@@ -4,10 +4,11 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// A condition is something that is wrong between running nodes: some can't reach each other, or a copy is behind.
+// A condition is something that is wrong between running nodes: some can't reach each other, a copy is behind, or one is too old.
 type condition struct {
 	why     string    // empty: all is well
 	changed time.Time // since when something is wrong, or nothing; zero: no member has answered yet
@@ -41,4 +42,16 @@ func (s *State) describeCondition(t *events.Trouble, c condition, over string) {
 	}
 	t.Began = s.clock.Of(c.changed)
 	t.Reason = c.why
+}
+
+// whoIsTooOld returns what a node reports about another that can't run beside it; empty: nothing. An old remote prober is no trouble.
+func whoIsTooOld(all []events.Health) string {
+	for _, h := range all {
+		for _, p := range h.Problems {
+			if problem.Code(p.Code) == problem.NodeLacksFeatures && p.Urgent {
+				return p.Text
+			}
+		}
+	}
+	return ""
 }

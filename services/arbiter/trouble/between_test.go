@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
 
@@ -49,4 +51,25 @@ func TestCopyStaysBehind(t *testing.T) {
 	w.wantLog("began copy")
 	repeat(w, 2*time.Minute, trouble.Members{})
 	w.wantLog("began copy", "ended copy")
+}
+
+func TestANodeThatIsTooOldIsReportedOnce(t *testing.T) {
+	old := func(urgent bool) trouble.Answered {
+		p := problem.New(problem.NodeLacksFeatures, events.Problem{Text: "node nyc is too old", Urgent: urgent})
+		return trouble.Answered{All: []events.Health{{Node: "nyc"}, {Node: "fra", Problems: []events.Problem{p}}}}
+	}
+	w := newWorld(t, 3)
+	there(w)
+	answers(w, old(false)) // It is a remote prober.
+	w.wantLog()
+	answers(w, old(true))
+	w.wantLog("began upgrade")
+	if got := w.log[0].Reason; got != "node nyc is too old" {
+		t.Errorf("the reason is %q", got)
+	}
+	w.all(fraIsDown) // It misses one question.
+	answers(w, old(true))
+	w.wantLog("began upgrade")
+	answers(w, fraIsWell)
+	w.wantLog("began upgrade", "ended upgrade")
 }

@@ -1,5 +1,5 @@
 // Package trouble decides when the operators are notified about problems of dmonitor itself: checks are blind, a node is down or keeps
-// dying, nothing can be committed, a disk fails or soon will, nodes can't reach each other, or a copy stays behind.
+// dying, nothing can be committed, a disk fails or soon will, nodes can't reach each other, a copy stays behind, or a node is too old.
 // Like package round it is a state machine without a clock, a network
 // or a log of its own: observations and the time go in through Apply, decisions come out.
 //

@@ -50,6 +50,7 @@ type State struct {
 	reach    reach
 	cut      condition
 	behind   condition
+	tooOld   condition
 
 	certificates reportedProblems
 	senders      reportedProblems
@@ -75,7 +76,7 @@ func New(by string, r Rules) *State {
 	s.checks.blind, s.checks.presumed = map[events.Check]*blindCheck{}, map[events.Check]bool{}
 	for _, kind := range []events.TroubleKind{
 		events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate, events.TroubleLink, events.TroubleCopy,
-		events.TroubleSender,
+		events.TroubleSender, events.TroubleUpgrade,
 	} {
 		s.keyState(events.TroubleKey{Kind: kind})
 	}
@@ -134,6 +135,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.senders.set(in.Problems, now)
 	case Answered:
 		s.setCrashes(in, now)
+		s.tooOld.set(whoIsTooOld(in.All), now)
 	case Remembered:
 		s.remember(in.Trouble, now)
 	case Committed:
@@ -211,6 +213,8 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 		at, event, ok = s.dueReported(m, s.senders, 0, time.Minute) // A node may miss one question.
 	case events.TroubleLink:
 		at, event, ok = s.dueCondition(m, s.cut, s.rules.Node, s.rules.Back)
+	case events.TroubleUpgrade: // A node may miss one question.
+		at, event, ok = s.dueCondition(m, s.tooOld, s.rules.Node, s.rules.Node)
 	case events.TroubleCopy: // After an election, the new leader needs a while to notice such a copy.
 		at, event, ok = s.dueCondition(m, s.behind, s.rules.Copy, s.rules.Node)
 	}
@@ -258,6 +262,8 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 		s.describeCondition(t, s.cut, "all nodes that are up reach each other")
 	case events.TroubleCopy:
 		s.describeCondition(t, s.behind, "no copy is behind on a node that is up and can store")
+	case events.TroubleUpgrade:
+		s.describeCondition(t, s.tooOld, "no node that is up is too old")
 	case events.TroubleMajority:
 		describeMajority(t, m.open())
 	}
