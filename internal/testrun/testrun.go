@@ -47,6 +47,8 @@ func Patience() time.Duration {
 
 // Await waits until a condition holds, or fails the test. The tested code takes some time by design, such as the pauses between its
 // retries. Patience begins only after that time.
+//
+// In fake time, it always lets some time pass, as on the real clock. So what the test does next has a later time than what it waited for.
 func Await(t testing.TB, takes time.Duration, what string, holds func() bool) {
 	t.Helper()
 	limit := takes + Patience()
@@ -54,6 +56,9 @@ func Await(t testing.TB, takes time.Duration, what string, holds func() bool) {
 		if time.Since(began) > limit {
 			t.Fatalf("waited %v in vain: %s", limit, what)
 		}
+	}
+	if InFakeTime() {
+		time.Sleep(time.Millisecond)
 	}
 }
 

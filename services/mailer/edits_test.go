@@ -31,7 +31,6 @@ func newEditing(t *testing.T) *editing {
 func (e *editing) start(node string) *editWatch {
 	m := runWith(e.t, e.bus, node, e.in, newHook(e.t), func(*Mailer) map[string]bulletinSource { return nil })
 	testkit.Eventually(e.t, "the mailer has a configuration", func() bool { return m.catalog.Load() != nil })
-	time.Sleep(time.Millisecond) // That wait may have taken no time, and an edit that follows must be later than the start.
 	return newEditWatch(m)
 }
 

@@ -237,7 +237,6 @@ func TestRefusalIsShown(t *testing.T) {
 				return len(all) == 1 && strings.HasPrefix(all[0].Senders["tool"].Refused.Reason, "status:")
 			})
 			_, before := w.problems.Get("inbound refused tool")
-			time.Sleep(time.Second) // The waits above may have taken no time, and the good request must be the later one.
 			w.post(key, plain)
 			if _, after := w.report(nil)["refused tool"]; !before || after {
 				t.Errorf("a problem before a good request: %t, after it: %t", before, after)
