@@ -117,11 +117,12 @@ func TestStreamIsNoSlowAnswer(t *testing.T) {
 		exit, out := runHere(t, env, name, args)
 		rest := time.Since(began) - streamWait
 		expect(t, exit, out, exitOK, "200 OK")
-		found := regexp.MustCompile(`(?s)"answer_ms":([\d.]+).* time=([\d.]+s)`).FindStringSubmatch(out)
+		// If the answer is there before the run waits for it, the host took no time, and answer_ms is left out.
+		found := regexp.MustCompile(`(?s)(?:"answer_ms":([\d.]+),)?"address".* time=([\d.]+s)`).FindStringSubmatch(out)
 		if found == nil || rest > time.Minute {
 			t.Fatalf("after %v: %s", rest, out)
 		}
-		for _, text := range []string{found[1] + "ms", found[2]} {
+		for _, text := range []string{"0" + found[1] + "ms", found[2]} {
 			if took, err := time.ParseDuration(text); err != nil || took > rest+streamWait/2 {
 				t.Errorf("%s reports %s, but took %v without the wait", name, text, rest)
 			}
