@@ -1,7 +1,8 @@
 // Package phone decides about calls: when a phone rings, what the voice says, and what a key or a reply acknowledges. It is pure.
 //
 // Each recipient has one Log, which all nodes change by compare-and-swap. A call has no owner: whoever needs it takes its next step. So a
-// storm is one call on any number of nodes, and a node that takes over goes on with the call instead of placing it again.
+// storm is one call on any number of nodes, and a node that takes over goes on with the call instead of placing it again. While
+// the log can't be stored, as in an election, each node goes on with its own copy, so two nodes may both dial.
 //
 // An answered call covers only what its voice has named. One more call follows for the rest of the storm. A call counts
 // only if its outages are acknowledged (verdict.go), and an SMS only until Twilio reports that it has failed (sms.go).

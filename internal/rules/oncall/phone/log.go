@@ -143,6 +143,9 @@ func (c *Call) isFurtherThan(other *Call) bool {
 	if c.Dialed.IsZero() {
 		return false
 	}
+	if dialedTwice := c.SID != "" && other.SID != "" && c.SID != other.SID; dialedTwice {
+		return c.Dialed.Before(other.Dialed) // The later one finds the line busy.
+	}
 	return other.SID == "" || c.ended() && !other.ended()
 }
 

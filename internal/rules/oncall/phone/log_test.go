@@ -50,6 +50,8 @@ func TestLearn(t *testing.T) {
 func TestMerge(t *testing.T) {
 	unconfirmed := placed("c", 0, "")
 	unconfirmed.SID = ""
+	second := placed("c", time.Second, "busy")
+	second.SID = "CA2"
 	for name, c := range map[string]struct {
 		stored []Call
 		own    Call
@@ -61,6 +63,8 @@ func TestMerge(t *testing.T) {
 		"Twilio has accepted it":     {[]Call{unconfirmed}, placed("c", 0, "ringing"), "[ringing]"},
 		"it has ended":               {[]Call{placed("c", 0, "ringing")}, placed("c", 0, "busy"), "[busy]"},
 		"the own copy may be older":  {[]Call{placed("c", 0, "in-progress")}, placed("c", 0, "ringing"), "[in-progress]"},
+		"it was dialed again":        {[]Call{placed("c", 0, "in-progress")}, second, "[in-progress]"},
+		"the second one is stored":   {[]Call{second}, placed("c", 0, "in-progress"), "[in-progress]"},
 		"an end is final":            {[]Call{placed("c", 0, "completed")}, placed("c", 0, Canceled), "[completed]"},
 	} {
 		var got []Status
