@@ -214,7 +214,7 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 	case events.TroubleLink:
 		at, event, ok = s.dueCondition(m, s.cut, s.rules.Node, s.rules.Back)
 	case events.TroubleUpgrade: // A node may miss one question.
-		at, event, ok = s.dueCondition(m, s.tooOld, s.rules.Node, s.rules.Node)
+		at, event, ok = s.dueCondition(m, s.tooOld, s.rules.Node, time.Minute)
 	case events.TroubleCopy: // After an election, the new leader needs a while to notice such a copy.
 		at, event, ok = s.dueCondition(m, s.behind, s.rules.Copy, s.rules.Node)
 	}
