@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -38,13 +39,17 @@ func TestDrillOutlivesItsNode(t *testing.T) {
 		code int
 	}
 	ended := map[*rig.Node]chan ending{}
-	for _, n := range s.Nodes { // Three commands start one drill.
+	outputs := make([]testkit.Log, len(s.Nodes))
+	for i, n := range s.Nodes { // Three commands start one drill.
 		own := make(chan ending, 1)
 		ended[n] = own
 		go func() {
-			out, problems, code := n.RunAll("notify", "--drill", "person/ann")
-			own <- ending{out + problems, code}
+			code := n.RunTo(&outputs[i], &outputs[i], "notify", "--drill", "person/ann")
+			own <- ending{outputs[i].String(), code}
 		}()
+	}
+	for i := range outputs { // A command that begins during an election may fail.
+		rig.Until(t, "the command watches the drill", func() bool { return outputs[i].Count("It ends when ann acknowledges") > 0 })
 	}
 	sender := -1
 	rig.Until(t, "the first step is sent", func() bool {

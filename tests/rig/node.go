@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -324,18 +325,25 @@ func (n *Node) Run(args ...string) (stdout string, code int) {
 // RunAll is Run, and also returns what the command says about errors.
 func (n *Node) RunAll(args ...string) (stdout, stderr string, code int) {
 	n.t.Helper()
+	var out, errs bytes.Buffer
+	code = n.RunTo(&out, &errs, args...)
+	return out.String(), errs.String(), code
+}
+
+// RunTo is RunAll for a command whose output matters while it runs.
+func (n *Node) RunTo(stdout, stderr io.Writer, args ...string) (code int) {
+	n.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, n.program(), args...)
 	cmd.Env = append(os.Environ(), n.env...)
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
+	cmd.Stdout, cmd.Stderr = stdout, stderr
 	var exit *exec.ExitError
 	n.space.Inside(func() { must(n.t, cmd.Start()) })
 	if err := cmd.Wait(); err != nil && !errors.As(err, &exit) {
 		n.t.Fatalf("dmonitor %v: %v", args, err)
 	}
-	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
+	return cmd.ProcessState.ExitCode()
 }
 
 // Until polls until cond holds. A condition that takes long, such as one that runs a command, is checked less often, because that
