@@ -90,8 +90,9 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 	}
 	for _, l := range s.post.Letters() {
 		checks := strings.Join(l.Header["X-Dmonitor-Check"], " ")
-		// Not "two": a node that can read that event writes notices that all can read.
-		if l.By != 2 && (l.Header.Get("X-Dmonitor-Event") == noted || regexp.MustCompile(`odd|slip`).MatchString(checks)) {
+		// Not "two": a node that can read that event writes notices that all can read. If "slip" must wait in the pause of a storm,
+		// that node stores it in the same way.
+		if l.By != 2 && (l.Header.Get("X-Dmonitor-Event") == noted || strings.Contains(checks, "odd")) {
 			t.Errorf("node %d sent what it can't read: %s: %s", l.By+1, l.Subject, checks)
 		}
 	}
