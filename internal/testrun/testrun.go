@@ -58,7 +58,7 @@ func Await(t testing.TB, takes time.Duration, what string, holds func() bool) {
 		}
 	}
 	if InFakeTime() {
-		time.Sleep(time.Millisecond)
+		time.Sleep(time.Millisecond) //nolint:forbidigo // It waits for nothing, and only moves the fake clock.
 	}
 }
 
