@@ -73,10 +73,9 @@ func TestPageMustArriveOptions(t *testing.T) {
 	expectRun(t, nil, "http", []string{"127.0.0.1:" + serve(t, readSays("HTTP/1.1 304 Same\r\n"+sixOf6000))}, exitOK, "304")
 }
 
-// unfinishedHTTP2 starts a server that sends the beginning of a page, and then hangs or aborts.
-func unfinishedHTTP2(t *testing.T, length []string, aborts bool) string {
-	t.Helper()
-	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+// unfinishedPage sends the beginning of a page, and then hangs or aborts.
+func unfinishedPage(length []string, aborts bool) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Content-Length"] = length
 		_, _ = io.WriteString(w, "<html>")
 		_ = http.NewResponseController(w).Flush()
@@ -84,7 +83,13 @@ func unfinishedHTTP2(t *testing.T, length []string, aborts bool) string {
 			panic(http.ErrAbortHandler)
 		}
 		<-r.Context().Done()
-	}))
+	}
+}
+
+// serveHTTP2 starts a server with TLS, and returns its URL.
+func serveHTTP2(t *testing.T, page http.HandlerFunc) string {
+	t.Helper()
+	s := httptest.NewUnstartedServer(page)
 	s.EnableHTTP2 = true
 	s.Config.ErrorLog = quiet
 	s.StartTLS()
@@ -95,10 +100,10 @@ func unfinishedHTTP2(t *testing.T, length []string, aborts bool) string {
 func TestPageMustArriveOverTLS(t *testing.T) {
 	t.Parallel()
 	const insecure = "--insecure=true"
-	hangs := unfinishedHTTP2(t, []string{"6000"}, false)
+	hangs := serveHTTP2(t, unfinishedPage([]string{"6000"}, false))
 	expectBoth(t, hangs, exitFail, "stopped before its end, after 6 of 6000 bytes", insecure, "-t", "400ms")
 	expectBoth(t, hangs, exitOK, "200 OK", insecure, "--method=HEAD")
-	expectBoth(t, unfinishedHTTP2(t, nil, true), exitFail, "INTERNAL_ERROR", insecure)
+	expectBoth(t, serveHTTP2(t, unfinishedPage(nil, true)), exitFail, "INTERNAL_ERROR", insecure)
 
 	leaf := issue(t, issued{}, "127.0.0.1", false, day, day)
 	withoutCloseNotify := serve(t, func(c net.Conn) { readSays(okHead + "\r\nok")(tls.Server(c, withChain(leaf))) })
@@ -109,20 +114,27 @@ func TestPageMustArriveOverTLS(t *testing.T) {
 func TestStreamIsNoSlowAnswer(t *testing.T) {
 	t.Parallel()
 	env := map[string]string{frames.EvidenceVariable: "1", "DMONITOR_TIMEOUT": "10m"}
-	for name, args := range map[string][]string{
-		"http":          {"127.0.0.1:" + serve(t, says(chunkedHead))},
-		webcheck.Plugin: webArgs(unfinishedHTTP2(t, nil, false), "insecure=true"),
-	} {
+	// The servers take their time. An answer that is there before the run waits for it would have no answer_ms.
+	const thinks = 100 * time.Millisecond
+	http1 := serve(t, func(c net.Conn) {
+		readOnce(c)
+		<-time.After(thinks)
+		says(chunkedHead)(c)
+	})
+	http2 := serveHTTP2(t, func(w http.ResponseWriter, r *http.Request) {
+		<-time.After(thinks)
+		unfinishedPage(nil, false)(w, r)
+	})
+	for name, args := range map[string][]string{"http": {"127.0.0.1:" + http1}, webcheck.Plugin: webArgs(http2, "insecure=true")} {
 		began := time.Now()
 		exit, out := runHere(t, env, name, args)
 		rest := time.Since(began) - streamWait
 		expect(t, exit, out, exitOK, "200 OK")
-		// If the answer is there before the run waits for it, the host took no time, and answer_ms is left out.
-		found := regexp.MustCompile(`(?s)(?:"answer_ms":([\d.]+),)?"address".* time=([\d.]+s)`).FindStringSubmatch(out)
+		found := regexp.MustCompile(`(?s)"answer_ms":([\d.]+).* time=([\d.]+s)`).FindStringSubmatch(out)
 		if found == nil || rest > time.Minute {
 			t.Fatalf("after %v: %s", rest, out)
 		}
-		for _, text := range []string{"0" + found[1] + "ms", found[2]} {
+		for _, text := range []string{found[1] + "ms", found[2]} {
 			if took, err := time.ParseDuration(text); err != nil || took > rest+streamWait/2 {
 				t.Errorf("%s reports %s, but took %v without the wait", name, text, rest)
 			}
