@@ -53,6 +53,7 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 		}
 	}
 
+	waiting := rig.Subscribe(t, s.nodes[0].Addr+":4222", events.SubjectRecords+"waiting.>")
 	s.replace(2, binary)
 	left["fresh.example"], left["seen.example"] = 3, 5
 	rig.Until(t, "the rest is sent", func() bool {
@@ -88,11 +89,15 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 			}
 		}
 	}
+	// Not "two": a node that can read that event writes notices that all can read. It does the same if "slip" must wait in a storm.
+	unreadable := regexp.MustCompile(`odd|slip`)
+	if slices.ContainsFunc(waiting.Events(), func(e rig.TextEvent) bool { return strings.Contains(string(e.Data), "slip.example") }) {
+		t.Log("slip.example has waited")
+		unreadable = regexp.MustCompile(`odd`)
+	}
 	for _, l := range s.post.Letters() {
 		checks := strings.Join(l.Header["X-Dmonitor-Check"], " ")
-		// Not "two": a node that can read that event writes notices that all can read. If "slip" must wait in the pause of a storm,
-		// that node stores it in the same way.
-		if l.By != 2 && (l.Header.Get("X-Dmonitor-Event") == noted || strings.Contains(checks, "odd")) {
+		if l.By != 2 && (l.Header.Get("X-Dmonitor-Event") == noted || unreadable.MatchString(checks)) {
 			t.Errorf("node %d sent what it can't read: %s: %s", l.By+1, l.Subject, checks)
 		}
 	}
