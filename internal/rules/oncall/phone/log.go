@@ -1,6 +1,7 @@
 package phone
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -41,6 +42,18 @@ func (s Status) Missed() bool {
 
 // Answered reports whether somebody has answered, perhaps a mailbox.
 func (s Status) Answered() bool { return s == "in-progress" || s == "completed" }
+
+// reach is greater the closer a call has come to its person.
+func (s Status) reach() int {
+	switch {
+	case s.Answered():
+		return 2
+	case s.Missed():
+		return 0
+	default:
+		return 1
+	}
+}
 
 // Outage is what a call is about. A problem of dmonitor itself has a title and no check.
 type Outage struct {
@@ -115,6 +128,9 @@ func (l Log) Learn(id, sid string, s Status, now time.Time) Log {
 	if known == nil || known.ended() {
 		return l
 	}
+	if ofOtherNode := known.SID != "" && known.SID != sid; ofOtherNode { // Two nodes have dialed, and Merge has chosen.
+		return l
+	}
 	c := *known
 	c.SID = sid
 	c.Status = s
@@ -138,13 +154,14 @@ func (l Log) Merge(own Log) Log {
 	return l
 }
 
-// isFurtherThan reports whether this state of a call replaces another one.
+// isFurtherThan reports whether this state of a call replaces another one. If two nodes have dialed, one finds the line busy, and the
+// other one counts.
 func (c *Call) isFurtherThan(other *Call) bool {
 	if c.Dialed.IsZero() {
 		return false
 	}
 	if dialedTwice := c.SID != "" && other.SID != "" && c.SID != other.SID; dialedTwice {
-		return c.Dialed.Before(other.Dialed) // The later one finds the line busy.
+		return cmp.Or(cmp.Compare(other.Status.reach(), c.Status.reach()), c.Dialed.Compare(other.Dialed), cmp.Compare(c.SID, other.SID)) < 0
 	}
 	return other.SID == "" || c.ended() && !other.ended()
 }

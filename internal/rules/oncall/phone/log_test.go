@@ -47,11 +47,20 @@ func TestLearn(t *testing.T) {
 }
 
 // A node's own copy of a call replaces the stored one only if it knows more: that Twilio has accepted the call, or how it has ended.
+func TestLearnIgnoresTheCallThatHasLost(t *testing.T) {
+	l := Log{[]Call{placed("c", 0, "in-progress")}}.Learn("c", "CA2", "busy", night)
+	if got := l.Calls[0]; got.Status != "in-progress" || got.SID == "CA2" {
+		t.Errorf("the log has %s as %s", got.SID, got.Status)
+	}
+}
+
 func TestMerge(t *testing.T) {
 	unconfirmed := placed("c", 0, "")
 	unconfirmed.SID = ""
 	second := placed("c", time.Second, "busy")
 	second.SID = "CA2"
+	slower := placed("c", -time.Second, "busy") // Its node began first, or has a slow clock.
+	slower.SID = "CA2"
 	for name, c := range map[string]struct {
 		stored []Call
 		own    Call
@@ -65,6 +74,8 @@ func TestMerge(t *testing.T) {
 		"the own copy may be older":  {[]Call{placed("c", 0, "in-progress")}, placed("c", 0, "ringing"), "[in-progress]"},
 		"it was dialed again":        {[]Call{placed("c", 0, "in-progress")}, second, "[in-progress]"},
 		"the second one is stored":   {[]Call{second}, placed("c", 0, "in-progress"), "[in-progress]"},
+		"the busy one began first":   {[]Call{placed("c", 0, "completed")}, slower, "[completed]"},
+		"the other one still rings":  {[]Call{slower}, placed("c", 0, "ringing"), "[ringing]"},
 		"an end is final":            {[]Call{placed("c", 0, "completed")}, placed("c", 0, Canceled), "[completed]"},
 	} {
 		var got []Status
