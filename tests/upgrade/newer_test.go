@@ -91,8 +91,8 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 	}
 	// Not "two": a node that can read that event writes notices that all can read. It does the same if "slip" must wait in a storm.
 	unreadable := regexp.MustCompile(`odd|slip`)
-	if slices.ContainsFunc(waiting.Events(), func(e rig.TextEvent) bool { return strings.Contains(string(e.Data), "slip.example") }) {
-		t.Log("slip.example has waited")
+	if slices.ContainsFunc(waiting.Events(), isSlipOfNewerNode) || waiting.Gaps() > 0 {
+		t.Log("slip.example has waited, or the test has missed records")
 		unreadable = regexp.MustCompile(`odd`)
 	}
 	for _, l := range s.post.Letters() {
@@ -106,6 +106,12 @@ func TestWhatOnlyNewerNodesRead(t *testing.T) {
 			t.Errorf("%s: %s (%s)", l.Level, l.Message, l.Error)
 		}
 	}
+}
+
+// isSlipOfNewerNode reports whether a record is the notice about slip.example, as the newer node has stored it.
+func isSlipOfNewerNode(e rig.TextEvent) bool {
+	w, err := events.Decode[events.Waiting](e.Subject, e.Data)
+	return err == nil && w.Notice.Outage.Host == "slip.example" && w.By == "node-3"
 }
 
 // awaitMentions waits until each recipient has so many notifications about a host.
