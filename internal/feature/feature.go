@@ -35,7 +35,7 @@ func tooOld(nodes []Node) map[string]events.Problem {
 			all[n.Name] = problem.New(problem.NodeLacksFeatures, events.Problem{
 				Subject: n.Name, Node: n.Name, Urgent: !n.Prober,
 				Text:   "node " + n.Name + " runs a release before " + lastRelease + ", which is too old for this cluster: outages may go unreported",
-				Remedy: "upgrade " + n.Name + ", or stop it",
+				Remedy: "upgrade " + n.Name,
 			})
 		}
 	}

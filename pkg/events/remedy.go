@@ -38,7 +38,7 @@ func (k TroubleKey) Remedy(role Role) string {
 	case k.Kind == TroubleCrashes:
 		return "on " + k.Node + ", look for the reason in the log (journalctl -u dmonitor), and for a lack of memory (dmesg)"
 	case k.Kind == TroubleUpgrade:
-		return "upgrade the older nodes, or stop them; dmonitor status names them"
+		return "upgrade the older nodes, one at a time; dmonitor status names them"
 	case k.Kind == TroubleReach:
 		return "check what the reason names: the mail server, the channel's service, or the file in alert.d; then try: dmonitor notify --test"
 	case k.Kind == TroubleCertificate:

@@ -121,7 +121,7 @@ func TestAnOlderNodeIsAProblem(t *testing.T) {
 	}
 	const tooOld = " runs a release before 1.1"
 	rig.Until(t, "the operator is notified", mailed("UPGRADE: a node is too old (dmonitor)"))
-	says(t, today, "status", "node-1"+tooOld, "upgrade node-1, or stop it", "node-3"+tooOld)
+	says(t, today, "status", "node-1"+tooOld, "upgrade node-1", "node-3"+tooOld)
 	if out, _ := today.Run("status"); strings.Count(out, tooOld) != 2 || strings.Contains(out, "which works") {
 		t.Errorf("want one line for each older node, and none that contradicts them:\n%s", out)
 	}
