@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -89,7 +90,7 @@ func (checkList) Ballot(l board.Entry) ballot {
 // Said returns what the plugin says, unless that is only its verdict.
 func (checkList) Said(l board.Entry) string {
 	if out := l.Output(); !strings.EqualFold(strings.TrimSpace(out), "ok") {
-		return out
+		return fold.Reason(out)
 	}
 	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -48,7 +49,7 @@ func (e *editData) Worst() string {
 	for _, class := range []string{"down", "warn"} {
 		for _, r := range e.Tried.Results {
 			if (cell{Status: r.Status}).Class() == class {
-				return r.Node + ": " + r.Output
+				return r.Node + ": " + fold.Reason(r.Output)
 			}
 		}
 	}

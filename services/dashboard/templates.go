@@ -12,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -67,6 +68,7 @@ var functions = template.FuncMap{
 	"noOutage": board.NoOutage,
 	"proof":    func(votes []events.NodeVote, decided bool) proof { return proof{votes, why.MissingResult(decided)} },
 	"sentence": sentence,
+	"reason":   fold.Reason,
 
 	"problemAnchor": problem.Runbook[string],
 	"troubleAnchor": problem.Runbook[events.TroubleKind],
@@ -241,7 +243,7 @@ func onlySaw(r events.Round) string {
 	output := ""
 	for _, v := range r.Votes {
 		if v.Vote == events.Down {
-			output = ": " + v.Output
+			output = ": " + fold.Reason(v.Output)
 			break
 		}
 	}

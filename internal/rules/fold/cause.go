@@ -74,7 +74,7 @@ func (r Row) Cause() string {
 			}
 		}
 	}
-	return strings.Join(common, " ")
+	return Reason(strings.Join(common, " "))
 }
 
 // SameCause reports whether two outputs of a check differ at most in measurements, addresses and ids.

@@ -10,7 +10,7 @@ import (
 
 // WebStep is one request of a web check, and what each node found. All lists of findings are in the order of Detail.Nodes.
 type WebStep struct {
-	Request    string // "step 1: GET /health"
+	Request    string // "step 1: GET /health"; without the number if it is the only one
 	Answers    []WebFinding
 	Conditions []WebCondition
 }
@@ -60,6 +60,9 @@ func (d *Detail) WebSteps() (steps []WebStep) {
 				}
 			}
 		}
+	}
+	if len(steps) == 1 {
+		steps[0].Request = strings.TrimPrefix(steps[0].Request, "step 1: ")
 	}
 	return steps
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -227,7 +228,7 @@ func (m *incident) nothingSeen(none []string) Gate {
 func (m *incident) whoFailed() string {
 	down := m.cast(events.Down)
 	first := slices.MinFunc(down, earlier)
-	why := fmt.Sprintf("%s reported DOWN at %s%s", first.Node, m.clock(first.Time), aside(first.Output))
+	why := fmt.Sprintf("%s reported DOWN at %s%s", first.Node, m.clock(first.Time), aside(fold.Reason(first.Output)))
 	if others := len(down) - 1; others > 0 {
 		why += fmt.Sprintf("; %s too", alike.Few(slices.DeleteFunc(m.of(events.Down), func(n string) bool { return n == first.Node })))
 	}

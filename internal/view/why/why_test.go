@@ -149,7 +149,7 @@ var stopped = []scenario{
 	},
 	{
 		"being decided", calm(), func(e *why.Evidence) { e.Results = append(e.Results, vote("fra", events.Fail, 11)) },
-		why.Agreed, "not notified yet: fra reported DOWN at 03:00:11 (FAIL no route to host); the other nodes run the check now",
+		why.Agreed, "not notified yet: fra reported DOWN at 03:00:11 (no route to host); the other nodes run the check now",
 	},
 	{
 		"fails alone again and again", alone(), func(e *why.Evidence) {
@@ -435,7 +435,7 @@ func TestAllThatCounts(t *testing.T) {
 	short.Until, short.By = at(60), "bob"
 	e.Silences = []events.Silence{short, byAnn, short}
 	a := why.Explain(e)
-	if g := a.Gates[2]; g.Why != "fra reported DOWN at 03:00:07 (FAIL no route to host); nyc too" || len(g.Votes) != 2 {
+	if g := a.Gates[2]; g.Why != "fra reported DOWN at 03:00:07 (no route to host); nyc too" || len(g.Votes) != 2 {
 		t.Errorf("%+v", g)
 	}
 	if !strings.Contains(a.Answer, "ann has silenced www.* until 04:00") {

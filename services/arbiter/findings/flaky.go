@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -72,7 +73,7 @@ func (t *tally) streak(r Reports, now time.Time) (longest *streak) {
 func (s *streak) describe(f events.Finding) events.Finding {
 	f.Output = fmt.Sprintf("failed %d of its last %d runs", s.failed, s.runs)
 	if s.latest.Output != "" {
-		f.Output += "; last: " + s.latest.Output
+		f.Output += "; last: " + fold.Reason(s.latest.Output)
 	}
 	f.Votes = []events.NodeVote{s.latest}
 	f.Texts = []string{cause.Gist(f.Output, f.Host)}

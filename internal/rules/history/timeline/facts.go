@@ -3,6 +3,7 @@ package timeline
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -47,7 +48,7 @@ func factsOf(outages []Outage, remarks []events.Remark, deliveries []events.Deli
 }
 
 func ofOutage(o *Outage) []fact {
-	down := fact{topic: topic{kind: string(events.Opened), verb: "DOWN", same: o.Name}, at: o.Opened, outage: o, reason: o.Output}
+	down := fact{topic: topic{kind: string(events.Opened), verb: "DOWN", same: o.Name}, at: o.Opened, outage: o, reason: fold.Reason(o.Output)}
 	if o.Ended.IsZero() {
 		return []fact{down}
 	}

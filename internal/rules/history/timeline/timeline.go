@@ -13,6 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -112,14 +113,26 @@ func lineOf(facts []fact) Line {
 	}
 	words = append(words, alike.Few(distinct(facts, func(f fact) string { return f.outage.subject() })))
 	text := strings.Join(words, " ")
-	reasons := distinct(facts, func(f fact) string { return f.reason })
-	if len(reasons) > 0 {
-		text += ": " + reasons[0]
+	usual, reasons := fold.Usual(facts, func(f fact) (string, string) { return f.outage.Host, f.reason })
+	if reasons > 0 {
+		text += ": " + sharedReason(usual)
 	}
-	if len(reasons) > 1 {
-		text += fmt.Sprintf(" (and %s)", events.Count(len(reasons)-1, "other reason"))
+	if reasons > 1 {
+		text += fmt.Sprintf(" (and %s)", events.Count(reasons-1, "other reason"))
 	}
 	return Line{Time: first.at, Kind: first.kind, Text: strings.Join(strings.Fields(text), " ")}
+}
+
+// sharedReason returns what facts with the same reason say. It leaves out what differs from host to host: "… MB left".
+func sharedReason(facts []fact) string {
+	if len(distinct(facts, func(f fact) string { return f.reason })) == 1 {
+		return facts[0].reason
+	}
+	var row fold.Row
+	for _, f := range facts {
+		row.Outages = append(row.Outages, fold.Outage{Output: f.reason})
+	}
+	return row.Cause()
 }
 
 // distinct returns one text of each fact, in their order, without empty and repeated ones.

@@ -80,3 +80,14 @@ func TestWhatIsNotFolded(t *testing.T) {
 	}
 	wantLines(t, Of(outages, nil, nil), "00:00 DOWN a/web [0+0]", "00:10 UP a/web [0+0]", "00:20 DOWN a/web [0+0]", "01:21 DOWN b/web [0+0]")
 }
+
+func TestALineGivesTheReasonThatMostShare(t *testing.T) {
+	outages := []Outage{
+		{ID: "1", Host: "feed", Name: "web", Output: "FAIL too many requests", Opened: at(0)},
+		{ID: "2", Host: "a", Name: "web", Output: "FAIL disk of a is full", Opened: at(1)},
+		{ID: "3", Host: "b", Name: "web", Output: "FAIL disk of b is full", Opened: at(2)},
+	}
+	if got := Of(outages, nil, nil)[0].Text; got != "DOWN feed/web, a/web and b/web: disk of … is full (and 1 other reason)" {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,29 @@
+package fold
+
+import "testing"
+
+func TestReason(t *testing.T) {
+	for output, want := range map[string]string{
+		"FAIL status is 503":     "status is 503",
+		"[FAIL] no route":        "no route",
+		"FAIL: no route":         "no route",
+		"CRITICAL - disk full":   "disk full",
+		"WARNING -3 days":        "-3 days",
+		"FAIL":                   "FAIL",
+		"FAIL ":                  "FAIL ",
+		"FAILED to connect":      "FAILED to connect",
+		"the test said FAIL now": "the test said FAIL now",
+	} {
+		if got := Reason(output); got != want {
+			t.Errorf("%q: got %q, want %q", output, got, want)
+		}
+	}
+}
+
+func TestUsualIgnoresHostsAndMeasurements(t *testing.T) {
+	all := [][2]string{{"a", ""}, {"b", ""}, {"c", ""}, {"feed", "too many requests"}, {"s1", "s1 has 12 MB left"}, {"s2", "s2 has 3 MB left"}}
+	usual, reasons := Usual(all, func(o [2]string) (string, string) { return o[0], o[1] })
+	if len(usual) != 2 || usual[0][0] != "s1" || reasons != 2 {
+		t.Errorf("got %q, and %d reasons", usual, reasons)
+	}
+}
