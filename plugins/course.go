@@ -225,6 +225,13 @@ func (k *course) add(l *leg, d time.Duration) {
 	}
 }
 
+// rewind takes back the times of an attempt that doesn't count.
+func (k *course) rewind(before times) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.took = before
+}
+
 // hear notes that bytes have arrived.
 func (k *course) hear() {
 	k.change(func(l *leg) { l.spoken = l.spoken || l.phase >= phaseAnswer && !k.stopped })

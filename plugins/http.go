@@ -142,6 +142,7 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 	if err := w.auth.authorize(req); err != nil {
 		return broken(err)
 	}
+	x.retries429 = w.statuses.judge(http.StatusTooManyRequests).exit != exitOK
 	resp, err := x.send(req)
 	if err != nil {
 		return w.ownCert.judge(&w.call.course, w.noAnswer(ctx, err))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
@@ -15,7 +16,7 @@ import (
 const streamWait = time.Second
 
 // awaitPage reads what nobody has read yet of the first part of the last response. It returns an error if the page breaks off there, or
-// hangs short of its announced length. A run that has failed already keeps its reason, and only reads what comes soon.
+// hangs short of its announced length. Without a length it may be a stream, unless it is HTML. A run that has failed already keeps its reason, and only reads what comes soon.
 //
 // Unless it fails the run, the wait is no part of the response time.
 func (x *exchange) awaitPage(ctx context.Context, resp *http.Response, failed bool) error {
@@ -30,10 +31,12 @@ func (x *exchange) awaitPage(ctx context.Context, resp *http.Response, failed bo
 	switch {
 	case failed:
 		_ = discardBriefly(ctx, resp.Body, missing)
-	case x.page.Length == web.NoLength:
-		err = discardBriefly(ctx, resp.Body, missing)
-	default:
+	case x.page.Length != web.NoLength:
 		_, err = io.CopyN(io.Discard, resp.Body, missing)
+	case announcesHTML(resp.Header):
+		_, err = io.Copy(io.Discard, io.LimitReader(resp.Body, missing))
+	default:
+		err = discardBriefly(ctx, resp.Body, missing)
 	}
 	waited := time.Since(began)
 	if err != nil {
@@ -42,6 +45,11 @@ func (x *exchange) awaitPage(ctx context.Context, resp *http.Response, failed bo
 	}
 	c.start = c.start.Add(waited)
 	return nil
+}
+
+func announcesHTML(h http.Header) bool {
+	kind, _, _ := strings.Cut(h.Get("Content-Type"), ";")
+	return strings.EqualFold(strings.TrimSpace(kind), "text/html")
 }
 
 // discardBriefly reads up to n bytes. A body that ends before that, or stays open, is no error.

@@ -20,6 +20,7 @@ import (
 const (
 	okHead      = "HTTP/1.1 200 OK\r\n"
 	chunkedHead = okHead + "Transfer-Encoding: chunked\r\n\r\n"
+	htmlType    = "Content-Type: Text/HTML; charset=utf-8\r\n"
 	sixOf6000   = "Content-Length: 6000\r\n\r\n<html>"
 )
 
@@ -52,6 +53,9 @@ func TestPageMustArrive(t *testing.T) {
 		{"it ends with the connection", readSays(okHead + "\r\nok"), exitOK, "200 OK"},
 		{"nothing is unpacked", readSays(okHead + "Content-Encoding: br\r\n\r\nok"), exitOK, "200 OK"},
 		{"a stream of chunks", says(chunkedHead + "9\r\ndata:"), exitOK, "200 OK"},
+		{"HTML is no stream", says(okHead + htmlType + "Transfer-Encoding: chunked\r\n\r\n6\r\n<html>\r\n"), exitFail, "stopped before its end"},
+		{"HTML ends with the connection", readSays(okHead + htmlType + "\r\n<html>"), exitOK, "200 OK"},
+		{"HTML fills the first part", says(okHead + htmlType + "\r\n" + strings.Repeat("x", web.FirstPart)), exitOK, "200 OK"},
 		{"a silent stream", says(okHead + "\r\n"), exitOK, "200 OK"},
 		{"contradictory lengths", says(okHead + "Content-Length: 7\r\n" + sixOf6000), exitOK, "200 OK"},
 		{"204 has no page", says("HTTP/1.1 204 None\r\n" + sixOf6000), exitOK, "204 None"},
@@ -123,6 +127,7 @@ func TestStreamIsNoSlowAnswer(t *testing.T) {
 	})
 	http2 := serveHTTP2(t, func(w http.ResponseWriter, r *http.Request) {
 		<-time.After(thinks)
+		w.Header().Set("Content-Type", "text/event-stream")
 		unfinishedPage(nil, false)(w, r)
 	})
 	for name, args := range map[string][]string{"http": {"127.0.0.1:" + http1}, webcheck.Plugin: webArgs(http2, "insecure=true")} {

@@ -27,6 +27,8 @@ type exchange struct {
 	proxy  *proxy // may be nil
 	secret bool   // the request has a password that isn't in its header Authorization
 
+	retries429 bool // the check doesn't accept the status 429 for this request
+
 	private bool // some request of the run may have a secret, a login or a cookie
 
 	odd []string // properties of the server that some clients refuse: a warning
@@ -35,8 +37,8 @@ type exchange struct {
 	due  dueCertificate
 }
 
-// RoundTrip implements http.RoundTripper.
-func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
+// attempt sends a request, and returns the response.
+func (x *exchange) attempt(req *http.Request) (*http.Response, error) {
 	x.web.asked = req.URL
 	req = req.Clone(req.Context())
 	if all := x.cookies.Header(req.URL, req.Header.Get("Cookie")); all != "" {

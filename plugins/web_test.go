@@ -148,13 +148,13 @@ func TestWebRules(t *testing.T) {
 		want              string
 	}{
 		{"2xx is enough", "/health", "", exitOK, `/health answered "200 OK" in `},
-		{"a failure names path, value and what was wanted", "/health", `assert=$.checks[*].status == "UP"`, exitFail, `FAIL step 1: $.checks[2].status is "DOWN", want "UP" |`},
-		{"warn only warns", "/health", "warn=$.queue < 10", exitWarning, "WARNING step 1: $.queue is 12, want < 10 |"},
+		{"a failure names path, value and what was wanted", "/health", `assert=$.checks[*].status == "UP"`, exitFail, `FAIL $.checks[2].status is "DOWN", want "UP" |`},
+		{"warn only warns", "/health", "warn=$.queue < 10", exitWarning, "WARNING $.queue is 12, want < 10 |"},
 		{"a failure counts more than a warning", "/health", "warn=$.queue < 10\nassert=$.up == false", exitFail, "$.up is true, want false |"},
 		{"numbers are performance data, once", "/health", "warn=$.queue < 20\nassert=$.queue < 30\nassert=count $.checks[*] == 3", exitOK, " '$.queue'=12 'count $.checks[*]'=3\n"},
-		{"404 fails", "/status/404", "", exitFail, "step 1: status is 404, want 2xx"},
+		{"404 fails", "/status/404", "", exitFail, "FAIL status is 404, want 2xx"},
 		{"unless a condition names it", "/status/404", "assert=status == 404", exitOK, "the condition holds"},
-		{"the status explains the rest", "/status/500", "assert=$.up exists\nassert=status == 2xx", exitFail, "step 1: status is 500, want 2xx"},
+		{"the status explains the rest", "/status/500", "assert=$.up exists\nassert=status == 2xx", exitFail, "FAIL status is 500, want 2xx"},
 		{"redirects are followed", "/status/302?to=/health", "assert=$.up == true", exitOK, "holds"},
 		{"unless that is off", "/status/302?to=/health", "redirects=false", exitFail, `status is 302, want 2xx; it redirects to "/health"`},
 		{"a wanted redirect that was followed is explained", "/status/301?to=/health", "assert=status == 301", exitFail, `status is 200, want 301; after a redirect to "/health"`},
@@ -219,7 +219,7 @@ step 1: GET https://127.0.0.1:\d+/health: status 200; DNS \S+ m?s, connection \S
 		t.Errorf("got\n%s\nwant\n%s", out, want)
 	}
 	expectWeb(t, s.URL+"/echo/", "insecure=true\njson={\"a\":1}\nassert=$.body == '{\"a\":1}'", exitOK, "holds")
-	expectWeb(t, s.URL, "", exitFail, "step 1: certificate of 127.0.0.1 is")
+	expectWeb(t, s.URL, "", exitFail, "FAIL certificate of 127.0.0.1 is")
 	expectWeb(t, "http://127.0.0.1:"+closedPort(t), "", exitFail, "\naddress: 127.0.0.1\nstep 1: GET http://127.0.0.1:")
 }
 

@@ -140,7 +140,10 @@ func (r *webRun) report(results []*stepResult) (o outcome) {
 	elapsed, perf := r.call.elapsed()
 	switch {
 	case decisive != nil:
-		o.text = "step " + strconv.Itoa(decisive.number) + ": " + decisive.problem(&r.values)
+		o.text = decisive.problem(&r.values)
+		if len(results) > 1 {
+			o.text = "step " + strconv.Itoa(decisive.number) + ": " + o.text
+		}
 		o.overLimit = decisive.overLimit()
 		r.call.course.resume(decisive.leg)
 		r.call.course.hideHost(r.values.Hide)

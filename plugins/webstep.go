@@ -61,6 +61,7 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 		return
 	}
 	s.route.from = req.URL
+	r.x.retries429 = !r.accepts(ctx, s.step, http.StatusTooManyRequests)
 	resp, err := r.follow(asking, s, &req)
 	s.route.to = req.URL
 	if err != nil {
@@ -146,6 +147,16 @@ func (s *stepResult) wantsStatus() bool {
 		}
 	}
 	return s.step.NamesStatus()
+}
+
+// accepts reports whether the conditions of a step name the status, and would accept this one.
+func (r *webRun) accepts(ctx context.Context, step *webcheck.Step, status int) bool {
+	for _, c := range step.Conditions {
+		if c.OnStatus() && !c.Judge(ctx, &webcheck.Answer{Status: status}, &r.values).Holds {
+			return false
+		}
+	}
+	return step.NamesStatus()
 }
 
 // follow sends a request and follows redirects. It leaves the last request in req.

@@ -113,8 +113,8 @@ func TestAlertmanager(t *testing.T) {
   - age $.uptime < 1h
   - header Content-Type contains "json"
   - certificate > 1d`, 0, "5 conditions hold"},
-		{"another value", status + `assert: $.cluster.status == "ready"`, 2, `FAIL step 1: $.cluster.status is "disabled", want "ready"`},
-		{"a warning", status + "warn: certificate > 14d", 1, "WARNING step 1: certificate expires in "},
+		{"another value", status + `assert: $.cluster.status == "ready"`, 2, `FAIL $.cluster.status is "disabled", want "ready"`},
+		{"a warning", status + "warn: certificate > 14d", 1, "WARNING certificate expires in "},
 		{"a missing field", status + "assert: $.queue < 100", 2, "$.queue is missing"},
 		{"a page that isn't JSON", at("/-/healthy", "right") + "assert: $.status exists", 2, `the body is not JSON but "OK"`},
 		{"a wrong password", at("/api/v2/status", "wrong"), 3, `"401 Unauthorized" to a request with a secret`},
