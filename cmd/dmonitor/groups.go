@@ -109,7 +109,7 @@ type groupsAcceptCmd struct {
 
 // Help is shown under the command's flags.
 func (groupsAcceptCmd) Help() string {
-	return "If a list is suddenly empty, or lacks more than a quarter of its hosts and at least 3, they stay in force for an hour, because it may be a mistake. " +
+	return "If a list suddenly has less than a quarter of its former number of hosts, the missing ones stay in force for an hour, because it may be a mistake. " +
 		"This command ends that wait."
 }
 

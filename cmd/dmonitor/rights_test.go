@@ -44,7 +44,7 @@ func newOffice(t *testing.T) *office {
 	o.write("hosts.d/db.test/flag", "interval: 5s")
 	succeeds(t, os.Link(o.dir+"/etc/plugins/check_flag", o.dir+"/etc/plugins/check_queue"))
 	o.write("hosts.d/db.test/queue", "interval: 5s")
-	o.write("groups.d/web/hosts", "a.test\nb.test\nc.test\nd.test\n")
+	o.write("groups.d/web/hosts", "a.test\nb.test\nc.test\nd.test\ne.test\n")
 	o.write("alert.d/all@example.com", "")
 	o.write("oncall.d/ops", "weekly from 2020-01-06 09:00 UTC  vi\n")
 	o.write("status.d/shop/page", "title: Shop\ncomponents:\n  Shop: [db.test/flag]\n")

@@ -11,15 +11,15 @@ import (
 
 // A list of hosts that is suddenly empty or much shorter may be a mistake: the inventory didn't answer, or somebody saved half a file. That
 // must not end the monitoring of hundreds of hosts. So such a list waits, and meanwhile all hosts stay in force.
+// Groups that scale by themselves shrink every evening, and replace their hosts, so only the number of hosts counts.
 const (
 	// HoldFor is how long a list waits.
 	HoldFor = time.Hour
-	// minGone and goneShare are how many hosts must be missing: all of them, or at least minGone, and more than one in goneShare.
-	minGone   = 3
-	goneShare = 4
+	// leftShare is how short a list must get: it has less than one in so many of its former number of hosts.
+	leftShare = 4
 )
 
-// HoldLists returns the groups in fresh, in which each list that lacks too many hosts of old also has those. Old are the groups in force.
+// HoldLists returns the groups in fresh, in which each list that has shrunk too much also has its hosts of old. Old are the groups in force.
 // Hosts that are new in a list count at once. A list waits no longer if accepted returns true for its group.
 func HoldLists(old, fresh []Group, accepted func(group string) bool, now time.Time) []Group {
 	inForce := map[string]*Group{}
@@ -50,12 +50,11 @@ func hold(was *Group, g Group, now time.Time) Group {
 	w := events.WaitingList{Since: now, Until: now.Add(HoldFor), Hosts: len(g.Hosts), Gone: len(gone), Of: len(was.Hosts)}
 	if was.Waits != nil { // Hosts that were added since then don't make the loss smaller.
 		w.Of = was.Waits.Of
-		if !tooMany(len(gone)-was.Waits.Gone, w.Of) { // Otherwise this is another loss, perhaps in the last minute of the first one's hour.
+		if !tooFew(len(g.Hosts), was.Waits.Hosts) { // Otherwise this is another loss, perhaps in the last minute of the first one's hour.
 			w.Since, w.Until = was.Waits.Since, was.Waits.Until
 		}
 	}
-	empty := len(g.Hosts) == 0 && len(gone) > 0
-	if !empty && !tooMany(len(gone), w.Of) || !now.Before(w.Until) {
+	if !tooFew(len(g.Hosts), w.Of) || !now.Before(w.Until) {
 		return g
 	}
 	g.Waits = &w
@@ -63,8 +62,8 @@ func hold(was *Group, g Group, now time.Time) Group {
 	return g
 }
 
-// tooMany reports whether so many missing hosts may be a mistake.
-func tooMany(gone, of int) bool { return gone >= minGone && gone*goneShare > of }
+// tooFew reports whether a list that has shrunk to so many hosts may be a mistake.
+func tooFew(left, of int) bool { return left*leftShare < of }
 
 // ListOf returns the file with the list of a group, or its directory if there is none.
 func ListOf(l events.GroupList) string { return path.Join(GroupsDir, l.Group, l.Source) }

@@ -15,7 +15,7 @@ func hosts(from, to int) (all []string) {
 	return all
 }
 
-// Many hosts that vanish at once stay in force for an hour. What is new counts at once.
+// If less than a quarter of the number is left, the missing hosts stay in force for an hour. What is new counts at once.
 func TestHoldLists(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1_000_000, 0).UTC()
@@ -32,15 +32,17 @@ func TestHoldLists(t *testing.T) {
 	}{
 		{"nothing new", Group{Hosts: hosts(0, 300)}, hosts(0, 300), false, 300, 0},
 		{"empty", Group{Hosts: hosts(0, 300)}, nil, false, 300, 300},
-		{"half of it", Group{Hosts: hosts(0, 300)}, hosts(0, 150), false, 300, 150},
-		{"a quarter less", Group{Hosts: hosts(0, 300)}, hosts(75, 300), false, 225, 0},
-		{"a little more than that", Group{Hosts: hosts(0, 300)}, hosts(76, 300), false, 300, 76},
+		{"half of it", Group{Hosts: hosts(0, 300)}, hosts(0, 150), false, 150, 0},
+		{"a quarter is left", Group{Hosts: hosts(0, 300)}, hosts(0, 75), false, 75, 0},
+		{"a little less than that", Group{Hosts: hosts(0, 300)}, hosts(0, 74), false, 300, 226},
 		{"two of two", Group{Hosts: hosts(0, 2)}, nil, false, 2, 2},
 		{"two of three", Group{Hosts: hosts(0, 3)}, hosts(0, 1), false, 1, 0},
 		{"empty as before", Group{}, nil, false, 0, 0},
 		{"three of three", Group{Hosts: hosts(0, 3)}, nil, false, 3, 3},
-		{"all others", Group{Hosts: hosts(0, 10)}, hosts(10, 110), false, 110, 10},
-		{"all others, the next time", Group{Hosts: hosts(0, 110), Waits: waits(now.Add(-time.Minute), 10, 10)}, hosts(10, 110), false, 110, 10},
+		{"all others", Group{Hosts: hosts(0, 10)}, hosts(10, 20), false, 10, 0},
+		{"a few others", Group{Hosts: hosts(0, 10)}, hosts(10, 12), false, 12, 10},
+		{"a few others, the next time", Group{Hosts: hosts(0, 12), Waits: waits(now.Add(-time.Minute), 10, 10)}, hosts(10, 12), false, 12, 10},
+		{"enough others by now", Group{Hosts: hosts(0, 12), Waits: waits(now.Add(-time.Minute), 10, 10)}, hosts(10, 13), false, 3, 0},
 		{"complete again", Group{Hosts: hosts(0, 300), Waits: waits(now.Add(-time.Minute), 300, 300)}, hosts(0, 299), false, 299, 0},
 		{"accepted", Group{Hosts: hosts(0, 300)}, nil, true, 0, 0},
 		{"a minute before its time", Group{Hosts: hosts(0, 300), Waits: waits(now.Add(time.Minute-HoldFor), 300, 300)}, nil, false, 300, 300},
@@ -61,10 +63,11 @@ func TestHoldLists(t *testing.T) {
 		}
 	}
 	// A second loss waits for an hour of its own.
-	half := Group{Name: "web", Known: true, Hosts: hosts(0, 300), Waits: waits(now.Add(time.Minute-HoldFor), 150, 300)}
-	empty := HoldLists([]Group{half}, []Group{{Name: "web", Known: true}}, func(string) bool { return false }, now)[0]
+	short := Group{Name: "web", Known: true, Hosts: hosts(0, 300), Waits: waits(now.Add(time.Minute-HoldFor), 250, 300)}
+	short.Waits.Hosts = 50
+	empty := HoldLists([]Group{short}, []Group{{Name: "web", Known: true}}, func(string) bool { return false }, now)[0]
 	if empty.Waits == nil || !empty.Waits.Until.Equal(now.Add(HoldFor)) {
-		t.Errorf("a list that has lost the other half, too: %+v", empty.Waits)
+		t.Errorf("a list that has lost the rest, too: %+v", empty.Waits)
 	}
 	unread := HoldLists([]Group{{Name: "web", Known: true, Hosts: hosts(0, 300)}}, []Group{{Name: "web"}}, func(string) bool { return false }, now)[0]
 	if unread.Waits != nil {
