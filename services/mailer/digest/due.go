@@ -70,7 +70,7 @@ func (v *View) Next(stored events.Digest) (d events.Digest, due bool, next time.
 	newsUntil, maySend, again := v.period(last, unsent.fresh)
 	next = moment.Sooner(unsent.lookAgain, again)
 	hasFresh := slices.ContainsFunc(unsent.fresh, func(f *Finding) bool { return f.notedBy(newsUntil) })
-	hasNews := hasFresh || len(unsent.late) > 0 || len(v.shortIn(last.Until, newsUntil)) > 0
+	hasNews := hasFresh || len(unsent.late) > 0 || v.keepsRestarting(last.Until, newsUntil)
 	if !maySend || !hasNews {
 		return stored, false, next
 	}

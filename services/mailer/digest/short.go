@@ -13,8 +13,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// An outage that was too short for its `for` notifies nobody. The daily digest lists it, so that a service that keeps restarting doesn't
-// go unnoticed. Whoever wants warnings at once doesn't get it: the point of `for` is to be left alone.
+// An outage that was too short for its `for` notifies nobody. It rides along in a digest with other news, and is news itself only if its
+// service keeps restarting. Whoever wants warnings at once doesn't get it: the point of `for` is to be left alone.
 
 // ShortKept is how long such an outage is remembered: from one digest to the next, over a weekend and a day without a mailer.
 const ShortKept = 5 * 24 * time.Hour
@@ -65,6 +65,26 @@ func (v *View) shortIn(from, until time.Time) []Finding {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(v.Short), func(f Finding) bool { return f.Unwanted || f.notedBy(from) || !f.notedBy(until) })
+}
+
+// A check keeps restarting if it has had restartsOften short outages within restartsWithin.
+const (
+	restartsOften  = 3
+	restartsWithin = 24 * time.Hour
+)
+
+// keepsRestarting reports whether a short outage in a period is a reason for a digest.
+func (v *View) keepsRestarting(from, until time.Time) bool {
+	noted := map[string][]time.Time{} // by check, the oldest first
+	for _, f := range v.shortIn(from.Add(-restartsWithin), until) {
+		own := append(noted[f.name()], f.Noted)
+		noted[f.name()] = own
+		isOften := len(own) >= restartsOften && f.Noted.Sub(own[len(own)-restartsOften]) < restartsWithin
+		if isOften && !f.notedBy(from) {
+			return true
+		}
+	}
+	return false
 }
 
 // withShort adds outages that were too short to what Write has returned.

@@ -21,7 +21,7 @@ func addShort(s *ShortOutages, host string, opened time.Time, lasted time.Durati
 func TestShortOutagesAreInOneDigest(t *testing.T) {
 	var s ShortOutages
 	addShort(&s, "db", shortNight, 5*time.Second)
-	for _, later := range []time.Duration{0, time.Hour, time.Hour} {
+	for _, later := range []time.Duration{0, time.Minute, time.Hour, time.Hour} {
 		addShort(&s, "www", shortNight.Add(later), 40*time.Second-later/360)
 	}
 	s.Remark(events.Remark{Outage: "waits", Kind: events.Suppressed, Event: events.Opened, Cause: events.ByFor, Time: shortNight})
@@ -32,8 +32,8 @@ func TestShortOutagesAreInOneDigest(t *testing.T) {
 	v.Now = shortNight.Add(12 * time.Hour)
 	d, due, _ := v.Next(events.Digest{})
 	b, ok := v.Bulletin(d)
-	const lines = "  www/ssh  down 2 times, for up to 40 s; last on Mar 3 04:00\n  db/ssh  down for 5 s, on Mar 3 03:00\n"
-	if !due || !ok || b.Title != "Warnings: 3 short outages" || !strings.HasSuffix(b.Text, lines) {
+	const lines = "  www/ssh  down 3 times, for up to 40 s; last on Mar 3 04:00\n  db/ssh  down for 5 s, on Mar 3 03:00\n"
+	if !due || !ok || b.Title != "Warnings: 4 short outages" || !strings.HasSuffix(b.Text, lines) {
 		t.Errorf("due: %v\n%s\n%s", due, b.Title, b.Text)
 	}
 	v.Now = v.Now.Add(24 * time.Hour)
@@ -47,11 +47,17 @@ func TestShortOutagesAreInOneDigest(t *testing.T) {
 
 func TestShortOutagesAreOnlyForTheirDigestsReaders(t *testing.T) {
 	for name, change := range map[string]func(*View){
-		"warnings at once":   func(v *View) { v.Mode = events.WarningsNow },
-		"not for this check": func(v *View) { v.Short[0].Unwanted = true },
+		"warnings at once": func(v *View) { v.Mode = events.WarningsNow },
+		"not for this check": func(v *View) {
+			for i := range v.Short {
+				v.Short[i].Unwanted = true
+			}
+		},
 	} {
 		var s ShortOutages
-		addShort(&s, "db", shortNight, time.Second)
+		for i := range restartsOften {
+			addShort(&s, "db", shortNight.Add(time.Duration(i)*time.Minute), time.Second)
+		}
 		v := View{Zone: time.UTC, Now: shortNight.Add(12 * time.Hour), Short: s.Recent(shortNight)}
 		change(&v)
 		_, due, _ := v.Next(events.Digest{})
@@ -69,5 +75,42 @@ func TestShortOutagesFollowTheWarningsAndAreBounded(t *testing.T) {
 	title, text := withShort("Warnings: 2 new", "the warnings\n", s.Recent(shortNight), time.UTC)
 	if title != "Warnings: 2 new, 102 short outages" || !strings.HasPrefix(text, "the warnings\n") || !strings.HasSuffix(text, "  and 2 more\n") {
 		t.Errorf("%s\n%s", title, text)
+	}
+}
+
+func TestOnlyThreeShortOutagesOfACheckWithinADayAreNews(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		before  map[string][]time.Duration // by host: how long before the night
+		lastAgo time.Duration              // the last digest
+		due     bool
+	}{
+		"one deploy a day":              {map[string][]time.Duration{"www": {2 * day, day, 0}}, 3 * day, false},
+		"two each of two checks":        {map[string][]time.Duration{"www": {time.Hour, 0}, "db": {time.Hour, 0}}, day, false},
+		"three within a day":            {map[string][]time.Duration{"www": {23 * time.Hour, time.Hour, 0}}, 3 * day, true},
+		"two were in the last digest":   {map[string][]time.Duration{"www": {23 * time.Hour, 22 * time.Hour, 0}}, 19 * time.Hour, true},
+		"three were in the last digest": {map[string][]time.Duration{"www": {23 * time.Hour, 22 * time.Hour, 21 * time.Hour}, "db": {0}}, 19 * time.Hour, false},
+	} {
+		var s ShortOutages
+		for host, all := range c.before {
+			for _, before := range all {
+				addShort(&s, host, shortNight.Add(-before), time.Second)
+			}
+		}
+		v := View{Zone: time.UTC, Now: shortNight.Add(12 * time.Hour), Short: s.Recent(shortNight)}
+		if _, due, _ := v.Next(events.Digest{Until: shortNight.Add(-c.lastAgo)}); due != c.due {
+			t.Errorf("%s: due is %v", name, due)
+		}
+	}
+}
+
+func TestASingleShortOutageRidesAlong(t *testing.T) {
+	var s ShortOutages
+	addShort(&s, "db", shortNight.Add(-48*time.Hour), time.Second)
+	warning := events.Finding{Kind: events.FindingFlaky, Check: events.Check{Host: "www", Test: "ssh"}, Since: shortNight, Noted: shortNight}
+	v := View{Zone: time.UTC, Now: shortNight.Add(12 * time.Hour), Short: s.Recent(shortNight), Findings: []Finding{{Finding: warning}}}
+	d, _, _ := v.Next(events.Digest{})
+	if b, _ := v.Bulletin(d); !strings.HasSuffix(b.Title, ", 1 short outage") {
+		t.Errorf("the digest is %q", b.Title)
 	}
 }
