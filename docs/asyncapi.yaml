@@ -719,7 +719,7 @@ components:
         prober: {type: boolean, description: 'For the kind node: it is a remote prober, which is no member of the bus.'}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
-        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
+        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, covered, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
         quotes: {type: string, maxLength: 256, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
     BlindCheck:
       type: object

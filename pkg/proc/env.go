@@ -50,7 +50,7 @@ type Env struct {
 	Agree        int           `env:"AGREE" envDefault:"2" help:"sites that must report DOWN before an outage is declared"`
 	Remind       string        `env:"REMIND" envDefault:"4h" help:"how often people are reminded of a check that is still down; off: never"`
 	Flapping     int           `env:"FLAPPING" envDefault:"4" help:"number of outages of one check within an hour after which it counts as flapping: one notification then, and no more until it is stable; 0: a notification for each outage"`
-	Grace        time.Duration `env:"GRACE" envDefault:"30s" help:"how long checks must be blind (too few nodes can run them) before operators are notified; twice that for a node that is gone, 20 times for one that was stopped, 1.5 times for a lost majority"`
+	Grace        time.Duration `env:"GRACE" envDefault:"30s" help:"operators hear of a node that is gone after twice this time, of one that was stopped after 20 times, and of a lost majority after 1.5 times; if it is set, they hear of blind checks (too few nodes can run them) after this time instead of 5m"`
 	Plugins      []string      `env:"PLUGINS" help:"more plugin folders, as /a,/b; searched after <config>/plugins"`
 	Concurrency  int           `env:"CONCURRENCY" help:"plugins that may run at once on this node (default: see docs)"`
 	PluginMemory *int          `env:"PLUGIN_MEMORY" help:"MiB of memory for each process of a plugin; 0: no limit (default: a 16th of the machine's, but 1024 at least)"`
@@ -71,6 +71,7 @@ type Env struct {
 	pageMistakes []error // see PageMistakes
 	publicOff    bool    // DMONITOR_PUBLIC_LISTEN is off, which wins over cluster.yaml
 	lan          bool    // see LoadForLAN
+	graceSet     bool    // see GraceIsSet
 
 	// What WithCluster and FollowEnv add.
 	commonURL string // at which jobs reach any node; empty: none
@@ -89,6 +90,9 @@ func LoadForLAN(environ []string, host string) (Env, error) { return load(enviro
 // ForLAN reports whether the settings are from LoadForLAN.
 func (e *Env) ForLAN() bool { return e.lan }
 
+// GraceIsSet reports whether Grace is from the environment, and not the default.
+func (e *Env) GraceIsSet() bool { return e.graceSet }
+
 func load(environ []string, host string, lan bool) (Env, error) {
 	vars := env.ToMap(environ)
 	for name, value := range vars { // An empty variable counts as not set: compose files contain such ones.
@@ -96,7 +100,7 @@ func load(environ []string, host string, lan bool) (Env, error) {
 			delete(vars, name)
 		}
 	}
-	e := Env{lan: lan}
+	e := Env{lan: lan, graceSet: vars[Prefix+"GRACE"] != ""}
 	parsers := map[reflect.Type]env.ParserFunc{reflect.TypeFor[time.Duration](): func(s string) (any, error) { return confdir.ParseDuration(s) }}
 	errs, unread := explain(vars, env.ParseWithOptions(&e, env.Options{Prefix: Prefix, Environment: vars, FuncMap: parsers}))
 	e.fill(host, vars)

@@ -183,6 +183,7 @@ func (a *Arbiter) Run(ctx context.Context) error {
 		a.tasks.Go(func() { a.writeRounds(ctx) })
 	}
 	a.tasks.Go(func() { a.watchMembers(ctx) })
+	a.tasks.Go(func() { a.watchVoters(ctx) })
 	a.tasks.Go(func() { a.watchRecipients(ctx) })
 	a.tasks.Go(func() { a.watchStarts(ctx) })
 	a.tasks.Go(func() { a.statistics.run(ctx) })

@@ -214,6 +214,7 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 	if a.results == nil && !a.standby.Idle() {
 		a.watchResults(ctx, now)
 	}
+	a.reportCovered(ctx)
 	count := a.isTimeToCount()
 	if !a.standby.Idle() {
 		if count {

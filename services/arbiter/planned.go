@@ -20,7 +20,7 @@ const (
 	silencesEvery = 10 * time.Minute
 )
 
-// planned knows the silences and maintenance windows. They only decide how time counts, not what is down.
+// planned knows the silences and maintenance windows. They decide how time counts, and which blind checks do, but not what is down.
 type planned struct {
 	hosts  atomic.Pointer[map[string]events.HostFile] // with their maintenance windows
 	groups atomic.Pointer[events.Groups]

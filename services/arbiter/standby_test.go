@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
 
 // onDuty makes an arbiter believe that three others are up, so that it stands by, or that they have vanished.
@@ -58,6 +59,7 @@ func TestTakingOverEndsNoTrouble(t *testing.T) {
 			}
 			return all
 		}
+		time.Sleep(trouble.DefaultRules().Blind)
 		testkit.Eventually(t, "operators are notified that the check is blind", func() bool { return len(began()) == 1 })
 		a.onDuty(false)
 		testkit.Eventually(t, "it knows that the check is blind", func() bool { return a.view(check).Blind })

@@ -125,6 +125,12 @@ func (a *Arbiter) reportNotBlind(ctx context.Context) {
 	}
 }
 
+// reportCovered tells package trouble which checks are in a silence or maintenance now.
+func (a *Arbiter) reportCovered(ctx context.Context) {
+	plan, now := a.statistics.planned.now.Load(), a.clock.Now()
+	a.applyTrouble(ctx, trouble.Covered{Is: func(c events.Check) bool { return plan.covers(c, now) }})
+}
+
 // blindness gives a decision of package round about a blind check to package trouble.
 func (a *Arbiter) blindness(ctx context.Context, d round.Decision) {
 	if d.Kind == round.NotBlind {

@@ -2,10 +2,12 @@ package arbiter
 
 import (
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
 
 func TestOperatorsHearThatACheckIsNoLongerBlind(t *testing.T) {
@@ -21,6 +23,7 @@ func TestOperatorsHearThatACheckIsNoLongerBlind(t *testing.T) {
 		}
 		l.all(check, events.Unknown)
 		startArbiter(t, b, "n0")
+		time.Sleep(trouble.DefaultRules().Blind)
 		testkit.Eventually(t, "it is blind", blindness(events.Began))
 		l.all(check, events.OK)
 		testkit.Eventually(t, "it is no longer blind", blindness(events.Ended))

@@ -85,6 +85,15 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 }
 
 func describeBlind(t events.Trouble, ended bool) sheet {
+	if ended && troublecode.Code(t.Code) == troublecode.Covered {
+		return sheet{
+			Title: "SIGHT is back, except on silenced checks (dmonitor)",
+			Sentences: []string{
+				fmt.Sprintf("Since %s, only checks in a silence or maintenance are blind.", stamp(t.Time)),
+				"You are notified again if they stay blind afterwards.",
+			},
+		}
+	}
 	if ended {
 		return sheet{
 			Title:     "SIGHT is back on all checks (dmonitor)",

@@ -103,6 +103,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.recordForAll(now, func(c *check) tapeInput { return tapeInput{Slept: in.of(c.Check)} })
 	case Unwatched:
 		s.unwatched(now)
+	case Forgotten:
+		s.forget(in)
 	case Retry:
 		s.proposeAgain()
 	case Tick:

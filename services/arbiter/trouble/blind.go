@@ -12,15 +12,44 @@ import (
 // blindChecks has the checks that too few sites can run.
 type blindChecks struct {
 	blind    map[events.Check]*blindCheck
-	presumed map[events.Check]bool // listed by the open trouble, but not known here
-	clear    time.Time             // since when no check is blind or presumed blind
+	presumed map[events.Check]bool   // listed by the open trouble, but not known here
+	clear    time.Time               // since when anyCounts is false
+	covers   func(events.Check) bool // see Covered; nil: nothing is
 }
 
 // blindCheck is a blind check.
 type blindCheck struct {
 	events.BlindCheck
-	code  troublecode.Code
-	since time.Time
+	code    troublecode.Code
+	since   time.Time // or the end of its last silence or maintenance, if that is later
+	covered bool
+}
+
+func (c *blindChecks) isCovered(name events.Check) bool { return c.covers != nil && c.covers(name) }
+
+// cover notes which checks are in a silence or maintenance. When that ends, a check's grace begins again.
+func (c *blindChecks) cover(covers func(events.Check) bool, now time.Time) {
+	if c.anyCounts() {
+		c.clear = now
+	}
+	c.covers = covers
+	for name, b := range c.blind {
+		if b.covered {
+			b.since = now
+		}
+		b.covered = c.isCovered(name)
+	}
+}
+
+// anyCounts reports whether a check is blind, and in no silence or maintenance. Presumed ones always count: an arbiter that has any
+// doesn't know all results.
+func (c *blindChecks) anyCounts() bool {
+	for _, b := range c.blind {
+		if !b.covered {
+			return true
+		}
+	}
+	return len(c.presumed) > 0
 }
 
 func (c *blindChecks) add(b events.BlindCheck, code troublecode.Code, now time.Time) {
@@ -30,16 +59,15 @@ func (c *blindChecks) add(b events.BlindCheck, code troublecode.Code, now time.T
 		old.code = code
 		return
 	}
-	c.blind[b.Check] = &blindCheck{b, code, now}
+	c.blind[b.Check] = &blindCheck{BlindCheck: b, code: code, since: now, covered: c.isCovered(b.Check)}
 }
 
 func (c *blindChecks) drop(name events.Check, now time.Time) {
-	if c.blind[name] == nil && !c.presumed[name] {
-		return
+	if b := c.blind[name]; b != nil && !b.covered || c.presumed[name] {
+		c.clear = now
 	}
 	delete(c.blind, name)
 	delete(c.presumed, name)
-	c.clear = now
 }
 
 func (c *blindChecks) configured(checks []events.Definition, now time.Time) {
@@ -77,19 +105,18 @@ func (s *State) setPresumed(t *events.Trouble) {
 
 func (s *State) dueBlind(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	c, open := &s.checks, m.open()
-	switch {
-	case open == nil && len(c.blind) > 0:
-		return moment.Later(c.first(nil), s.graceFrom).Add(s.rules.Blind), events.Began, true
-	case open == nil:
-	case len(c.blind)+len(c.presumed) == 0:
-		return c.clear.Add(s.rules.Blind), events.Ended, true
-	default:
-		if first := c.first(open); !first.IsZero() {
-			at := moment.Later(first, s.graceFrom).Add(s.rules.Blind)
-			return moment.Later(at, open.Time.Add(s.rules.Again)), events.Grew, true
-		}
+	if open != nil && !c.anyCounts() {
+		return c.clear.Add(s.rules.Sight), events.Ended, true
 	}
-	return time.Time{}, "", false
+	first := c.first(open)
+	if first.IsZero() {
+		return time.Time{}, "", false
+	}
+	at := moment.Later(first, s.graceFrom).Add(s.rules.Blind)
+	if open == nil {
+		return at, events.Began, true
+	}
+	return moment.Later(at, open.Time.Add(s.rules.Again)), events.Grew, true
 }
 
 // first returns since when a check is blind that an event doesn't include: the earliest time. It is zero if the event includes
@@ -97,31 +124,42 @@ func (s *State) dueBlind(m *keyState) (time.Time, events.TroubleEvent, bool) {
 func (c *blindChecks) first(reported *events.Trouble) time.Time {
 	listed := map[events.Check]bool{}
 	if reported != nil {
-		if reported.Total > len(reported.Checks) && len(c.blind) <= reported.Total {
-			return time.Time{}
-		}
 		for _, b := range reported.Checks {
 			listed[b.Check] = true
 		}
 	}
 	var first time.Time
+	counted := 0
 	for name, b := range c.blind {
-		if !listed[name] && (first.IsZero() || b.since.Before(first)) {
-			first = b.since
+		if b.covered {
+			continue
 		}
+		counted++
+		if !listed[name] {
+			first = moment.Sooner(first, b.since)
+		}
+	}
+	if reported != nil && reported.Total > len(reported.Checks) && counted <= reported.Total {
+		return time.Time{}
 	}
 	return first
 }
 
-// describeBlind adds all checks to an event that are blind now.
+// describeBlind adds all checks to an event that are blind now, and in no silence or maintenance.
 func (s *State) describeBlind(t *events.Trouble) {
 	if t.Event == events.Ended {
 		t.Reason = "enough nodes can run every check again, after " + lasted(t, t.Time)
+		if n := len(s.checks.blind); n > 0 {
+			t.Code = string(troublecode.Covered)
+			t.Reason += ", except for " + events.Count(n, "check") + " in a silence or maintenance"
+		}
 		return
 	}
 	all := make([]events.BlindCheck, 0, len(s.checks.blind))
 	for _, b := range s.checks.blind {
-		all = append(all, b.BlindCheck)
+		if !b.covered {
+			all = append(all, b.BlindCheck)
+		}
 	}
 	slices.SortFunc(all, func(a, b events.BlindCheck) int {
 		return a.Check.Compare(b.Check)

@@ -19,6 +19,9 @@ type Blind struct {
 // NotBlind is a check that enough sites can run. Before, it was blind or presumed to be.
 type NotBlind struct{ Check events.Check }
 
+// Covered says which checks are in a silence or maintenance. The caller passes it every second. Is is pure.
+type Covered struct{ Is func(events.Check) bool }
+
 // Configured has all configured checks, sorted by host and test. A check that was removed is no longer blind.
 type Configured struct{ Checks []events.Definition }
 
@@ -62,6 +65,7 @@ type Tick struct{}
 
 func (Blind) input()          {}
 func (NotBlind) input()       {}
+func (Covered) input()        {}
 func (Configured) input()     {}
 func (NodePresent) input()    {}
 func (NodeGone) input()       {}

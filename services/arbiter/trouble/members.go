@@ -47,6 +47,20 @@ func Known(s *State) map[string]string {
 	return known
 }
 
+// Removed returns since when some names belong to no node any more: no member lists the node, or it has another name.
+func Removed(s *State) map[string]time.Time {
+	removed := map[string]time.Time{}
+	for name, until := range s.former {
+		removed[name] = until.Add(clocksApart)
+	}
+	for name, n := range s.nodes {
+		if !n.retired.IsZero() {
+			removed[name] = n.retired
+		}
+	}
+	return removed
+}
+
 func (s *State) expected(in Expected, now time.Time) {
 	for name, addr := range in.Nodes {
 		if s.nodes[name] == nil && len(s.nodes) < maxNodes {
@@ -62,6 +76,7 @@ func (s *State) members(in Members, now time.Time) {
 	if len(in.Here) == 0 {
 		return
 	}
+	s.former = in.Former
 	s.setDisks(in, now)
 	s.cut.set(in.Cut, now)
 	s.behind.set(in.Behind, now)

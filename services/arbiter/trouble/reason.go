@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -16,18 +17,17 @@ func lasted(t *events.Trouble, until time.Time) string {
 	return events.Span(max(until.Sub(t.Began), 0))
 }
 
-// whyBlind returns how many checks too few nodes can run, and the reason for one of them.
+// whyBlind returns how many checks too few nodes can run, and the reason that most of them share.
 func whyBlind(all []events.BlindCheck) string {
-	first := all[0]
 	if len(all) == 1 {
-		return fmt.Sprintf("too few nodes can run %s: %s", first.Check, first.Reason)
+		return fmt.Sprintf("too few nodes can run %s: %s", all[0].Check, all[0].Reason)
 	}
-	for _, b := range all[1:] {
-		if b.Reason != first.Reason {
-			return fmt.Sprintf("too few nodes can run %d checks; for example %s: %s", len(all), first.Check, first.Reason)
-		}
+	most, reasons := fold.Usual(all, func(b events.BlindCheck) (string, string) { return b.Host, b.Reason })
+	usual := most[0]
+	if reasons > 1 {
+		return fmt.Sprintf("too few nodes can run %d checks; for example %s: %s", len(all), usual.Check, usual.Reason)
 	}
-	return fmt.Sprintf("too few nodes can run %d checks, such as %s: %s", len(all), first.Check, first.Reason)
+	return fmt.Sprintf("too few nodes can run %d checks, such as %s: %s", len(all), usual.Check, usual.Reason)
 }
 
 // whyAway returns why nothing can be committed, and which nodes are down, as far as the bus and this arbiter know.

@@ -43,8 +43,9 @@ type State struct {
 	clock     moment.Correction // see Correct
 
 	nodes    map[string]*node
-	disks    map[string]*disk    // of members that have had a problem
-	crashes  map[string]*crashes // of nodes that have kept dying
+	disks    map[string]*disk     // of members that have had a problem
+	crashes  map[string]*crashes  // of nodes that have kept dying
+	former   map[string]time.Time // as in Members
 	checks   blindChecks
 	majority majority
 	reach    reach
@@ -114,6 +115,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.checks.add(in.Check, in.Code, now)
 	case NotBlind:
 		s.checks.drop(in.Check, now)
+	case Covered:
+		s.checks.cover(in.Is, now)
 	case Configured:
 		s.checks.configured(in.Checks, now)
 	case NodePresent:

@@ -22,6 +22,7 @@ type failer interface {
 // world is a log that accepts events by compare-and-swap, and arbiters that write to it.
 type world struct {
 	t        failer
+	rules    trouble.Rules
 	now      time.Time
 	log      []events.Trouble // sequence n is log[n-1]
 	arbiters []*arbiter
@@ -37,8 +38,13 @@ type arbiter struct {
 	adopted   int
 }
 
+// newWorld returns a world in which DMONITOR_GRACE is set to 30s.
 func newWorld(t failer, arbiters int) *world {
-	w := &world{t: t, now: start}
+	return newWorldWith(t, arbiters, trouble.RulesFor(trouble.DefaultGrace))
+}
+
+func newWorldWith(t failer, arbiters int, rules trouble.Rules) *world {
+	w := &world{t: t, rules: rules, now: start}
 	for i := range arbiters {
 		a := &arbiter{w: w, name: fmt.Sprintf("a%d", i)}
 		w.arbiters = append(w.arbiters, a)
@@ -49,7 +55,7 @@ func newWorld(t failer, arbiters int) *world {
 
 // boot restarts an arbiter, which reads the log.
 func (a *arbiter) boot() {
-	a.state, a.proposals = trouble.New(a.name, trouble.DefaultRules()), nil
+	a.state, a.proposals = trouble.New(a.name, a.w.rules), nil
 	a.give(trouble.Tick{})
 	a.reread()
 }
