@@ -120,6 +120,9 @@ func (c restoreCmd) Run(a *app) error {
 	}
 	fmt.Fprintf(a.stdout, "Restored the backup of %s into %s.\n", moment(r.Time), e.Data)
 	fmt.Fprintln(a.stdout, "The time since then counts as not monitored.")
+	if r.Single != "" {
+		fmt.Fprintf(a.stdout, "As a single node, it is called %s again, unless DMONITOR_NODE is set.\n", events.CleanText(r.Single, events.MaxNodeLen))
+	}
 	if r.Dropped > 0 {
 		fmt.Fprintf(a.stdout, "Dropped %s that had not been sent.\n", events.Count(r.Dropped, "notification"))
 	}

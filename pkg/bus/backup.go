@@ -19,7 +19,8 @@ import (
 type BackupInfo struct {
 	Time    time.Time `json:"time"` // when it began
 	Streams []string  `json:"streams"`
-	Nodes   []string  `json:"nodes"` // whose configuration it has
+	Nodes   []string  `json:"nodes"`            // whose configuration it has
+	Single  string    `json:"single,omitempty"` // the node's name, if it was the only one
 
 	WithoutHour int `json:"without_hour,omitempty"` // checks whose statistics of the current hour no arbiter sent
 }
@@ -46,6 +47,9 @@ func WriteBackup(ctx context.Context, b *Bus, w io.Writer) (BackupInfo, error) {
 		if c.OfNode() {
 			info.Nodes = append(info.Nodes, c.Node)
 		}
+	}
+	if members, err := b.AskMembers(ctx); err == nil && len(members) == 1 && len(members[0].Listed) <= 1 {
+		info.Single = members[0].Name
 	}
 	out := newFrameWriter(w)
 	checks := events.Merge(contributions).Checks

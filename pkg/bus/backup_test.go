@@ -65,6 +65,9 @@ func TestRestore(t *testing.T) {
 	if err != nil || r.Dropped != 3 || !slices.Equal(r.Nodes, []string{"n0"}) {
 		t.Fatalf("%+v, %v; want 3 dropped notices and the configuration of n0", r, err)
 	}
+	if name := bus.RestoredName(data); name == "" || name != r.Single {
+		t.Errorf("the folder has the name %q, and the backup %q", name, r.Single)
+	}
 	again := bustest.On(t, data).Bus(0)
 	want, err := b.LastOutages(within(t))
 	must(t, err)

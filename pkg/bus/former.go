@@ -15,6 +15,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -46,6 +47,8 @@ type nameList struct {
 type nameRecord struct {
 	Node   string                `json:"node"`             // the present one
 	Former map[string]formerName `json:"former,omitempty"` // by name
+
+	Restored bool `json:"restored,omitempty"` // Node is the name in the backup of a single node, from which the folder was restored
 }
 
 type formerName struct {
@@ -73,6 +76,7 @@ func (l *nameList) open(node string, now time.Time) error {
 	}
 	if l.Node != "" && l.Node != node {
 		l.Former[l.Node] = formerName{Until: now}
+		l.Restored = false
 	}
 	l.Node = node
 	maps.DeleteFunc(l.Former, func(name string, f formerName) bool {
@@ -82,6 +86,27 @@ func (l *nameList) open(node string, now time.Time) error {
 		delete(l.Former, slices.MinFunc(slices.Collect(maps.Keys(l.Former)), func(a, b string) int { return l.Former[a].Until.Compare(l.Former[b].Until) }))
 	}
 	return l.write(l.nameRecord)
+}
+
+// storeRestoredName gives a restored folder the name of the single node whose backup it has. A node that starts there under another name has
+// replaced that one.
+func storeRestoredName(data, node string) error {
+	l := nameList{folder: data}
+	if err := l.write(nameRecord{Node: node, Restored: true}); err != nil {
+		return err
+	}
+	return owner.Give(data, namesFile)
+}
+
+// RestoredName returns the name that a data folder has from the backup of a single node. It is empty if there is none, or if a node has used
+// the folder under another name since.
+func RestoredName(data string) string {
+	var r nameRecord
+	text, _ := os.ReadFile(filepath.Join(data, namesFile)) // A node that starts reports what is wrong with the file.
+	if json.Unmarshal(text, &r) != nil || !r.Restored || events.ValidateNode(r.Node) != nil {
+		return ""
+	}
+	return r.Node
 }
 
 // write replaces the file.

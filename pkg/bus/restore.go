@@ -33,9 +33,14 @@ type Restored struct {
 // CheckBackup describes a backup, if it is whole. Afterwards the file is at its beginning again.
 func CheckBackup(ctx context.Context, file io.ReadSeeker) (info BackupInfo, err error) {
 	var about []byte
+	replicas := 0
 	err = readFrames(file, func(kind byte, data []byte) error {
-		if kind == frameAbout {
+		var p packed
+		switch {
+		case kind == frameAbout:
 			about = data
+		case kind == frameStream && json.Unmarshal(data, &p) == nil:
+			replicas = max(replicas, p.Config.Replicas)
 		}
 		return ctx.Err()
 	})
@@ -44,6 +49,9 @@ func CheckBackup(ctx context.Context, file io.ReadSeeker) (info BackupInfo, err 
 	}
 	if err := json.Unmarshal(about, &info); err != nil {
 		return info, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	if info.Single == "" && replicas == 1 && len(info.Nodes) == 1 { // Backups before format 8 don't say it.
+		info.Single = info.Nodes[0]
 	}
 	_, err = file.Seek(0, io.SeekStart)
 	return info, err
@@ -64,7 +72,10 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 		}
 		return errors.Join(excuseOpen(ctx, b), forgetRotas(ctx, b), dropStaleMailings(ctx, b, r.BackupInfo))
 	})
-	return r, err
+	if err != nil || events.ValidateNode(r.Single) != nil {
+		return r, err
+	}
+	return r, storeRestoredName(data, r.Single)
 }
 
 // ReadBackup calls read with a bus that has the configuration and the records of a backup. It reads them into a temporary folder.

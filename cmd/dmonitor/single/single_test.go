@@ -34,6 +34,8 @@ func machine(t *testing.T, all files) (dir string, environ []string) {
 // The node and its commands get the same name and agree, and a variable wins.
 func TestLoad(t *testing.T) {
 	used := files{"var/init.json": initialised}
+	const old = `{"node":"old","restored":true}`
+	restored := files{"var/names.json": old}
 	for name, c := range map[string]struct {
 		files      files
 		use        Use
@@ -46,6 +48,11 @@ func TestLoad(t *testing.T) {
 		"without --init":    {used, Run, "", "first 1 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"variables":         {used, RunInit, "DMONITOR_NODE=fra DMONITOR_AGREE=2 DMONITOR_HTTP_LISTEN=:90", "fra 2 :90 http://localhost:90"},
 		"other nodes":       {files{"etc/nodes.txt": threeNodes}, RunInit, "", "host 2 :8080 http://localhost:8080"},
+		"a restore":         {restored, RunInit, "", "old 1 :8080 http://localhost:8080"},
+		"an ordinary one":   {restored, Run, "", "old 2 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"with a new name":   {restored, Run, "DMONITOR_NODE=fra", "fra 2 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"into a cluster":    {files{"var/names.json": old, "etc/nodes.txt": threeNodes}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"no restore":        {files{"var/names.json": `{"node":"old"}`}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"another site once": {files{"var/init.json": `{"node":"first","grown":true}`}, RunInit, "", "first 2 :8080 http://localhost:8080"},
 	} {
 		_, environ := machine(t, c.files)

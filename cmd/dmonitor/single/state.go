@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -64,7 +65,8 @@ const (
 	RunInit
 )
 
-// Load is proc.Load with the defaults of a node that runs with --init, or has done so. A variable that is set wins.
+// Load is proc.Load with the defaults of a node that runs with --init, or has done so, and with the name of a single node that was
+// restored. A variable that is set wins.
 func Load(environ []string, host string, use Use) (proc.Env, error) {
 	e, err := proc.Load(environ, host)
 	if err != nil || e.BusURL != "" {
@@ -74,10 +76,14 @@ func Load(environ []string, host string, use Use) (proc.Env, error) {
 	if err != nil {
 		return e, err
 	}
-	if !s.exists() && use != RunInit {
-		return e, nil
+	name := s.Node
+	if name == "" && !HasOtherNodes(&e) { // In a cluster, another machine may have the restored name.
+		name = bus.RestoredName(e.Data)
 	}
-	environ = withDefault(environ, "NODE", s.Node)
+	environ = withDefault(environ, "NODE", name)
+	if !s.exists() && use != RunInit {
+		return proc.Load(environ, host)
+	}
 	environ = withDefault(environ, "AGREE", fmt.Sprint(s.agree(&e)))
 	if use == Run {
 		return proc.Load(environ, host)

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
+
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 )
 
 // ErrNotEmpty is returned by Fill for a data folder that a node has used.
@@ -25,7 +25,7 @@ func Fill(ctx context.Context, o Options, fill func(*Old) error) error {
 		return err
 	}
 	defer lock.Close()
-	if err := giveAway(o.Data, lockFile); err != nil { // The node must be able to start, even if the rest fails.
+	if err := owner.Give(o.Data, lockFile); err != nil { // The node must be able to start, even if the rest fails.
 		return err
 	}
 	entries, err := os.ReadDir(o.Data)
@@ -51,37 +51,11 @@ func Fill(ctx context.Context, o Options, fill func(*Old) error) error {
 	if err != nil {
 		return err
 	}
-	if err := giveAway(o.Data, fillDir); err != nil {
+	if err := owner.Give(o.Data, fillDir); err != nil {
 		return err
 	}
 	if err := os.Rename(half, filepath.Join(o.Data, singleDir)); err != nil {
 		return fmt.Errorf("put the store in place: %w", err)
 	}
 	return syncDir(o.Data)
-}
-
-// giveAway gives a file or folder that root has created in the data folder to the owner of the data folder.
-func giveAway(data, name string) error {
-	info, err := os.Stat(data)
-	if err != nil {
-		return err
-	}
-	owner, ok := info.Sys().(*syscall.Stat_t)
-	if !ok || os.Geteuid() != 0 {
-		return nil
-	}
-	root, err := os.OpenRoot(data)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	return fs.WalkDir(root.FS(), name, func(path string, _ fs.DirEntry, err error) error {
-		if err == nil {
-			err = root.Lchown(path, int(owner.Uid), int(owner.Gid))
-		}
-		if errors.Is(err, fs.ErrNotExist) { // The server deletes purged messages in the background, even after it has stopped.
-			return nil
-		}
-		return err
-	})
 }

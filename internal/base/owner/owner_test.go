@@ -1,11 +1,11 @@
-package embed
+package owner
 
 import "testing"
 
 // A folder that the server has deleted meanwhile doesn't fail a restore. Only root gets as far as that folder.
-func TestGiveAwayPassesOverWhatIsGone(t *testing.T) {
+func TestGivePassesOverWhatIsGone(t *testing.T) {
 	t.Parallel()
-	if err := giveAway(t.TempDir(), "purged"); err != nil {
+	if err := Give(t.TempDir(), "purged"); err != nil {
 		t.Error(err)
 	}
 }
