@@ -74,6 +74,7 @@ func (c *chats) edit(ctx context.Context, recipient string, way route, change ch
 func (c *chats) options(recipient string, way route, change chat.Change, event events.Outage) letter.Options {
 	items := []letter.Item{{Notice: events.Notice{Recipient: recipient, Outage: event}}}
 	o := c.m.withOtherOutages(items, c.m.letterOptions(), change.Sent)
+	o.StillDown = "" // Nobody would edit the message again when those have ended.
 	o.Answer = c.m.answerToken
 	if channels.AcknowledgesAtOnce(way.channel, channels.Settings(way.settings)) {
 		o.Earlier = change.Earlier(o.Open)

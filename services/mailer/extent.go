@@ -36,8 +36,8 @@ func (m *Mailer) hasTooManyOpen() (yes bool) {
 	return yes
 }
 
-// withOtherOutages adds what follows for a message from the other open outages: its extent, and a link that offers them. Programs and incident
-// managers get a message for each outage, and no more than that outage.
+// withOtherOutages adds what follows for a message from the other open outages: its extent, what is still down, and a link that offers them.
+// Programs and incident managers get a message for each outage, and no more than that outage.
 func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options, sent time.Time) letter.Options {
 	catalog := m.catalog.Load()
 	first := &items[0]
@@ -56,6 +56,9 @@ func (m *Mailer) withOtherOutages(items []letter.Item, o letter.Options, sent ti
 	if tooMany {
 		o.Extent = fmt.Sprintf("Over %d outages are open.", mostOpen)
 		return o
+	}
+	if hasRoom {
+		o.StillDown = letter.StillDown(catalog, items, o.Open)
 	}
 	if !opens {
 		o.Extent = letter.Remaining(catalog, items, o.Open)

@@ -16,6 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
+	"github.com/dmonitor/dmonitor/services/mailer/chat"
 )
 
 // Two of four hosts fail, and one other was run since. The second push's button is for both outages. Results that are read ahead
@@ -69,6 +70,13 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		if got := extent(); got != "ssh is still DOWN on a." {
 			t.Errorf("a recovery says %q", got)
 		}
+		stillDown := func() string { return m.withOtherOutages(items, m.letterOptions(), m.now()).StillDown }
+		if got := stillDown(); got != "Still down: a/ssh" {
+			t.Errorf("a recovery ends with %q", got)
+		}
+		if got := (&chats{m: m}).options("ops@example.com", route{}, chat.Change{}, items[0].Outage).StillDown; got != "" {
+			t.Errorf("an edited message would say for ever: %s", got)
+		}
 		items[0].Recipient = "customer-b@example.com"
 		if got := extent(); got != "ssh is still DOWN on 1 other host." {
 			t.Errorf("to somebody who doesn't get the other outage, a recovery says %q", got)
@@ -81,6 +89,8 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 				t.Errorf("got %q, want %q", reply, want)
 			}
 		}
+		items[0].Recipient = "ops@example.com"
+		testkit.Eventually(t, "a recovery names what is acknowledged", func() bool { return strings.HasPrefix(stillDown(), "Still down: a/ssh (") })
 	})
 }
 

@@ -23,6 +23,8 @@ type Open struct {
 	Escalates  bool // it is hers, and neither acknowledged nor suppressed
 	Held       bool // its notification to the recipient still waits
 	SamePeople bool // it has the same recipients as the message's first outage
+
+	Acknowledged *events.Remark // set if it is hers, and somebody has acknowledged it
 }
 
 // Extent is the tests of a message that are down on several hosts of a group. Each row has all such outages, whatever their causes.

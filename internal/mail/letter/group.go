@@ -94,7 +94,7 @@ func WriteGroup(items []Item, o Options) Letter {
 	s := sheet{
 		Title: title, tone: toneOfAll(lines), Heading: "Each outage, with the output of a node that reports DOWN:",
 		Sentences: []string{news},
-		Asides:    slices.Concat(corrects(o), because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o)),
+		Asides:    slices.Concat(corrects(o), because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o), o.stillDown()),
 		Notes:     append(notes(items), alertNotes(lines)...),
 		Page:      pageOfAll(o.Page, lines),
 		Commands:  []string{"dmonitor status", "dmonitor outages"},

@@ -53,6 +53,8 @@ type Options struct {
 	Open    []Open                    // all open outages
 	Earlier []Open                    // set if the button opens no page: then it is also for the recipient's other outages
 
+	StillDown string // see the function of that name
+
 	acknowledged *events.Remark // as in Item
 	correction   bool           // likewise
 	caveat       string         // see caveatOf

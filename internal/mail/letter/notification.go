@@ -119,6 +119,7 @@ func withIncident(s events.Subject, items []Item) events.Subject {
 func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 	o.Host = nil
 	o.Earlier = nil
+	o.StillDown = ""
 	last, own := cmp.Or(x.closed, x.opened), WriteGroup(x.items, o)
 	s := events.Subject{
 		Kind: string(last.Event), Outage: x.outage, Host: cleanName(last.Host), Test: cleanName(last.Test),

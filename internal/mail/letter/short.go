@@ -9,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
@@ -52,6 +53,7 @@ func Short(n events.Notification, items []Item, c *events.Catalog, o Options) ev
 	if lines[0].answerable() && n.Subjects[0].Acknowledge == "" {
 		s.insteadOfPage(lines)
 	}
+	s.add(o.StillDown) // Only a message about open outages has notes, which a service may cut.
 	s.notes(lines)
 	if n.Outage != "" && n.Links["page"] != "" && o.Uncommitted == "" { // The votes that the text leaves out are on the outage's page.
 		n.Links = maps.Clone(n.Links)
@@ -81,7 +83,7 @@ func (s *short) one(x *outageLine) {
 	if ev := x.opened; ev != nil {
 		s.title = x.state() + " " + brief(ev.Alert.TitleOr(ev.Test)) + " on " + shorten(cleanName(ev.Host), maxSubject)
 		if output := firstOutput(*ev); output != "" && !x.alert {
-			s.title += ": " + shorten(strings.TrimPrefix(output, string(events.Fail)+" "), shortCause)
+			s.title += ": " + shorten(fold.Reason(output), shortCause)
 		}
 	}
 	if x.hasEnded() {
@@ -90,7 +92,7 @@ func (s *short) one(x *outageLine) {
 		s.lasting(x)
 	}
 	s.add(s.Extent)
-	if s.Host != nil {
+	if s.Host != nil && s.StillDown == "" {
 		host := *s.Host
 		host.Running = false
 		s.add(host.describe(x.items[0].Notice, x.hasEnded())...)
@@ -164,11 +166,7 @@ func (s *short) ended(x *outageLine) string {
 func (s *short) nameEarlier(lines []*outageLine) {
 	var names []string
 	for _, x := range s.earlier(lines) {
-		if x.Title == "" {
-			names = append(names, x.Check.String())
-		} else {
-			names = append(names, x.Host+": "+brief(x.Title))
-		}
+		names = append(names, x.name())
 	}
 	if len(names) > 0 {
 		s.add("Also not acknowledged:", few(names)+".")

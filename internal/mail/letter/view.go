@@ -100,7 +100,7 @@ func newView(n events.Notice, o Options) view {
 	if o.Closed.IsZero() { // Otherwise it could say that the check is still down.
 		v.Asides = because(n)
 	}
-	v.Asides = slices.Concat(corrects(o), v.Asides, uncommitted(o), cutShort(o), instead(n), late(n, o))
+	v.Asides = slices.Concat(corrects(o), v.Asides, uncommitted(o), cutShort(o), instead(n), late(n, o), o.stillDown())
 	if o.Uncommitted != "" {
 		v.InBrief += ", " + o.notCommitted()
 	}

@@ -23,7 +23,9 @@ func (s *State) Open(recipient string, about events.Check) (all []letter.Open) {
 		one := letter.Open{Check: t.check, Outage: x.id, Opened: x.began, Title: s.alerts[t.check].Title}
 		if slices.ContainsFunc(t.rows, isHers) {
 			one.Hers = true
-			one.Escalates = s.book.Standing(t.check, x.id, s.now).Wakes
+			standing := s.book.Standing(t.check, x.id, s.now)
+			one.Escalates = standing.Wakes
+			one.Acknowledged = standing.Acknowledged
 			one.Held = !slices.ContainsFunc(t.rows, func(r *row) bool { return isHers(r) && r.hasLeft() })
 			one.SamePeople = slices.Equal(s.catalog.RecipientsOf(t.check), audience)
 		}
