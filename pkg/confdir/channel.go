@@ -149,6 +149,21 @@ func isSettingText(s string) bool {
 	return len(s) <= maxSettingLen && events.CleanText(s, maxSettingLen) == s
 }
 
+// noSingleValue stands for a list or a missing value. No channel accepts it.
+const noSingleValue = "[]"
+
+// isLeftToChannel reports whether a setting has no single value, and the recipient's channel can send without it. Then the channel refuses the
+// setting, like any other wrong value, and the rest of the file counts.
+func (l *lines) isLeftToChannel(p pair) bool {
+	switch p.value.(type) {
+	case *ast.SequenceNode, *ast.MappingNode, *ast.NullNode:
+		channel, _ := events.ChannelOf(strings.TrimPrefix(l.file, AlertDir+"/"))
+		return trait.IsDispensable(channel, p.key)
+	default:
+		return false
+	}
+}
+
 // entries reads the values of a map below a key.
 func (l *lines) entries(f *field, pairs []pair) bool {
 	f.entries = []entry{}
@@ -159,6 +174,10 @@ func (l *lines) entries(f *field, pairs []pair) bool {
 			return false
 		}
 		first[p.key] = p.line
+		if l.isLeftToChannel(p) {
+			f.entries = append(f.entries, entry{p.key, p.line, scalar{text: noSingleValue, line: p.line}})
+			continue
+		}
 		switch p.value.(type) {
 		case *ast.SequenceNode, *ast.MappingNode:
 			l.report(p.line, fmt.Sprintf("%s: %s: want one value, neither a list nor further keys", f.key, l.quoted(p.key)), "put a value that starts with [ or { in quotes")

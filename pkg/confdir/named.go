@@ -98,7 +98,7 @@ func inTheClear(f field) int {
 // secretsByName reports the secrets that channels, status pages, login.yaml and cluster.yaml name and that no source has.
 func (f *flaws) secretsByName() {
 	for _, r := range f.catalog.Recipients {
-		f.secrets(recipientFile(r.Address), r.Secrets, r.Address+" can't be notified")
+		f.secrets(recipientFile(r.Address), r.Secrets, "notifications to "+r.Address+" may fail")
 	}
 	for _, p := range f.catalog.Pages {
 		if p.Mail != nil {

@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/mention"
@@ -65,6 +67,7 @@ type route struct {
 	channel  string
 	program  string // its path; empty: the channel is included
 	settings events.ChannelSettings
+	leftOut  error // a mistake in the settings that messages do without
 }
 
 // errNoSteps is the error for person/NAME if that is neither a person with steps, nor the channel of a program.
@@ -84,12 +87,35 @@ func (c *channelSender) route(recipient string) (r route, err error) {
 			r.channel, program.Prefix, r.channel)
 	}
 	if r.settings, err = c.settings(c.configured(recipient)); err == nil {
-		r.settings, err = c.m.secrets().Channel(r.settings)
+		err = r.fill(c.m.secrets())
 	}
 	if catalog := c.m.catalog.Load(); r.program == "" && catalog != nil && len(oncall.Owners(*catalog, recipient)) > 0 {
 		r.settings.Values = channels.AsStep(r.channel, r.settings.Values)
 	}
 	return r, err
+}
+
+// fill puts the secrets into the settings. An included channel leaves out what is wrong or lacks its secret, if it can do without.
+func (r *route) fill(secrets named.Secrets) (err error) {
+	if r.program != "" {
+		r.settings, err = secrets.Channel(r.settings)
+		return err
+	}
+	r.settings.Values = maps.Clone(r.settings.Values)
+	for _, name := range slices.Sorted(maps.Keys(r.settings.Values)) {
+		_, err := secrets.Text(r.settings.Values[name])
+		if secret, ok := errors.AsType[*named.Error](err); ok && secret.Missing && channels.IsDispensable(r.channel, name) {
+			delete(r.settings.Values, name)
+			r.leftOut = cmp.Or(r.leftOut, fmt.Errorf("settings: %s: %w", name, err))
+		}
+	}
+	if r.settings, err = secrets.Channel(r.settings); err != nil {
+		return err
+	}
+	usable, mistake := channels.Usable(r.channel, channels.Settings(r.settings))
+	r.settings = events.ChannelSettings(usable)
+	r.leftOut = cmp.Or(r.leftOut, mistake)
+	return nil
 }
 
 // configured returns the recipient's entry in the configuration.

@@ -128,14 +128,30 @@ func (c *channelSender) problems(now time.Time) map[string]events.Problem {
 		if !isChannel(r) {
 			continue
 		}
-		if p, ok := c.problem(r, now); ok {
+		way, err := c.route(r)
+		if p, ok := c.problem(r, way, err, now); ok {
 			if p.Urgent {
 				p.Recipient = r
 			}
 			out[problemKey(r)] = p
 		}
+		if err == nil && way.leftOut != nil {
+			out["setting "+strings.ToLower(r)] = way.settingLeftOut(r)
+		}
 	}
 	return out
+}
+
+// settingLeftOut returns the problem that a recipient is notified without one of its settings.
+func (r *route) settingLeftOut(recipient string) events.Problem {
+	remedy := "Correct alert.d/" + recipient
+	if secret, ok := errors.AsType[*named.Error](r.leftOut); ok {
+		remedy = secret.Remedy()
+	}
+	return problem.New(problem.SettingLeftOut, events.Problem{
+		Subject: recipient, Cause: r.leftOut.Error(), Remedy: remedy,
+		Text: fmt.Sprintf("A setting of %s is wrong, and is left out: %v", recipient, r.leftOut),
+	})
 }
 
 func problemKey(recipient string) string { return "notify " + strings.ToLower(recipient) }
@@ -155,12 +171,12 @@ func (c *channelSender) lastFailure(recipient string, now time.Time) *channelSta
 	return &out
 }
 
-func (c *channelSender) problem(recipient string, now time.Time) (p events.Problem, found bool) {
+// problem returns what keeps a recipient from being notified. Way and err are from route.
+func (c *channelSender) problem(recipient string, way route, err error, now time.Time) (p events.Problem, found bool) {
 	s := c.lastFailure(recipient, now)
 	if s == nil {
 		s = c.refusal(strings.ToLower(recipient))
 	}
-	way, err := c.route(recipient)
 	if secret, ok := errors.AsType[*named.Error](err); ok && secret.Missing {
 		return cantNotify(problem.ChannelLacksSecret, recipient, secret.Name, err, secret.Remedy()), true
 	}

@@ -137,6 +137,7 @@ const (
 	PersonLacksSteps   Code = "person-lacks-steps"
 	ChannelUnusable    Code = "channel-unusable"
 	ChannelInvalid     Code = "channel-invalid"
+	SettingLeftOut     Code = "setting-left-out"
 	ChannelFails       Code = "channel-fails"
 	ChannelGivenUp     Code = "channel-given-up"
 	ChatFails          Code = "chat-fails"

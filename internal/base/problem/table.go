@@ -116,6 +116,7 @@ var table = map[Code]Row{
 	PersonLacksSteps:   {Kind: KindChannel},
 	ChannelUnusable:    {Kind: KindChannel, Grouped: true},
 	ChannelInvalid:     {Kind: KindChannel, Grouped: true},
+	SettingLeftOut:     {Kind: KindChannel, Grouped: true},
 	ChannelFails:       {Kind: KindChannel, Grouped: true},
 	ChannelGivenUp:     {Kind: KindChannel, Grouped: true},
 	ChatFails:          {Kind: KindChannel, Grouped: true, GroupedWith: ChannelLacksSecret, SparesHeartbeat: true},

@@ -70,3 +70,9 @@ func Channels(fits func(Set) bool) []string {
 	slices.Sort(names)
 	return names
 }
+
+// IsDispensable reports whether a setting of an included channel only changes how a message sounds, or how people answer it.
+func IsDispensable(channel, setting string) bool {
+	_, included := table[channel]
+	return included && slices.Contains([]string{"priority", "severity", "mention", "answers"}, setting)
+}
