@@ -51,6 +51,24 @@ func (s Beats) History(ctx context.Context, c events.Check, handle func(beat.Not
 	})
 }
 
+// mostSingly is up to how many checks Reported reads the history of each, and not that of all.
+const mostSingly = 20
+
+// Reported returns which of some checks have a beat in the history. It may name others, too.
+func (s Beats) Reported(ctx context.Context, checks []events.Check) (map[events.Check]bool, error) {
+	if len(checks) > mostSingly {
+		checks = []events.Check{{}}
+	}
+	reported := map[events.Check]bool{}
+	for _, c := range checks {
+		err := s.History(ctx, c, func(n beat.Note) { reported[n.Check] = reported[n.Check] || len(n.Beats) > 0 })
+		if err != nil {
+			return nil, fmt.Errorf("read which jobs have reported: %w", err)
+		}
+	}
+	return reported, nil
+}
+
 // Tell sends the other nodes a note. Those that miss it get it when they ask.
 func (s Beats) Tell(node string, n beat.Note) error {
 	n.Text = ""

@@ -56,5 +56,6 @@ func (c *contributor) reportFlaws(ctx context.Context) {
 			confdir.Flaws(*c.catalog, nodes, 0), source.UnwarnedSenders(*c.catalog))
 		c.flaws = flaws{c.catalog, nodes, found}
 	}
-	c.report.updateFlaws(slices.Concat(c.flaws.found, confdir.FlawsOnCall(*c.catalog, time.Now())), *c.catalog)
+	now := time.Now()
+	c.report.updateFlaws(slices.Concat(source.VoidDuties(*c.catalog, now), c.flaws.found, confdir.FlawsOnCall(*c.catalog, now)), *c.catalog)
 }

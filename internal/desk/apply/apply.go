@@ -79,6 +79,12 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 		}
 		s.nodes = nodes
 		p := a.plan(r, s, a.Now())
+		if len(p.jobsAtRisk) > 0 { // That is rare, and the history of all jobs is large.
+			if s.reported.Jobs, err = store.NewBeats(a.Bus).Reported(ctx, p.jobsAtRisk); err != nil {
+				return err
+			}
+			p = a.plan(r, s, a.Now())
+		}
 		result = p.Result
 		if r.wantsBacktest() && p.draft != nil {
 			result.Backtest, err = backtestdesk.Ask(ctx, a.Bus, backtestdesk.Proposal{Source: p.next, Files: p.tree, Since: r.Since, By: r.By, Node: a.Node.Name, Now: a.Now})

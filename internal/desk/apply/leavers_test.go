@@ -7,6 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -58,5 +59,21 @@ func TestRemovingASenderThatHasReportedNeedsYes(t *testing.T) {
 		s.want(Request{}, rest.with(texts{"inbound.d/prom": "", "inbound.d/unused": ""}), Applied)
 		s.want(Request{}, rest.with(texts{"inbound.d/prom": ""}), Applied)
 		s.want(Request{}, rest, Unconfirmed)
+	})
+}
+
+func TestRenamingAJobThatHasReportedNeedsYes(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		jobOn := func(host string) texts {
+			return texts{"hosts.d/" + host + "/backup": "expect: every 1h\n", "hosts.d/a/ssh": "", "hosts.d/b/ssh": "", "hosts.d/c/ssh": ""}
+		}
+		s.want(Request{}, jobOn("db0"), Applied)
+		s.want(Request{}, jobOn("db1"), Applied)
+		note := beat.Note{Check: events.Check{Host: "db1", Test: "backup"}}
+		note.Beats = []beat.Beat{{Kind: beat.Succeeded, Node: "fra", Time: s.Now()}}
+		must(t, store.NewBeats(s.Bus).Put(t.Context(), note))
+		s.want(Request{}, jobOn("pg1"), Unconfirmed)
+		s.want(Request{Yes: true}, jobOn("pg1"), Applied)
 	})
 }

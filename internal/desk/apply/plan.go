@@ -27,8 +27,8 @@ type state struct {
 	nodes   []feature.Node
 	outages []events.Check // the checks that had one, for the spelling of their hosts
 
-	reported  []string // the senders that have reported
-	unsettled bool     // the stored history has a pending version
+	reported  guard.Reported
+	unsettled bool // the stored history has a pending version
 }
 
 // draft is a folder, compiled as the next version of a source.
@@ -43,8 +43,9 @@ type draft struct {
 // plan is what an apply would do.
 type plan struct {
 	Result
-	*draft             // nil if the folder is invalid, or the name is taken
-	pingCommand string // empty unless the folder lacks the secret ping
+	*draft                     // nil if the folder is invalid, or the name is taken
+	pingCommand string         // empty unless the folder lacks the secret ping
+	jobsAtRisk  []events.Check // see guard.JobsAtRisk
 }
 
 // plan decides about a request. It writes nothing.
@@ -69,13 +70,14 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 		return plan{Result: Refused(r, problems)}
 	}
 
-	p, changes := plan{Refused(r, nil), d, pingCommand(&d.next, after)}, change.Between(d.before, after, now)
+	p, changes := plan{Refused(r, nil), d, pingCommand(&d.next, after), guard.JobsAtRisk(d.before, after)}, change.Between(d.before, after, now)
 	p.Checks, p.Files, p.Changes, p.Defaults = len(d.next.Checks), d.counts, &changes, a.Node.shown()
 	p.Conflicts = slices.DeleteFunc(change.Conflicts(after), func(c change.Conflict) bool { return c.Used != r.Name && c.Other != r.Name })
 	p.OnlyOnNodes = source.OnlyOnNodes(sources)
 	notes := slices.Concat(lockedOut(r, d.before, after), remaining(s.stored, d.next, others), flaws(d.before, after, d.tree, s.nodes, now), vetted)
 	p.Notes = append(p.Notes, notes[:min(len(notes), mostNotes)]...)
-	p.Damage = append(p.Damage, guard.Judge(guard.Change{Before: d.before, After: after, Replaced: d.replaces(s.stored), Reported: s.reported})...)
+	guarded := guard.Change{Before: d.before, After: after, Replaced: d.replaces(s.stored), Reported: s.reported, Now: now}
+	p.Damage = append(p.Damage, guard.Judge(guarded)...)
 	switch {
 	case len(p.Damage) > 0 && !r.Yes:
 		p.Outcome, p.Error = Unconfirmed, guard.Summary(p.Damage)

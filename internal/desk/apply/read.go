@@ -70,6 +70,6 @@ func (a Applier) read(ctx context.Context, r Request) (s state, err error) {
 	}
 	s.files = slices.DeleteFunc(s.files, func(f files.File) bool { return f.Mode.IsDir() })
 	s.outages = slices.Collect(maps.Keys(last))
-	s.reported, err = source.Reported(ctx, a.Bus, s.stored)
+	s.reported.Senders, err = source.ReportedSenders(ctx, a.Bus, s.stored)
 	return s, err
 }

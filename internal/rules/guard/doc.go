@@ -4,7 +4,8 @@
 // Guarantees:
 //
 //   - It judges the merged configuration before and after the change, so it doesn't matter which source has a file.
-//   - It goes by the files, and by which senders have reported: not by a channel's health, the time, absences or a node's variables.
+//   - It goes by the files, by which senders and jobs have reported, and by the swaps and absences that aren't over. It doesn't go by a
+//     channel's health, by who is on call now, or by a node's variables.
 //   - A problem that was there before is no damage, unless the change makes it worse.
 //   - It judges a sender by sample alerts. They can miss a loss, such as that of the values which match both web* and *-prod.
 //

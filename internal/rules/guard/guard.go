@@ -3,6 +3,7 @@ package guard
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -12,7 +13,14 @@ import (
 type Change struct {
 	Before, After events.Catalog
 	Replaced      *Replaced // nil: the source is new, or somebody drops it, and so means to remove all its files
-	Reported      []string  // the senders of which a node has accepted a request
+	Reported      Reported
+	Now           time.Time
+}
+
+// Reported has those from whom a node has accepted a request.
+type Reported struct {
+	Senders []string
+	Jobs    map[events.Check]bool // at least those among JobsAtRisk
 }
 
 // Replaced compares an applied source with the folder that replaces it.
@@ -41,6 +49,8 @@ const (
 	AllIgnored    Kind = "all_ignored"    // a sender's rules ignore all its alerts
 	LastOperator  Kind = "last_operator"  // nobody hears of dmonitor's own problems any more
 	Heartbeat     Kind = "heartbeat"      // cluster.yaml has no outgoing heartbeat any more
+	Duty          Kind = "duty"           // a swap or an absence that isn't over loses its rota or its person
+	Job           Kind = "job"            // a job that has reported loses its address
 )
 
 // Damage is one reason for --yes.
@@ -63,7 +73,7 @@ func Judge(c Change) []Damage {
 	if !slices.ContainsFunc(all, saysItAlready) {
 		all = append(all, lostOperators(c)...)
 	}
-	return slices.Concat(all, lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c))
+	return slices.Concat(all, lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c), lostDuties(c), lostJobs(c))
 }
 
 // Summary returns the first damage of a list that isn't empty, and counts the others.

@@ -11,11 +11,11 @@ func TestOnlyASenderThatHasReportedIsMissed(t *testing.T) {
 	t.Parallel()
 	before := files{"inbound.d/prom": "", "inbound.d/stays": ""}
 	after := files{"inbound.d/prom-prod": "", "inbound.d/stays": ""}
-	c := guard.Change{Before: before.catalog(t), After: after.catalog(t), Reported: []string{"stays", "gone-long-ago"}}
+	c := guard.Change{Before: before.catalog(t), After: after.catalog(t), Reported: guard.Reported{Senders: []string{"stays", "gone-long-ago"}}}
 	if got := guard.Judge(c); len(got) > 0 {
 		t.Errorf("it never reported: %v", got)
 	}
-	c.Reported = []string{"prom"}
+	c.Reported.Senders = []string{"prom"}
 	if got := guard.Judge(c); len(got) != 1 || got[0].Kind != guard.Sender {
 		t.Errorf("it has reported: %v", got)
 	}

@@ -10,7 +10,7 @@ import (
 func lostSenders(c Change) []Damage {
 	var lost victims
 	for name := range c.Before.Inbound {
-		if _, stays := c.After.Inbound[name]; !stays && slices.Contains(c.Reported, name) {
+		if _, stays := c.After.Inbound[name]; !stays && slices.Contains(c.Reported.Senders, name) {
 			lost.senders = append(lost.senders, "inbound.d/"+name)
 		}
 	}
