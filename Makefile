@@ -32,7 +32,7 @@ AT_ONCE := $(shell cores=$$(getconf _NPROCESSORS_ONLN); echo $$((cores < 4 ? 4 :
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -p $(AT_ONCE) -parallel 16)
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,alertmanager,bench,browser,cluster,compose,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,storm,system,upgrade,years
+TAGS := acme,alertmanager,bench,browser,cluster,compose,day,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,storm,system,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -207,6 +207,10 @@ soak: ## the example team on three continents, with outages, alerts, edits and r
 test-upgrade: ## old and new nodes together, upgraded one at a time; needs git (3 minutes)
 	@.ci/need git=git
 	$(GO) test -tags upgrade -count=1 -v -parallel 5 -timeout 23m $(TESTFLAGS) ./tests/upgrade
+
+.PHONY: test-day
+test-day: ## the example team lives through a healthy day in fake time, and through the same day with an outage (1 minute)
+	$(GO) test -tags day -count=1 -timeout 14m $(TESTFLAGS) ./tests/day
 
 .PHONY: test-years
 test-years: ## three nodes whose clocks jump through three years, with a wrong boot (5 minutes)
