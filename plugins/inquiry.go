@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
@@ -27,6 +28,7 @@ type inquiry struct {
 	types     []dnsType
 	dial      func(ctx context.Context, network, address string) (net.Conn, error)
 	random    *randomQuestions
+	zones     *zoneWatches // may be nil
 }
 
 // inquireIfSlow prepares an inquiry beside a lookup that begins now. A lookup that ends in time causes no further query. Otherwise the
@@ -50,6 +52,7 @@ func (c *call) inquire(ctx context.Context, host string) error {
 	}
 	config, hostname := c.resolverSettings()
 	q := inquiry{resolvers: resolversIn(config), names: likeliestFirst(host, fullNames(host, config, hostname)), dial: dialOf(system), random: random}
+	q.zones = c.zoneWatches()
 	if !c.v6 {
 		q.types = append(q.types, dnsType(dnsmessage.TypeA))
 	}
@@ -101,7 +104,10 @@ func (q inquiry) examine(ctx context.Context, resolver netip.AddrPort, allowed t
 	defer stop()
 
 	var asking sync.WaitGroup
-	asking.Go(func() { t.lookups = q.askAll(listening, resolver, q.lookups()) })
+	var spared atomic.Bool
+	zone := q.zones.watch(q, resolver, t.waited*3/4)
+	sparing := q.sparing(zone, &spared)
+	asking.Go(func() { t.lookups = sparing.askAll(listening, resolver, q.lookups()) })
 	t.before = q.control(ctx, resolver, allowed/3)
 	if !reachesOut(t.before) { // This resolver can prove nothing, but it may know an address.
 		defer time.AfterFunc(allowed/10, stop).Stop()
@@ -109,6 +115,7 @@ func (q inquiry) examine(ctx context.Context, resolver netip.AddrPort, allowed t
 		return t
 	}
 	asking.Wait()
+	t.askedTooRarely = spared.Load() && !zone.silent.Load()
 	// The first SERVFAIL may be from a moment before the resolver's uplink came back. Resolvers even repeat it from their cache, most of
 	// them for five seconds. So if the domain answers for a new name, its own name gets all the time.
 	patient := t.stillFails() && q.answersBelow(listening, resolver, t.lookups)

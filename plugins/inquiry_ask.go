@@ -45,6 +45,8 @@ func (q inquiry) askWithin(ctx context.Context, resolver netip.AddrPort, questio
 		reply, err := q.ask(ctx, resolver, &question, wait)
 		r := response{name: question.name.String(), dnsReply: reply}
 		switch {
+		case err == nil && reply.rcode == refuses && isSingleWord(r.name): // Some versions of systemd-resolved reject a word like this.
+			r.says = saysFailure
 		case err == nil:
 			r.says = meaningOf(reply, question.typ)
 		case timedOut(err), errors.Is(err, context.Canceled):

@@ -45,6 +45,8 @@ type resolverReplies struct {
 	lookups       []response    // about the host's full names
 	waited        time.Duration // for a lookup without a reply
 	before, after []response    // to the control questions
+
+	askedTooRarely bool // repetitions were left out for a domain that hasn't turned out to be silent
 }
 
 func meaningOf(r dnsReply, asked dnsType) meaning {
@@ -68,12 +70,33 @@ func brokenDNS(names []string, all []resolverReplies) error {
 			return nil
 		}
 	}
+	if len(names) == 1 && isSingleWord(names[0]) {
+		return rejectedWord(names[0], all)
+	}
 	for _, name := range names {
 		for _, t := range all {
 			failure, failed := t.failureOf(name)
 			if failed && t.worksIn(topLevelOf(name)) {
 				return nameError{t.describe(failure), faultBrokenDNS}
 			}
+		}
+	}
+	return nil
+}
+
+// Suppose a container has stopped. Docker then passes its name on, and systemd-resolved rejects every single word. Without a search domain, that
+// is the only answer.
+
+// rejectedWord returns an error if all resolvers reject or deny a single word, and one of them works just before and just after.
+func rejectedWord(name string, all []resolverReplies) error {
+	mayKnowIt := func(r response) bool { return r.says != saysFailure && r.says != saysNone }
+	if slices.ContainsFunc(all, func(t resolverReplies) bool { return slices.ContainsFunc(t.lookups, mayKnowIt) }) {
+		return nil
+	}
+	for _, t := range all {
+		if t.stillFails() && t.worksIn(distantZone) {
+			const text = "host name %s not found: the resolver %s works for other names, but rejects this one; if it is a container, it doesn't run"
+			return nameError{fmt.Errorf(text, strings.TrimSuffix(name, "."), t.resolver), faultNoName}
 		}
 	}
 	return nil
@@ -106,7 +129,7 @@ func (t *resolverReplies) failureOf(name string) (failure response, failed bool)
 	for _, r := range t.lookups {
 		switch {
 		case r.name != name:
-		case r.says == saysOther, r.says == saysNothing && t.waited < leastSilence:
+		case r.says == saysOther, r.says == saysNothing && (t.waited < leastSilence || t.askedTooRarely):
 			return response{}, false
 		case r.fails() && failure.says != saysFailure:
 			failure = r

@@ -19,6 +19,7 @@ const gatherShare = 8
 type workerResolver struct {
 	*net.Resolver
 	random *randomQuestions // of all runs
+	zones  *zoneWatches     // likewise
 	config string           // the text of resolv.conf
 }
 

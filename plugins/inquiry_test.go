@@ -179,6 +179,12 @@ func TestInquiry(t *testing.T) {
 		{"a control question is lost", www, "", one(failing.in(shop, ignoring.first(2, denying))), servfail},
 		{"the resolver denies .test by itself, and is connected", www, "", one(failing.in(shop, ownData.in("test.", denying))), servfail},
 
+		{"a stopped container", "shop", "search .", one(failing.at("shop.", denying)), "host name shop not found"},
+		{"the word is refused", "shop", "search .", one(refusing.at("shop.", denying)), "host name shop not found"},
+
+		{"a word, and a dead forwarder", "shop", "search .", one(failing), unproven},
+		{"a word, and a resolver that refuses all", "shop", "search .", one(refusing), unproven},
+		{"a word, and the first resolver is silent", "shop", "search .", one(ignoring, failing.at("shop.", denying)), unproven},
 		{"a silent resolver", www, "", one(ignoring), unproven},
 		{"a dead forwarder", www, "", one(failing), unproven},
 		{"a dead uplink, and a cache", www, "", one(finding.at("example.com.", noRecord.at("com.", noRecord.at(".", failing)))), unproven},

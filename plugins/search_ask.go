@@ -98,7 +98,7 @@ func (q *queries) ask(ctx context.Context, skipped int, network, name string) (f
 			f.err = own("%s crashed: %v", q.call.plugin.name, p)
 		}
 	}()
-	one := &addressQuery{queries: q, skipped: skipped, meant: q.means(name)}
+	one := &addressQuery{queries: q, name: name, skipped: skipped, meant: q.means(name)}
 	f.addrs, f.err = one.resolver().LookupNetIP(ctx, network, name)
 	f.late = skipped > 0 || one.late.Load()
 	f.secondHand = one.askedLater.Load() && !one.firstReplied.Load()

@@ -24,6 +24,7 @@ const (
 // it repeats a lost query too late, and has one error for a name that doesn't exist and for a name without addresses.
 type addressQuery struct {
 	queries  *queries
+	name     string
 	skipped  int         // how many of the resolvers aren't asked
 	meant    bool        // the replies say whether the host's name exists
 	rejected atomic.Bool // a resolver has replied SERVFAIL or REFUSED
@@ -52,7 +53,7 @@ func (a *addressQuery) resolver() resolver {
 		}
 		conn, err := dial(ctx, network, server)
 		if udp, ok := conn.(*net.UDPConn); ok {
-			return &resolverConn{UDPConn: udp, query: a, isFirst: place == 0, ended: ctx.Err}, err
+			return &resolverConn{UDPConn: udp, query: a, server: server, isFirst: place == 0, ended: ctx.Err}, err
 		}
 		return conn, err
 	}}
@@ -99,6 +100,7 @@ func dialOf(r *net.Resolver) func(ctx context.Context, network, address string) 
 type resolverConn struct {
 	*net.UDPConn
 	query    *addressQuery
+	server   string
 	isFirst  bool         // in resolv.conf
 	ended    func() error // returns an error when the resolver's time is over, or nobody waits for it any more
 	deadline time.Time
@@ -143,9 +145,14 @@ func (r *resolverConn) Read(p []byte) (int, error) {
 // resend sends the query again, if that can still be of use.
 func (r *resolverConn) resend() error {
 	needed := r.ended() == nil && !r.query.queries.unneeded.Load()
-	if !needed || r.sends >= maxSends {
+	if !needed || r.sends >= maxSends || r.sends >= sendsIfSilent && r.domainMayBeSilent() {
 		return nil
 	}
 	_, err := r.Write(r.message)
 	return err
+}
+
+func (r *resolverConn) domainMayBeSilent() bool {
+	resolver, _ := netip.ParseAddrPort(r.server) // The zero value is no resolver.
+	return r.query.queries.call.zoneWatches().find(r.query.name, resolver).mayBeSilent()
 }

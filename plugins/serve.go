@@ -66,6 +66,7 @@ type worker struct {
 	files   filesRead  // used by one goroutine
 	next    chan task  // to a goroutine that waits
 	random  randomQuestions
+	zones   zoneWatches
 	resolv  string // the text of resolv.conf, which is one of the files
 
 	mu      sync.Mutex // guards what follows
@@ -170,7 +171,7 @@ func (w *worker) run(ctx context.Context, j *job) {
 
 // resolver returns a resolver for one run. net.DefaultResolver would make one query of those for the same name at the same time.
 func (w *worker) resolver() workerResolver {
-	return workerResolver{new(net.Resolver), &w.random, w.resolv}
+	return workerResolver{new(net.Resolver), &w.random, &w.zones, w.resolv}
 }
 
 // remove removes a job that needs no more reply. The caller holds the lock.
