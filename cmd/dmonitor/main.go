@@ -24,6 +24,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
+	"github.com/dmonitor/dmonitor/internal/base/resolvers"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
@@ -40,6 +41,7 @@ func main() {
 	if name := filepath.Base(os.Args[0]); strings.HasPrefix(name, "check_") && plugins.Has(name) {
 		os.Exit(plugins.Run(ctx, name, os.Args[1:], os.Getenv, os.Stdout))
 	}
+	resolvers.Install()
 	a := &app{ctx: ctx, environ: os.Environ(), host: proc.Host(), stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr}
 	os.Exit(a.main(os.Args[1:]))
 }

@@ -12,6 +12,8 @@ import (
 	"text/tabwriter"
 
 	"github.com/rs/zerolog"
+
+	"github.com/dmonitor/dmonitor/internal/base/resolvers"
 )
 
 // Builder returns a part of a process, set up by its environment.
@@ -20,6 +22,7 @@ type Builder func(*Process) (Part, error)
 // Main is the main function of a service's own program. It reads the environment, opens the bus, runs the part that build
 // returns, and exits. What says in half a sentence what the program does.
 func Main(name, what string, build Builder, options ...Option) {
+	resolvers.Install()
 	os.Exit(run(name, what, os.Args[1:], build, options...))
 }
 

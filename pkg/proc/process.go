@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/dmonitor/dmonitor/internal/base/resolvers"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -221,6 +222,13 @@ func (p *Process) runOnce(ctx context.Context, builders []Builder, super *superv
 	bus.RawOf(p.Bus).TakeRemembered() // If no part has taken that copy of the configuration, it must not stay in memory.
 	for _, s := range p.shared {
 		parts = append(parts, Part{Name: s.name, Run: s.runner.Run})
+	}
+	if w := resolvers.Installed(); w != nil {
+		watching, stop := context.WithCancel(ctx)
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer stop()
+		running.Go(func() { watchResolvers(watching, w.Look, p.Problems) })
 	}
 	return p.runAll(ctx, parts, super)
 }

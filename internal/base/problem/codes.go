@@ -10,6 +10,7 @@ const (
 	KindCrashes     = string(events.TroubleCrashes)
 	KindHistory     = "history"
 	KindClock       = "clock"
+	KindResolver    = "resolver"
 	KindAgree       = "agree"
 	KindUpgrade     = string(events.TroubleUpgrade)
 	KindKey         = "key"
@@ -64,6 +65,8 @@ const (
 	ClockBehind  Code = "clock-behind"
 	ClockSetBack Code = "clock-set-back"
 	ClockDiffers Code = "clock-differs"
+
+	ResolverDead Code = "resolver-dead"
 
 	DecidesAlone Code = "decides-alone"
 

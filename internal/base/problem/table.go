@@ -44,6 +44,8 @@ var table = map[Code]Row{
 	ClockSetBack: {Kind: KindClock},
 	ClockDiffers: {Kind: KindClock},
 
+	ResolverDead: {Kind: KindResolver, Grouped: true},
+
 	DecidesAlone: {Kind: KindAgree},
 
 	NodeLacksFeatures: {Kind: KindUpgrade},

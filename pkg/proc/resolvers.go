@@ -1,0 +1,37 @@
+package proc
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// resolversEvery is how often a process with several resolvers asks whether the first one is alive.
+const resolversEvery = 20 * time.Second
+
+// watchResolvers reports the resolvers that look finds dead, until ctx ends.
+func watchResolvers(ctx context.Context, look func() []string, problems problem.Reporter) {
+	for {
+		if dead := look(); len(dead) > 0 {
+			problems.Report(problem.KindResolver, deadResolvers(dead))
+		} else {
+			problems.Resolve(problem.KindResolver)
+		}
+		if !sleep.For(ctx, resolversEvery) {
+			return
+		}
+	}
+}
+
+func deadResolvers(dead []string) events.Problem {
+	names := strings.Join(dead, " and ")
+	return problem.New(problem.ResolverDead, events.Problem{
+		Subject: names, Text: fmt.Sprintf("this node gets no answer from the resolver %s, and asks the next one in /etc/resolv.conf", names),
+		Remedy: "repair that resolver, or remove it from the file; until then, checks of names that only it knows are blind",
+	})
+}
