@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/net/http/httpproxy"
+
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
 
@@ -100,6 +102,7 @@ func (r *registry) client() (*http.Client, error) {
 	}
 	return &http.Client{
 		Transport: &http.Transport{
+			Proxy: r.proxyFor,
 			DialContext: func(ctx context.Context, _, addr string) (net.Conn, error) {
 				host, p, _ := net.SplitHostPort(addr)
 				port, err := strconv.ParseUint(p, 10, 16)
@@ -121,6 +124,21 @@ func (r *registry) client() (*http.Client, error) {
 			return nil
 		},
 	}, nil
+}
+
+// proxyFor returns the proxy that the environment names for a request; nil if there is none. A server that an editor has named gets none: a
+// proxy would connect to addresses that editors.yaml denies.
+func (r *registry) proxyFor(req *http.Request) (*url.URL, error) {
+	var c httpproxy.Config
+	if r.call.limits == nil || r.server == "" && !r.call.flags.Changed("bootstrap") {
+		variable := func(name string) string { return orElse(r.call.env(name), r.call.env(strings.ToLower(name))) }
+		c = httpproxy.Config{HTTPSProxy: variable("HTTPS_PROXY"), HTTPProxy: variable("HTTP_PROXY"), NoProxy: variable("NO_PROXY")}
+	}
+	through, err := c.ProxyFunc()(req.URL)
+	if err != nil {
+		return nil, errors.New("HTTPS_PROXY or HTTP_PROXY is no URL") // The error would have the password.
+	}
+	return through, nil
 }
 
 // rdapAnswer is a response that has been read.

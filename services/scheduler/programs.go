@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/proxy"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -183,6 +184,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 // programEnvironment returns all variables of a program. Those of dmonitor may have secrets.
 func programEnvironment(file string) []string {
 	env := append(child.Authorities(), "LANG=C.UTF-8", "DMONITOR_GROUP="+path.Base(path.Dir(file)))
+	env = append(env, proxy.Variables()...)
 	for name, value := range map[string]string{"PATH": programPath, "HOME": "/"} {
 		if own := os.Getenv(name); own != "" {
 			value = own

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/proxy"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -178,7 +179,7 @@ func environment(s events.ChannelSettings, n events.Notification) ([]string, err
 		"DMONITOR_HOST=" + n.Host, "DMONITOR_TEST=" + n.Test, "DMONITOR_STATE=" + n.State,
 		"DMONITOR_RECIPIENT=" + n.Recipient, "DMONITOR_URL=" + s.URL,
 	}
-	env = append(env, child.Authorities()...)
+	env = slices.Concat(env, child.Authorities(), proxy.Variables())
 	for key, value := range s.Values {
 		env = append(env, "DMONITOR_SETTING_"+variable(key)+"="+value)
 	}

@@ -28,9 +28,7 @@ func sent(run events.Run) (all []Secret) {
 	if run.Plugin != events.RestrictedPlugin {
 		return nil
 	}
-	for len(run.Args) > 0 && strings.HasPrefix(run.Args[0], "-") { // what editors.yaml says
-		run.Args = run.Args[1:]
-	}
+	run = withoutLimits(run)
 	inner, _ := run.Unrestricted()
 	shown, _, _ := run.Shown()
 	var values []string
@@ -69,4 +67,12 @@ func behindMasks(arg, shown string) (hidden []string) {
 		hidden = append(hidden, strings.TrimSpace(part))
 	}
 	return append(hidden, strings.TrimSpace(rest))
+}
+
+// withoutLimits returns an editor's run without what editors.yaml has added to it, and other runs as they are.
+func withoutLimits(run events.Run) events.Run {
+	for run.Plugin == events.RestrictedPlugin && len(run.Args) > 0 && strings.HasPrefix(run.Args[0], "-") {
+		run.Args = run.Args[1:]
+	}
+	return run
 }

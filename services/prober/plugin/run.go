@@ -45,6 +45,7 @@ type Runner struct {
 	Finder
 	node    string
 	env     []string // the variables that all plugins get
+	proxies proxies
 	stdin   *os.File // /dev/null
 	limiter limiter
 	stuck   atomic.Int64
@@ -80,7 +81,7 @@ func NewRunner(o Options) (*Runner, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open standard input for plugins: %w", err)
 	}
-	r := &Runner{node: o.Node, stdin: stdin, limiter: child.NewLimiter(o.Limits)}
+	r := &Runner{node: o.Node, stdin: stdin, proxies: newProxies(), limiter: child.NewLimiter(o.Limits)}
 	// With this language, numbers have a point, and messages are in English.
 	r.env = append([]string{"PATH=" + cmp.Or(os.Getenv("PATH"), defaultPath), "LANG=C.UTF-8"}, child.Authorities()...)
 	for _, dir := range o.Dirs { // plugins run in the root folder, where relative paths are wrong
@@ -134,6 +135,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	} else {
 		a.Path = path
 		c := r.command(path, run)
+		c.env = append(c.env, r.proxies.variablesFor(run)...)
 		for _, s := range secrets {
 			c.env = append(c.env, events.SecretVariable(s.Name)+"="+s.Value.Reveal())
 		}
@@ -160,6 +162,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	a.Verdict = judgeMasked(o.Seen, secrets)
 	evidence, a.Repeatable = frames.CutRepeatable(evidence)
 	a.Probe = readProbe(evidence, secrets)
+	a.Output += r.proxies.hint(run, a.Probe)
 	a.Reply = readReply(evidence, run, secrets)
 	r.buffers.Put(buf) // Judge has copied what it needs
 	return a

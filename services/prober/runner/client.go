@@ -13,6 +13,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/proxy"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
@@ -278,5 +279,5 @@ func (c *Client) resolve() {
 
 // setup returns what the other process needs to know.
 func (c *Client) setup() setup {
-	return setup{Options: c.o.Plugin, Path: os.Getenv("PATH"), Authorities: child.Authorities(), Probes: true}
+	return setup{Options: c.o.Plugin, Path: os.Getenv("PATH"), Authorities: child.Authorities(), Proxies: proxy.Variables(), Probes: true}
 }

@@ -19,6 +19,7 @@ type setup struct {
 	Path    string // PATH, which plugins inherit
 
 	Authorities []string // child.Authorities, which they inherit, too
+	Proxies     []string // proxy.Variables, for the plugins that get them
 
 	Probes bool // the prober accepts answers that end with a probe
 }

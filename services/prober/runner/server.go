@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -64,7 +65,7 @@ func (s *Server) newRunner(from *stream, want *setup) (*plugin.Runner, error) {
 			return nil, err
 		}
 	}
-	for _, variable := range append(want.Authorities, "PATH="+want.Path) {
+	for _, variable := range slices.Concat(want.Authorities, want.Proxies, []string{"PATH=" + want.Path}) {
 		name, value, _ := strings.Cut(variable, "=")
 		if err := os.Setenv(name, value); err != nil {
 			return nil, fmt.Errorf("set %s: %w", name, err)

@@ -1,0 +1,35 @@
+// Package proxy knows the variables that name a proxy. dmonitor's own requests go by them, and so do the programs that make such requests for
+// it. A check measures its host, so it uses a proxy only if its file says so.
+package proxy
+
+import (
+	"net/url"
+	"strings"
+
+	"golang.org/x/net/http/httpproxy"
+)
+
+// Variables returns those of this process, as NAME=value. Each is there in both spellings, because curl ignores HTTP_PROXY, and wget all in
+// capitals. A value may have a password.
+func Variables() (env []string) {
+	c := httpproxy.FromEnvironment()
+	for _, v := range [][2]string{{"HTTPS_PROXY", c.HTTPSProxy}, {"HTTP_PROXY", c.HTTPProxy}, {"NO_PROXY", c.NoProxy}} {
+		if name, value := v[0], v[1]; value != "" {
+			env = append(env, name+"="+value, strings.ToLower(name)+"="+value)
+		}
+	}
+	return env
+}
+
+// WouldServe returns a function that reports whether dmonitor's own requests to a host would go through a proxy, by the present variables.
+func WouldServe() func(host string) bool {
+	proxyFor := httpproxy.FromEnvironment().ProxyFunc()
+	return func(host string) bool {
+		for _, scheme := range []string{"https", "http"} {
+			if through, _ := proxyFor(&url.URL{Scheme: scheme, Host: host}); through != nil { // An invalid address is no proxy.
+				return true
+			}
+		}
+		return false
+	}
+}
