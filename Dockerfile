@@ -45,8 +45,9 @@ USER 12929:12929
 VOLUME /var/lib/dmonitor
 # 2929 is the cluster, between monitoring hosts; 4222 is for NATS clients.
 EXPOSE 2929 4222
-# The process answers: bash opens a connection to the port of /healthz and closes it again.
-HEALTHCHECK --interval=10s --timeout=3s --start-period=20s CMD ["bash", "-c", ": < /dev/tcp/127.0.0.1/8080"]
+# The process answers: bash opens a connection to the address of the web page, and closes it again. An address such as :8080,
+# 0.0.0.0:8080 or [::]:8080 means loopback. If the page is off, a running container is healthy.
+HEALTHCHECK --interval=10s --timeout=3s --start-period=20s CMD ["bash", "-c", "a=${DMONITOR_HTTP_LISTEN:-:8080}; [[ $a == off ]] && exit; h=${a%:*}; [[ $h == *[1-9a-z]* ]] || h=127.0.0.1; : < /dev/tcp/${h//[][]}/${a##*:}"]
 
 # A monitoring host in one process.
 FROM plugin-base AS dmonitor
