@@ -13,8 +13,9 @@ import (
 )
 
 type groupsCmd struct {
-	List   groupsListCmd   `cmd:"" default:"withargs" help:"List the groups, their hosts and what waits."`
-	Accept groupsAcceptCmd `cmd:"" help:"Put a list in force that waits because many hosts are missing."`
+	List     groupsListCmd     `cmd:"" default:"withargs" help:"List the groups, their hosts and what waits."`
+	Accept   groupsAcceptCmd   `cmd:"" help:"Put a list in force that waits because many hosts are missing."`
+	Discover groupsDiscoverCmd `cmd:"" help:"Print hosts from elsewhere, as the program of a group's list."`
 }
 
 type groupsListCmd struct {

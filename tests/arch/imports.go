@@ -163,6 +163,7 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 var testHelpers = []string{
 	"pkg/testkit", "internal/shape", "internal/faketime", "internal/faketime/memnet", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
 	"internal/desk/desktest", "services/mailer/channels/slacktest", "internal/base/problem/problemtest", everyTest, everyTest + "/testcert",
+	everyTest + "/testkube",
 }
 
 func testHelpersOnlyInTests(t *Tree) []Finding {

@@ -20,6 +20,7 @@ var otherWriters = map[string]string{
 	"internal/shape/record.go":  "test data, which git keeps",
 
 	"internal/testrun/testcert/testcert.go": "a temporary file of a test",
+	"internal/testrun/testkube/testkube.go": "the temporary files of a service account, in a test",
 
 	"docs/examples/subscriber/main.go": "an example that imports nothing of the project",
 
