@@ -15,6 +15,17 @@ apply:
   # true: this upgrade may do damage, such as removing many checks, or their recipients. Give it with --set, so that it counts once.
   removeMuch: false
 
+# Groups whose hosts are those of Ingresses and HTTPRoutes. Adding or removing a group restarts the pods, one at a time.
+discover: {}
+#  all: {}                  # the group @all, with the test https
+#  shop:
+#    selector: team=shop    # of labels; without it, all
+#    namespace: shop        # without it, all
+#    tests:                 # without it: https, with "for: 2m"
+#      health: |
+#        url: "https://{{host}}/healthz"
+#        for: 2m            # a deleted Ingress stays in the list for up to a minute
+
 # A Secret of yours with the entry cluster.key. Without one, Helm creates a key. With "helm template" or Argo CD you need one.
 existingSecret: ""
 
@@ -60,7 +71,7 @@ resources:
   requests: {cpu: 300m, memory: 512Mi}
 nodeSelector: {}
 tolerations: []
-# The pods get a token for Kubernetes' API only if you name an account.
+# The pods get a token for Kubernetes' API only with an account: this one, or else the one that the chart creates for discover.
 serviceAccountName: ""
 # For what an applied folder must not have: plugins, and programs that list hosts.
 extraVolumes: []

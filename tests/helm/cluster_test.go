@@ -31,7 +31,6 @@ type release struct {
 // TestLife follows a release through its life. Each step builds on the last one.
 func TestLife(t *testing.T) {
 	image := rig.Image(t)
-	withTools := rig.BuildImage(t, "jq", t.TempDir(), strings.Replace(guide(t, "Dockerfile"), "registry.example.com/dmonitor:1", image, 1))
 	r := newRelease(t, image)
 	for _, step := range []struct {
 		name string
@@ -42,7 +41,7 @@ func TestLife(t *testing.T) {
 		{"edits", r.edits},
 		{"an outage, in which a pod is replaced", r.outage},
 		{"a fourth node comes and goes", r.scale},
-		{"a remote prober, and the list of Ingresses", func() { r.witnessesAndIngresses(image, withTools) }},
+		{"a remote prober", func() { r.witnesses(image) }},
 	} {
 		t.Log(step.name)
 		if step.run(); t.Failed() {
@@ -240,8 +239,8 @@ func (r *release) scale() {
 	r.shows("dmonitor nodes forget dmonitor-3 --yes; dmonitor status; echo code $?", "2 OK; 3 of 3 nodes up", "code 0")
 }
 
-// witnessesAndIngresses rolls out the guide's other examples.
-func (r *release) witnessesAndIngresses(image, withTools string) {
+// witnesses rolls out the guide's example for a remote prober.
+func (r *release) witnesses(image string) {
 	creds := docker(r.t, "exec", r.container("dmonitor-0"), "dmonitor", "creds", "prober", "osaka")
 	r.store(objects{"Secret/osaka": secret("osaka", "prober.creds", creds)})
 	var prober podSpec
@@ -255,10 +254,7 @@ containers:
     volumeMounts: [{name: creds, mountPath: /creds}]`, image), &prober))
 	r.start("osaka", prober)
 
-	api := r.serveIngresses()
-	r.store(parse(r.t, guide(r.t, "ingresses.yaml")))
-	r.values = append(r.values, guide(r.t, "witness-values.yaml"), guide(r.t, "ingresses-values.yaml"),
-		fmt.Sprintf(`{image: %q, env: {DMONITOR_HEARTBEAT_URL: ""}}`, withTools))
+	r.values = append(r.values, guide(r.t, "witness-values.yaml"), `env: {DMONITOR_HEARTBEAT_URL: ""}`)
 	if !r.upgrade() {
 		r.t.Fatal("the pods stay as they are")
 	}
@@ -267,7 +263,6 @@ containers:
 		r.awaitReady(r.startNode(i))
 	}
 	r.edit("", true, "Nothing to apply")
-	r.shows("dmonitor checks @ingresses", "shop.test/https", "blog.test/https")
 	r.shows("dmonitor nodes", "osaka", "remote prober")
 	r.shows("dmonitor status", "dmonitor-0  kubernetes")
 
@@ -275,11 +270,4 @@ containers:
 	r.host.Down()
 	r.awaitMail(down, 2)
 	r.shows("dmonitor outages", "osaka")
-
-	const program = "/etc/dmonitor/groups.d/ingresses/hosts; echo code $?"
-	if got := r.exec("dmonitor-0", program); got != "shop.test\nblog.test\ncode 0\n" {
-		r.t.Errorf("the program prints %q", got)
-	}
-	api.refuses.Store(true) // An error must not look like a cluster without Ingresses.
-	wantAll(r.t, r.exec("dmonitor-0", program), "403", "code 22")
 }

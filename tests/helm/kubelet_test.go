@@ -111,7 +111,7 @@ func (c *cluster) start(name string, spec podSpec, args ...string) *pod {
 	add := func(more ...string) { args = append(args, more...) }
 	add("--name", c.container(name), "--hostname", name, "--network", c.network, "--ip", p.addr, "--dns", "127.0.0.1", "--no-healthcheck",
 		"--user", fmt.Sprint(user.RunAsUser, ":", user.RunAsGroup), "--group-add", fmt.Sprint(user.FSGroup))
-	for _, host := range []string{"mail.test", "www.test", "kubernetes.default.svc"} {
+	for _, host := range []string{"mail.test", "www.test", "shop.test", "kubernetes.default.svc"} {
 		add("--add-host", host+":"+c.here())
 	}
 	// Unlike Kubernetes, Docker would let everybody ping.

@@ -23,7 +23,9 @@ import (
 // TestGuide: Helm finds nothing wrong with the chart and the guide's values, and dmonitor nothing with their files.
 func TestGuide(t *testing.T) {
 	var values []string
-	for _, file := range []string{"values.yaml", "key-values.yaml", "witness-values.yaml", "ingresses-values.yaml", "metrics-values.yaml"} {
+	for _, file := range []string{
+		"values.yaml", "key-values.yaml", "witness-values.yaml", "discover-values.yaml", "shop-values.yaml", "plugins-values.yaml", "metrics-values.yaml",
+	} {
 		values = append(values, guide(t, file))
 		_, err := helm(t, nil, values, "lint", "--strict", chart)
 		must(t, err)
@@ -126,6 +128,9 @@ func TestWrongValues(t *testing.T) {
 		`{image: x, config: {hosts.d/a/ssh: , a: ""}}`:      "want string",
 		`{image: x, config: {a: ""}, replicas: 2}`:          "replicas",
 		`{image: x, config: {a: ""}, existingsecret: mine}`: "existingsecret",
+		`{image: x, discover: {Shop: {}}}`:                  "Shop",
+		`{image: x, discover: {a: {selectors: b}}}`:         "selectors",
+		`{image: x, discover: {a: {tests: {hosts: ""}}}}`:   "hosts",
 	} {
 		if _, err := helm(t, nil, []string{values}, "template", "dmonitor", chart); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %q", values, err, want)

@@ -21,6 +21,16 @@
 secret: {name: {{ .Values.existingSecret | default (print (include "dmonitor.name" .) "-key") | quote }}, items: [{key: cluster.key, path: cluster.key}]}
 {{- end }}
 
+{{/* The service account of the nodes. It is empty if they need none. */}}
+{{- define "dmonitor.account" -}}
+{{ .Values.serviceAccountName | default (empty .Values.discover | ternary "" (print (include "dmonitor.name" .) "-discover")) }}
+{{- end }}
+
+{{/* The volume of a group in "discover". The group's own name may be too long for that, or have an underscore. */}}
+{{- define "dmonitor.groupVolume" -}}
+group-{{ sha256sum . | trunc 10 }}
+{{- end }}
+
 {{/* What the nodes' pods and the job's pod have in common. */}}
 {{- define "dmonitor.pod" -}}
 enableServiceLinks: false

@@ -35,8 +35,8 @@ spec:
       labels: {{ $labels }}
     spec:
       {{- include "dmonitor.pod" . | nindent 6 }}
-      automountServiceAccountToken: {{ not (empty .Values.serviceAccountName) }}
-      {{- with .Values.serviceAccountName }}
+      automountServiceAccountToken: {{ not (empty (include "dmonitor.account" .)) }}
+      {{- with include "dmonitor.account" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
       {{- if .Values.oneMachineEach }}
@@ -71,6 +71,9 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: node, mountPath: /etc/dmonitor, readOnly: true}
             - {name: secrets, mountPath: /etc/dmonitor/secrets.d, readOnly: true}
+            {{- range $group, $_ := .Values.discover }}
+            - {name: {{ include "dmonitor.groupVolume" $group }}, mountPath: /etc/dmonitor/groups.d/{{ $group }}, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -84,6 +87,10 @@ spec:
               - {{ include "dmonitor.key" . }}
         - name: secrets
           secret: {secretName: {{ .Values.secretsFrom | default (print $name "-secrets") | quote }}, optional: true, defaultMode: 288}
+        {{- range $group, $_ := .Values.discover }}
+        {{- $volume := include "dmonitor.groupVolume" $group }}
+        - {name: {{ $volume }}, configMap: {name: {{ $name }}-{{ $volume }}, defaultMode: 365}} # 0555
+        {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
