@@ -73,6 +73,8 @@ type check struct {
 	remind      time.Duration       // or never; 0: dmonitor's default
 	to          map[string]notified // by recipient
 	muted       bool                // the other tool notified nobody of it, as people had set it up
+	unused      bool                // its job has never reported, so the other tool notified nobody of it
+	unknownTo   []string            // the addresses that the other tool notified of UNKNOWN
 	windows     []string            // of maintenance, as lines of _maintenance
 	note        string
 	address     bool     // the plugin gets the host's address besides its arguments

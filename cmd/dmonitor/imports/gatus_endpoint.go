@@ -256,6 +256,9 @@ func (g *gatus) step(c *check, e *tree) (r request, logins []request, problem st
 	if problem = cmp.Or(problem, unsetIn(origin+r.method+r.proxy+r.cert+r.key)); problem != "" {
 		return r, nil, problem
 	}
+	if r.proxy == "" {
+		c.mayDiffer(`checks that use no proxy, while Gatus took HTTPS_PROXY and HTTP_PROXY (if they need one, make them web checks with the key "proxy")`)
+	}
 	if !settings.get("ignore-redirect").true() {
 		r.redirects = usualRedirects
 	}

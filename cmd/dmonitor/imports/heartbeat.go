@@ -183,6 +183,10 @@ func (d *draft) healthcheck(t *tree) {
 	for tag := range strings.FieldsSeq(t.str("tags")) {
 		d.list("tags, which are not converted", tag)
 	}
+	c.unused = t.str("status") == "new"
+	if c.unused {
+		c.differs(`Healthchecks waited for its first ping, and notified nobody; remove "recipients: none" from its file when its job runs`)
+	}
 	c.muted = t.str("channels") == ""
 	if !c.muted {
 		d.todo(d.file, "integrations", "the file has only their ids; create a file in alert.d for each person and channel")

@@ -78,3 +78,15 @@ func TestHeartbeatsThatChange(t *testing.T) {
 		}
 	}
 }
+
+// Healthchecks notifies nobody of a check that waits for its first ping, such as the sample of a new account.
+func TestUnusedCheckOfHealthchecks(t *testing.T) {
+	t.Parallel()
+	list := func(status string) string {
+		return `{"checks": [{"name": "a", "uuid": "c4a81d07-3e69-42b5-9f10-58b7e2a6d3c1", "timeout": 60, "channels": "x", "status": "` + status + `"}]}`
+	}
+	mustKeep(t, map[string]kept{
+		"new": {"healthchecks", list("new"), []string{"\nrecipients: none\n", "a: Healthchecks waited for its first ping"}},
+		"up":  {"healthchecks", list("up"), []string{"1 of 1 converted", "!recipients: none"}},
+	})
+}

@@ -18,13 +18,16 @@ type icinga struct {
 
 // Icinga converts the output of "icinga2 object list", in which all templates and rules are applied.
 func Icinga(o Options, file string, data []byte) (Result, error) {
-	all, err := parseObjectList(file, readText(data))
+	all, warnings, err := parseObjectList(file, readText(data))
 	if err != nil {
 		return Result{}, err
 	}
 	n := &icinga{
 		draft: newDraft(o, "Icinga", file), items: map[string]map[string]*item{}, groups: map[string][]string{},
 		about: map[string][]*item{}, commands: map[*item]bool{},
+	}
+	for _, text := range warnings {
+		n.todo(file, "icinga2 object list", "Icinga warns: %s", text)
 	}
 	n.people = true
 	n.noises = []noise{noiseRuntime}
@@ -285,7 +288,10 @@ func icingaStates(x *item) states {
 	if !has("types", "Problem", "32") { // Older versions write numbers.
 		return states{}
 	}
-	return states{outages: has("states", "Critical", "Down", "4", "32"), warnings: has("states", "Warning", "2"), recoveries: has("types", "Recovery", "64")}
+	return states{
+		outages: has("states", "Critical", "Down", "4", "32"), warnings: has("states", "Warning", "2"), unknown: has("states", "Unknown", "8"),
+		recoveries: has("types", "Recovery", "64"),
+	}
 }
 
 // isNeverSent reports whether the period or the filters of a notification leave no problem to notify of.

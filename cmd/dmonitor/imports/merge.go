@@ -60,6 +60,7 @@ func (c *check) absorb(o *check) {
 		c.louder(o.noises...)
 	}
 	c.muted = c.muted && o.muted
+	c.unknownTo = slices.Concat(c.unknownTo, o.unknownTo)
 	for address, n := range o.to {
 		c.notify(address, n)
 	}

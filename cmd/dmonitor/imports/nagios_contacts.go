@@ -3,9 +3,7 @@ package imports
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -20,13 +18,15 @@ var (
 )
 
 // states are those of which somebody is notified.
-type states struct{ outages, warnings, recoveries bool }
+type states struct{ outages, warnings, unknown, recoveries bool }
 
 func (s states) and(o states) states {
-	return states{outages: s.outages && o.outages, warnings: s.warnings && o.warnings, recoveries: s.recoveries && o.recoveries}
+	return states{
+		outages: s.outages && o.outages, warnings: s.warnings && o.warnings, unknown: s.unknown && o.unknown, recoveries: s.recoveries && o.recoveries,
+	}
 }
 
-// silent reports whether no problem is among the states.
+// silent reports whether neither outages nor warnings are among the states.
 func (s states) silent() bool { return !s.outages && !s.warnings }
 
 // nagiosStates reads options such as w,c,r. Without any, people are notified of everything.
@@ -34,11 +34,15 @@ func nagiosStates(options string) states {
 	has := func(letter string) bool {
 		return options == "" || slices.Contains(list(options), letter) || slices.Contains(list(options), "a")
 	}
-	return states{outages: has("c") || has("d"), warnings: has("w"), recoveries: has("r")}
+	return states{outages: has("c") || has("d"), warnings: has("w"), unknown: has("u"), recoveries: has("r")}
 }
 
-// notifyOf adds a recipient if it is notified of any state. Hosts have no warnings.
+// notifyOf adds a recipient if it is notified of any state. Hosts have no warnings, and their "u" means unreachable.
 func (c *check) notifyOf(address string, s states, isHost bool, n notified) {
+	atNoTime := n.hours != nil && n.hours.never
+	if s.unknown && !isHost && !atNoTime {
+		c.unknownTo = append(c.unknownTo, address)
+	}
 	s.warnings = s.warnings && !isHost
 	if s.silent() {
 		return
@@ -71,15 +75,17 @@ func (n *nagios) notify(c *check, x *tree) {
 		c.remind = cmp.Or(again, never)
 	}
 	n.notifyContacts(c, x.key, x, wanted, notified{hours: hours, after: delay})
-	for _, e := range n.escalations[c.name] {
-		first, _ := strconv.ParseUint(e.str("first_notification"), 10, 16)
-		if first > 1 && again == 0 { // There never is a second notification.
+	all := n.escalationsOf(c, wanted)
+	for _, e := range all {
+		wait, reached := e.begins(all, again)
+		if !reached {
 			continue
 		}
 		c.louder(noiseEscalation) // It takes the place of the check's own contacts and interval.
-		after := delay + time.Duration(max(first, 1)-1)*min(again, 24*time.Hour)
-		n.notifyContacts(c, x.key, e, wanted.and(nagiosStates(e.str("escalation_options"))),
-			notified{hours: both(hours, n.hoursIn(e.str("escalation_period"))), after: after})
+		if e.interval > 0 && !e.states.silent() {
+			c.remindEvery(e.interval)
+		}
+		n.notifyContacts(c, x.key, e.source, e.states, notified{hours: both(hours, e.hours), after: delay + wait})
 	}
 }
 
@@ -102,7 +108,7 @@ func (n *nagios) notifyContacts(c *check, kind string, x *tree, wanted states, h
 			continue
 		}
 		s := wanted.and(nagiosStates(contact.str(kind + "_notification_options")))
-		if contact.str(kind+"_notifications_enabled") == "0" || s.silent() {
+		if contact.str(kind+"_notifications_enabled") == "0" || s.silent() && !s.unknown {
 			continue
 		}
 		to := how

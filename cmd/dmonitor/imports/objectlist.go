@@ -17,14 +17,15 @@ type item struct {
 var (
 	itemHead = pattern.Lazy(`^Object '(.*)' of type '([A-Za-z0-9]+)':$`)
 	declared = pattern.Lazy(`^% declared in '(.*)', lines ([0-9]+):`)
+	logLine  = pattern.Lazy(`^(?:\[[^]]*\] )?(?:warning|critical)/[A-Za-z]+: (.*)`)
 	colors   = pattern.Lazy("\x1b\\[[0-9;]*m")
 )
 
 // parseObjectList reads the output of "icinga2 object list". Its texts have neither escapes nor a mark for further lines, so a line that is
-// no attribute belongs to the text before it.
-func parseObjectList(file, text string) (items []*item, err error) {
+// no attribute belongs to the text before it. Icinga prints its warnings there, too, such as that the list is outdated.
+func parseObjectList(file, text string) (items []*item, warnings []string, err error) {
 	if strings.Count(text, "\n")+strings.Count(text, ", ") > 3*maxFields { // Most lines only say where a value is from.
-		return nil, inputError(file, 0, "too large: it has more than %d lines", 3*maxFields)
+		return nil, nil, inputError(file, 0, "too large: it has more than %d lines", 3*maxFields)
 	}
 	var (
 		current *item
@@ -42,22 +43,26 @@ func parseObjectList(file, text string) (items []*item, err error) {
 			items, above, open = append(items, current), []*tree{current.tree}, nil
 			continue
 		}
+		if m := logLine().FindStringSubmatch(line); m != nil && open == nil {
+			warnings = append(warnings, m[1])
+			continue
+		}
 		body := strings.TrimLeft(line, " ")
 		level := (len(line) - len(body)) / 2
 		switch {
 		case current == nil && body == "":
 		case current == nil:
-			return nil, inputError(file, i, "want the output of \"icinga2 object list\", which begins with \"Object '...' of type '...':\"")
+			return nil, nil, inputError(file, i, "want the output of \"icinga2 object list\", which begins with \"Object '...' of type '...':\"")
 		case strings.HasPrefix(body, "% ") && level > 0:
 			if m := declared().FindStringSubmatch(body); m != nil && current.where == "" {
 				current.where = m[1] + ":" + m[2]
 			}
 		case strings.HasPrefix(body, "* ") && level >= 1 && level <= len(above):
 			if level > maxDepth {
-				return nil, inputError(file, i, "%v", errTooDeep)
+				return nil, nil, inputError(file, i, "%v", errTooDeep)
 			}
 			if len(above[level-1].kids) == maxKeys {
-				return nil, inputError(file, i, "too large: more than %d keys in one place", maxKeys)
+				return nil, nil, inputError(file, i, "too large: more than %d keys in one place", maxKeys)
 			}
 			key, value, _ := strings.Cut(body[2:], " = ")
 			t, goesOn := parseAttribute(value)
@@ -77,9 +82,10 @@ func parseObjectList(file, text string) (items []*item, err error) {
 		}
 	}
 	if len(items) == 0 {
-		return nil, inputError(file, 0, "no objects; want the output of \"icinga2 object list\"")
+		return nil, nil, inputError(file, 0, "no objects; want the output of \"icinga2 object list\"; "+
+			"since Icinga 2.14, run \"icinga2 daemon -C --dump-objects\" first")
 	}
-	return items, nil
+	return items, warnings, nil
 }
 
 // parseAttribute reads a value. GoesOn is true for a text that has further lines.

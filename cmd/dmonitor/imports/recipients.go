@@ -56,6 +56,7 @@ func (d *draft) direct() {
 		}
 	}
 	byFile := map[*host][]string{}
+	operators := map[string]bool{}
 	for _, address := range slices.Sorted(maps.Keys(checks)) {
 		count := map[*host]int{}
 		for _, c := range checks[address] {
@@ -68,8 +69,12 @@ func (d *draft) direct() {
 		for h := range count {
 			byFile[h] = append(byFile[h], address)
 		}
+		if len(count) == len(all) { // Its file names no hosts.
+			operators[address] = true
+		}
 		d.writeRecipient(address, slices.Collect(maps.Keys(count)), len(all), checks[address])
 	}
+	d.reportOperators(operators)
 	for _, c := range d.checks {
 		people := slices.Sorted(maps.Keys(c.to))
 		switch {
@@ -87,6 +92,22 @@ func (d *draft) direct() {
 	}
 }
 
+// reportOperators says who isn't notified of a check that gives no verdict: dmonitor notifies only operators of that.
+func (d *draft) reportOperators(operators map[string]bool) {
+	if len(operators) == 0 && d.result.Recipients > 0 {
+		d.addDifference(d.file, confdir.AlertDir, `no recipient is an operator, so nobody is notified if a node fails or a check can't run. `+
+			`Write "operator: true" into a file in alert.d`)
+	}
+	for _, c := range d.checks {
+		for _, address := range c.unknownTo {
+			if !operators[address] {
+				d.addDifference(d.file, address, `%s notified it of UNKNOWN, such as an agent that doesn't answer; dmonitor notifies only operators of that. `+
+					`Write "operator: true" into its file in alert.d, or let the plugin report CRITICAL`, d.tool)
+			}
+		}
+	}
+}
+
 // reportLacking reports a check without recipients. No operator stands in for them: only a file for all hosts makes one, and direct
 // leaves this check's host out of every file.
 func (d *draft) reportLacking(c *check) {
@@ -99,12 +120,16 @@ func (d *draft) reportLacking(c *check) {
 }
 
 // muteChecks decides which checks get recipients: none. If no recipient at all is converted, none does: people will create the files in
-// alert.d by hand, and expect them to count for every check.
+// alert.d by hand, and expect them to count for every check that is in use.
 func (d *draft) muteChecks() {
 	anybody := slices.ContainsFunc(d.checks, func(c *check) bool { return len(c.to) > 0 })
 	someNotified := slices.ContainsFunc(d.checks, func(c *check) bool { return !c.muted })
 	peopleAreMissing := someNotified && !anybody
 	for _, c := range d.checks {
+		if c.unused {
+			c.muted = true
+			continue
+		}
 		if c.muted && peopleAreMissing {
 			d.addDifference(c.where, c.name, `%s notified nobody of it; to keep that when you create files in alert.d, write "recipients: none"`, d.tool)
 		}

@@ -28,3 +28,23 @@ func TestChecksWithoutRecipients(t *testing.T) {
 		"no recipient at all":      {"icinga", db + tcp, []string{"!" + none, "!operator", "until you create files in alert.d"}},
 	})
 }
+
+// Only operators are notified of a check without a verdict. The notes name who else was, and say if there is no operator.
+func TestWhoHeardOfUnknown(t *testing.T) {
+	t.Parallel()
+	const bob, ann, nobody = "bob@example.com: Nagios notified it of UNKNOWN", "ann@example.com: Icinga notified it of UNKNOWN", "no recipient is an operator"
+	db := define("host", "host_name db", "address 192.0.2.3", "check_command alive", "contacts bob")
+	service := func(options string) string {
+		return nagiosBase + db + define("service", "host_name db", "service_description Ping", "check_command alive", "contacts bob", "notification_options "+options)
+	}
+	other := "\nObject 'db' of type 'Host':\n  * address = \"192.0.2.2\"\n  * check_command = \"ssh\"\n"
+	mustKeep(t, map[string]kept{
+		"a team":                 {"nagios", service("u,c"), []string{bob, nobody}},
+		"of nothing else":        {"nagios", service("u"), []string{bob}},
+		"not of that":            {"nagios", service("w,c"), []string{"!UNKNOWN", nobody}},
+		"a host is unreachable":  {"nagios", nagiosBase + db, []string{"!UNKNOWN"}},
+		"an operator still does": {"nagios", nagiosSSH(), []string{"!UNKNOWN", "!" + nobody}},
+		"in Icinga":              {"icinga", icingaService(`* states = [ "Critical", "Unknown" ]`) + other, []string{ann, nobody}},
+		"not in Icinga":          {"icinga", icingaService(`* states = [ "Critical" ]`) + other, []string{"!UNKNOWN"}},
+	})
+}

@@ -3,6 +3,7 @@ package imports
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -198,6 +199,7 @@ func TestUnknownKeysAreInTheNotes(t *testing.T) {
 		t.Run(tool, func(t *testing.T) {
 			t.Parallel()
 			r, err := imported(Options{}, tool, strings.NewReplacer("§", "", "¶", "").Replace(s.text))
+			r.Look = slices.DeleteFunc(r.Look, func(n Note) bool { return n.Name == "alert.d" }) // Some samples have no operator.
 			if err != nil || len(r.Todo)+len(r.Look)+len(r.Off) > 0 || r.Converted == 0 {
 				t.Fatalf("without an unknown key:\n%s", notes(r, err))
 			}
