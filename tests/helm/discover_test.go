@@ -45,7 +45,7 @@ func TestDiscovery(t *testing.T) {
 	api.Set(testkube.State{Objects: []testkube.Object{www, blog}, NoRoutes: true})
 	r.shows("dmonitor outages", "shop.test/health")
 	due := time.Now().Add(2*time.Minute + 10*time.Second)
-	r.shows("dmonitor checks @shop | grep -c /health | sed 's/.*/[&]/'", "[1]")
+	r.shows("dmonitor groups --json | tr -d \" \\n\"", `"group":"shop","hosts":1,`)
 
 	t.Log("while the API refuses, the last list stays")
 	api.Set(testkube.State{Objects: []testkube.Object{www, blog}, Forbidden: "ingresses"})
@@ -75,7 +75,7 @@ func (r *release) serveIngresses(api *testkube.API) string {
 
 // installDiscovery installs the guide's group, with plain HTTP. Only a recipient in config names that group.
 func (r *release) installDiscovery(port string) {
-	r.config = map[string]string{"alert.d/ops@example.com": `hosts: "@shop"`, "cluster.yaml": r.config["cluster.yaml"]}
+	r.config = map[string]string{"alert.d/ops@example.com": `{hosts: "@shop", operator: true}`, "cluster.yaml": r.config["cluster.yaml"]}
 	values := strings.Replace(guide(r.t, "shop-values.yaml"), "https://{{host}}", "http://{{host}}"+port, 1)
 	r.store(render(r.t, r.with(values)...))
 	r.store(objects{"Secret/dmonitor-secrets": secret("dmonitor-secrets", "smtp", "smtp://mail.test"+strings.TrimPrefix(r.inbox.SMTPAddr(), r.here()))})
