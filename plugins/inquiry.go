@@ -110,6 +110,7 @@ func (q inquiry) examine(ctx context.Context, resolver netip.AddrPort, allowed t
 	asking.Go(func() { t.lookups = sparing.askAll(listening, resolver, q.lookups()) })
 	t.before = q.control(ctx, resolver, allowed/3)
 	if !reachesOut(t.before) { // This resolver can prove nothing, but it may know an address.
+		zone.discard()
 		defer time.AfterFunc(allowed/10, stop).Stop()
 		asking.Wait()
 		return t

@@ -17,12 +17,13 @@ import (
 
 // Only many unanswered queries show that a name is silent, and that no packets were lost. If each check of a silent domain sent them, a resolver
 // such as Pi-hole would refuse this node, and hide all other outages. So the checks of a worker show that once for their domain, with a random
-// name. While the domain is silent, each check still asks for its own name, but only twice.
+// name. While the domain is silent, each check still asks for its own name, but rarely.
 const (
-	sendsIfSilent = 2
+	sendsIfSilent = 2 // of a lookup
+	sendEvery     = 7 // Of an inquiry's maxSends, two then follow the first control questions, when the resolver is known to work.
 	maxZoneWait   = 4 * time.Second
 	silentFor     = time.Minute      // how long a domain counts as silent
-	answeredFor   = 10 * time.Second // how long nobody asks about a domain that has answered
+	voidFor       = 10 * time.Second // how long nobody asks again after a void question
 )
 
 // zoneWatches has the recent questions about domains. A nil pointer has none, and asks none: a single run has nobody to share with.
@@ -33,17 +34,24 @@ type zoneWatches struct {
 
 // zoneWatch is the question whether a resolver answers for any name in a domain.
 type zoneWatch struct {
-	began    time.Time
-	answered atomic.Bool
-	silent   atomic.Bool // it has ended without a reply
+	began  time.Time
+	void   atomic.Bool // the domain has answered, or the resolver has failed for others, too
+	silent atomic.Bool // it has ended without a reply
 }
 
 // mayBeSilent reports whether the domain is silent, or has been so far.
-func (w *zoneWatch) mayBeSilent() bool { return w != nil && !w.answered.Load() }
+func (w *zoneWatch) mayBeSilent() bool { return w != nil && !w.void.Load() }
+
+// discard ends the suspicion against the domain.
+func (w *zoneWatch) discard() {
+	if w != nil {
+		w.void.Store(true)
+	}
+}
 
 func (w *zoneWatch) isStale() bool {
 	age := time.Since(w.began)
-	return age > silentFor || age > answeredFor && w.answered.Load()
+	return age > silentFor || age > voidFor && w.void.Load()
 }
 
 // zoneWatches returns those that the run shares with others.
@@ -105,15 +113,15 @@ func (w *zoneWatch) ask(q inquiry, resolver netip.AddrPort, name dnsmessage.Name
 	defer stop()
 	inParallel([]dnsmessage.Type{dnsmessage.TypeA, dnsmessage.TypeAAAA}, func(typ dnsmessage.Type) (none struct{}) {
 		if q.askWithin(ctx, resolver, []dnsQuestion{{name: name, typ: dnsType(typ)}}, wait)[0].says != saysNothing {
-			w.answered.Store(true)
+			w.discard()
 			stop()
 		}
 		return none
 	})
-	w.silent.Store(!w.answered.Load())
+	w.silent.Store(!w.void.Load())
 }
 
-// sparing returns the inquiry for the lookups. It leaves out repetitions while the domain may be silent, and sets spared if it has.
+// sparing returns the inquiry for the lookups. It leaves out repetitions while the domain may be silent, and sets spared if that were most.
 func (q inquiry) sparing(zone *zoneWatch, spared *atomic.Bool) inquiry {
 	dial := q.dial
 	q.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -129,17 +137,21 @@ func (q inquiry) sparing(zone *zoneWatch, spared *atomic.Bool) inquiry {
 // sparingConn carries one question of an inquiry.
 type sparingConn struct {
 	net.Conn
-	zone   *zoneWatch
-	spared *atomic.Bool
-	sends  int
+	zone    *zoneWatch
+	spared  *atomic.Bool
+	due     int // sends, with those that were left out
+	leftOut int
 }
 
 // Write implements io.Writer.
 func (c *sparingConn) Write(p []byte) (int, error) {
-	if c.sends >= sendsIfSilent && c.zone.mayBeSilent() {
-		c.spared.Store(true)
-		return len(p), nil
+	needed := c.due%sendEvery == 0 || !c.zone.mayBeSilent()
+	c.due++
+	if needed {
+		return c.Conn.Write(p)
 	}
-	c.sends++
-	return c.Conn.Write(p)
+	if c.leftOut++; c.leftOut > maxSends/2 {
+		c.spared.Store(true)
+	}
+	return len(p), nil
 }

@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"fmt"
+	"net"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -61,4 +62,63 @@ func TestDomainOf(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
 	}
+}
+
+// What a worker has learnt about a domain doesn't make a check wrong.
+func TestSharedSilenceMisleadsNoCheck(t *testing.T) {
+	testrun.Long(t, "waits for seconds")
+	t.Parallel()
+	const check = "tcp www.shop.test. -4 -p 1 -t 8"
+	var all sync.WaitGroup
+	defer all.Wait()
+	resolverOf := func(t *testing.T, w *worker, c conduct) workerResolver {
+		names := w.resolver()
+		names.PreferGo, names.Dial = true, c.resolver(t).Dial
+		return names
+	}
+	together(t, &all, "a resolver that is out leaves no domain silent", func(t *testing.T) {
+		w := &worker{resolv: readResolverConfig()}
+		expectEvidence(t, resolverOf(t, w, ignoring), check, "unknown without evidence")
+		if w.zones.find("www.shop.test.", resolversIn(w.resolv)[0]).mayBeSilent() {
+			t.Error("the domain counts as silent")
+		}
+	})
+	together(t, &all, "the domain is slow to answer, and the host is silent", func(t *testing.T) {
+		w := &worker{resolv: readResolverConfig()}
+		var sends sync.Map // by question
+		isEarly := func(q dnsmessage.Question) bool {
+			n, _ := sends.LoadOrStore(q, new(atomic.Int32))
+			return n.(*atomic.Int32).Add(1) <= 4
+		}
+		slow := ignoring.when(isEarly, denying).in("shop.test.", denying)
+		expectEvidence(t, resolverOf(t, w, ignoring.at("www.shop.test.", slow)), check, "fail name broken_dns")
+	})
+}
+
+// A resolver that was out when an inquiry began is asked again once its control questions are over.
+func TestSparingLeavesLateSends(t *testing.T) {
+	t.Parallel()
+	var sent countingConn
+	c := sparingConn{Conn: &sent, zone: new(zoneWatch), spared: new(atomic.Bool)}
+	var late int
+	for i := range maxSends {
+		before := sent.writes
+		_, _ = c.Write(nil)                                     // countingConn never fails.
+		if afterControls := i*4*3 > maxSends*5; afterControls { // The sends share four fifths of the time, and the controls have a third.
+			late += sent.writes - before
+		}
+	}
+	if late < 2 || sent.writes > maxSends/4 {
+		t.Errorf("%d sends, of which %d were late", sent.writes, late)
+	}
+}
+
+type countingConn struct {
+	net.Conn
+	writes int
+}
+
+func (c *countingConn) Write(p []byte) (int, error) {
+	c.writes++
+	return len(p), nil
 }
