@@ -168,7 +168,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 	started.End(cmd.Process.Pid)
 	said := ""
 	if text := bytes.TrimSpace(complaint.text); len(text) > 0 {
-		said = ": " + events.CleanText(string(text[bytes.LastIndexByte(text, '\n')+1:]), events.MaxReason)
+		said = ": " + events.CleanText(proxy.Hide(string(text[bytes.LastIndexByte(text, '\n')+1:])), events.MaxReason)
 	}
 	switch state := cmd.ProcessState; {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded) && !state.Success():

@@ -21,6 +21,20 @@ func Variables() (env []string) {
 	return env
 }
 
+// Hide removes the proxies' logins from what a program has said. curl and wget repeat an address that they can't read.
+func Hide(text string) string {
+	c := httpproxy.FromEnvironment()
+	for _, address := range []string{c.HTTPSProxy, c.HTTPProxy} {
+		if _, rest, hasScheme := strings.Cut(address, "://"); hasScheme {
+			address = rest
+		}
+		if end := strings.LastIndexByte(address, '@'); end > 0 { // Such an address is no valid URL.
+			text = strings.ReplaceAll(text, address[:end+1], "***@")
+		}
+	}
+	return text
+}
+
 // WouldServe returns a function that reports whether dmonitor's own requests to a host would go through a proxy, by the present variables.
 func WouldServe() func(host string) bool {
 	proxyFor := httpproxy.FromEnvironment().ProxyFunc()

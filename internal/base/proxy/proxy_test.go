@@ -23,3 +23,11 @@ func TestProxy(t *testing.T) {
 		}
 	}
 }
+
+func TestHide(t *testing.T) {
+	t.Setenv("HTTPS_PROXY", "http://anna:p#w@d@p:3128")
+	t.Setenv("HTTP_PROXY", "ben:other@p:3128")
+	if got := Hide("bad syntax in 'http://anna:p#w@d@p:3128' and ben:other@p:3128"); got != "bad syntax in 'http://***@p:3128' and ***@p:3128" {
+		t.Error(got)
+	}
+}

@@ -79,16 +79,17 @@ func (p *Programs) Send(ctx context.Context, path string, s events.ChannelSettin
 	}
 	limit, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
+	hide := func(said string) string { return channels.Hide(channels.Settings(s), proxy.Hide(said)) }
 	ended := make(chan result, 1)
 	go func() { ended <- p.run(limit, path, env, append(input, '\n')) }()
 	select {
 	case r := <-ended:
-		return r.judge(name, p.timeout, func(said string) string { return channels.Hide(channels.Settings(s), said) })
+		return r.judge(name, p.timeout, hide)
 	case <-limit.Done():
 	}
 	select { // It is being killed.
 	case r := <-ended:
-		return r.judge(name, p.timeout, func(said string) string { return channels.Hide(channels.Settings(s), said) })
+		return r.judge(name, p.timeout, hide)
 	case <-time.After(2 * child.KillTimeout):
 		return "", failed(channels.Temporary, "%s did not end within %v, and can't be killed", name, p.timeout)
 	}

@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -33,8 +34,8 @@ func (p proxies) hint(run events.Run, probe *events.Probe) string {
 	}
 	run, _ = withoutLimits(run).Unrestricted()
 	hasProxy := slices.ContainsFunc(run.Args, func(arg string) bool { return strings.HasPrefix(arg, "--proxy=") })
-	switch {
-	case hasProxy || !p.wouldServe(hostOf(run)):
+	switch host := hostOf(run); {
+	case hasProxy || isInner(host) || !p.wouldServe(host):
 		return ""
 	case run.Plugin == events.WebPlugin:
 		return `; this node has a proxy, which a check uses only if its file has "proxy"`
@@ -43,6 +44,14 @@ func (p proxies) hint(run events.Run, probe *events.Probe) string {
 	default:
 		return ""
 	}
+}
+
+// isInner reports whether a host is a private address or a single word, such as a container's name. A proxy is not what its check lacks.
+func isInner(host string) bool {
+	if address, err := netip.ParseAddr(host); err == nil {
+		return address.IsPrivate()
+	}
+	return !strings.Contains(host, ".")
 }
 
 // hostOf returns the host in the URL of a web check, or else the check's own.
