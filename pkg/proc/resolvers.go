@@ -11,18 +11,23 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// resolversEvery is how often a process with several resolvers asks whether the first one is alive.
-const resolversEvery = 20 * time.Second
+// How often a process with several resolvers asks whether the first one is alive.
+const (
+	resolversEvery = 20 * time.Second
+	deadEvery      = time.Second // With split DNS, the inner names are missing while it is left out.
+)
 
 // watchResolvers reports the resolvers that look finds dead, until ctx ends.
 func watchResolvers(ctx context.Context, look func() []string, problems problem.Reporter) {
 	for {
+		pause := resolversEvery
 		if dead := look(); len(dead) > 0 {
+			pause = deadEvery
 			problems.Report(problem.KindResolver, deadResolvers(dead))
 		} else {
 			problems.Resolve(problem.KindResolver)
 		}
-		if !sleep.For(ctx, resolversEvery) {
+		if !sleep.For(ctx, pause) {
 			return
 		}
 	}

@@ -17,7 +17,7 @@ func (s *said) Resolve(string)                    { *s = append(*s, "") }
 
 func TestADeadResolverIsAProblemUntilItIsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx, stop := context.WithTimeout(t.Context(), resolversEvery*3/2)
+		ctx, stop := context.WithTimeout(t.Context(), resolversEvery/2)
 		defer stop()
 		var got said
 		watchResolvers(ctx, func() []string { return []string{"192.0.2.1:53"}[len(got):] }, &got)

@@ -46,9 +46,9 @@ type Watch struct {
 var installed atomic.Pointer[Watch]
 
 // Install makes all lookups of the process leave out dead resolvers. Call it before any goroutine looks up a name, and Look regularly afterwards.
-// Only Linux needs it.
+// Only Linux needs it. A program that has its own way to the resolvers keeps that.
 func Install() {
-	if runtime.GOOS == "linux" {
+	if runtime.GOOS == "linux" && net.DefaultResolver.Dial == nil {
 		w := &Watch{servers: inResolvConf}
 		installed.Store(w)
 		net.DefaultResolver.Dial = w.dial
