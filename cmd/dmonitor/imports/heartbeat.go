@@ -183,7 +183,7 @@ func (d *draft) healthcheck(t *tree) {
 	for tag := range strings.FieldsSeq(t.str("tags")) {
 		d.list("tags, which are not converted", tag)
 	}
-	c.unused = t.str("status") == "new"
+	c.unused = t.str("status") == "new" && cmp.Or(t.str("n_pings"), "0") == "0" // A check that was paused and resumed is new, too.
 	if c.unused {
 		c.differs(`Healthchecks waited for its first ping, and notified nobody; remove "recipients: none" from its file when its job runs`)
 	}

@@ -86,7 +86,8 @@ func TestUnusedCheckOfHealthchecks(t *testing.T) {
 		return `{"checks": [{"name": "a", "uuid": "c4a81d07-3e69-42b5-9f10-58b7e2a6d3c1", "timeout": 60, "channels": "x", "status": "` + status + `"}]}`
 	}
 	mustKeep(t, map[string]kept{
-		"new": {"healthchecks", list("new"), []string{"\nrecipients: none\n", "a: Healthchecks waited for its first ping"}},
-		"up":  {"healthchecks", list("up"), []string{"1 of 1 converted", "!recipients: none"}},
+		"new":     {"healthchecks", list("new"), []string{"\nrecipients: none\n", "a: Healthchecks waited for its first ping"}},
+		"resumed": {"healthchecks", strings.Replace(list("new"), `"timeout"`, `"n_pings": 40, "timeout"`, 1), []string{"!recipients: none"}},
+		"up":      {"healthchecks", list("up"), []string{"1 of 1 converted", "!recipients: none"}},
 	})
 }

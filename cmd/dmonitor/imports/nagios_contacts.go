@@ -79,10 +79,11 @@ func (n *nagios) notify(c *check, x *tree) {
 	for _, e := range all {
 		wait, reached := e.begins(all, again)
 		if !reached {
+			c.differs("Nagios stops notifying before one of its escalations begins, so that one is left out")
 			continue
 		}
 		c.louder(noiseEscalation) // It takes the place of the check's own contacts and interval.
-		if e.interval > 0 && !e.states.silent() {
+		if e.interval > 0 && e.states.outages {
 			c.remindEvery(e.interval)
 		}
 		n.notifyContacts(c, x.key, e.source, e.states, notified{hours: both(hours, e.hours), after: delay + wait})

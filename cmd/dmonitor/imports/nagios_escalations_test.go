@@ -20,11 +20,11 @@ func TestIntervalsOfEscalations(t *testing.T) {
 		"the shortest of two":     {"nagios", service + early("notification_interval 20") + early(often), after("30m")},
 		"a longer one":            {"nagios", service + early("notification_interval 180"), after("9h")},
 		"none of its own":         {"nagios", service + early("notification_interval -1"), after("6h")},
-		"one only for warnings":   {"nagios", service + early(often, "escalation_options w"), after("6h")},
+		"one only for warnings":   {"nagios", service + early(often, "escalation_options w"), append(after("6h"), "!remind: 10m")},
 		"a shorter one by day":    {"nagios", service + days + early(often, "escalation_period days"), after("30m")},
 		"a longer one by day":     {"nagios", service + days + early("notification_interval 180", "escalation_period days"), after("6h")},
 		"it ends all reminders":   {"nagios", service + early("notification_interval 0"), []string{"!bob@"}},
 		"only it repeats":         {"nagios", nagiosSSH("notification_interval 0") + boss + early(often), append(after("30m"), "!remind: off")},
-		"nothing repeats the one": {"nagios", nagiosSSH("notification_interval 0") + boss, []string{"!bob@"}},
+		"nothing repeats the one": {"nagios", nagiosSSH("notification_interval 0") + boss, []string{"!bob@", "that one is left out"}},
 	})
 }
