@@ -149,9 +149,6 @@ func isSettingText(s string) bool {
 	return len(s) <= maxSettingLen && events.CleanText(s, maxSettingLen) == s
 }
 
-// noSingleValue stands for a list or a missing value. No channel accepts it.
-const noSingleValue = "[]"
-
 // isLeftToChannel reports whether a setting has no single value, and the recipient's channel can send without it. Then the channel refuses the
 // setting, like any other wrong value, and the rest of the file counts.
 func (l *lines) isLeftToChannel(p pair) bool {
@@ -175,7 +172,7 @@ func (l *lines) entries(f *field, pairs []pair) bool {
 		}
 		first[p.key] = p.line
 		if l.isLeftToChannel(p) {
-			f.entries = append(f.entries, entry{p.key, p.line, scalar{text: noSingleValue, line: p.line}})
+			f.entries = append(f.entries, entry{p.key, p.line, scalar{text: trait.NoSingleValue, line: p.line}})
 			continue
 		}
 		switch p.value.(type) {

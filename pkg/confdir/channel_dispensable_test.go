@@ -18,7 +18,7 @@ func TestAListOrNothingInADispensableSettingIsLeftToTheChannel(t *testing.T) {
 	} {
 		text := []byte("settings:\n  " + c.setting + "\n")
 		_, s, problems := parseChannelRecipient(recipientFile(c.recipient), text, 0o600, c.recipient, "UTC", time.Time{})
-		if (len(problems) == 0) != c.read || c.read && s.Values["mention"]+s.Values["priority"] != noSingleValue {
+		if (len(problems) == 0) != c.read || c.read && s.Values["mention"]+s.Values["priority"] != "[]" {
 			t.Errorf("%s with %s: %v, %v", c.recipient, c.setting, s.Values, problems)
 		}
 	}

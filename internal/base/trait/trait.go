@@ -76,3 +76,6 @@ func IsDispensable(channel, setting string) bool {
 	_, included := table[channel]
 	return included && slices.Contains([]string{"priority", "severity", "mention", "answers"}, setting)
 }
+
+// NoSingleValue stands for a list or a missing value in a dispensable setting. No channel accepts it.
+const NoSingleValue = "[]"

@@ -115,6 +115,9 @@ func ValidateNames(channel string, s Settings) error {
 		if !slices.ContainsFunc(v.keys, func(k key) bool { return k.name == name }) {
 			return fmt.Errorf("settings: %s has no %q; %s", channel, events.Excerpt(name), v.known())
 		}
+		if s.Values[name] == trait.NoSingleValue && trait.IsDispensable(channel, name) {
+			return fmt.Errorf("settings: %s is empty or a list; write one value, in quotes if it starts with [ or {", name)
+		}
 		if strings.ContainsFunc(s.Values[name], unicode.IsControl) {
 			return fmt.Errorf("settings: %s contains a line break or a control character; write it on one line", name)
 		}

@@ -32,3 +32,11 @@ func TestUsable(t *testing.T) {
 		}
 	}
 }
+
+// A laptop that lacks the secrets finds that mistake, too.
+func TestAListIsRefusedWithoutSecrets(t *testing.T) {
+	s := Settings{URL: "{{secret.topic}}", Values: map[string]string{"priority": "[]"}}
+	if err := ValidateNames("ntfy", s); !strings.Contains(fmt.Sprint(err), "priority is empty or a list") {
+		t.Errorf("got %v", err)
+	}
+}
