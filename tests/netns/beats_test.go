@@ -15,7 +15,7 @@ import (
 // Two jobs report to one node, which then loses its network but goes on running. One job dies meanwhile. The operators learn that the checks
 // are blind. When the network is back, only the dead job has an outage.
 func TestReceiverOfBeatsIsCutOff(t *testing.T) {
-	s := newStage(t, settings{})
+	s := newStage(t, settings{env: []string{"DMONITOR_GRACE=30s"}}) // Otherwise a check may be blind for five minutes.
 	etc, jobs := filepath.Join(s.nodes[one].dir, "etc"), map[string]*rig.Job{}
 	rig.WritePing(t, etc)
 	for _, check := range []string{"alive/job", "dead/job"} {

@@ -40,6 +40,7 @@ type settings struct {
 	timeout  time.Duration         // of the check; 0: two seconds
 	slow     map[string]*rig.Cable // nodes with a slow cable
 	resolv   map[string]string     // the node's /etc/resolv.conf; empty: this machine's
+	env      []string              // further variables of each node
 }
 
 // stage is three nodes, what they check, whom they notify, and the network between them.
@@ -129,6 +130,7 @@ func (s *stage) newNode(name string, set settings) *node {
 		"DMONITOR_LOG_FORMAT=json", "DMONITOR_LOG_LEVEL=debug", "DMONITOR_FLAPPING=0", "DMONITOR_SMTP_URL=smtp://" + addrs[mail], "DMONITOR_MAIL_FROM=dmonitor@example.com",
 		"DMONITOR_PUBLIC_LISTEN=:8081",
 	}
+	n.env = append(n.env, set.env...)
 	return n
 }
 
