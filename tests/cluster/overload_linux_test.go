@@ -37,7 +37,7 @@ func TestOverloadHarmsOnlyItsCause(t *testing.T) {
 		return path
 	}
 	pinned := program(filepath.Join(t.TempDir(), "dmonitor"), fmt.Sprintf("#!/bin/sh\nexec taskset -c %s %q \"$@\"\n", core, rig.Binary(t)))
-	s := rig.SetStage(t, 2, 5*time.Second)
+	s := rig.SetStage(t, 2, 5*time.Second, "DMONITOR_GRACE=30s") // The hint comes with BLIND, which otherwise waits five minutes.
 	for i := range 200 {
 		rig.Write(t, filepath.Join(s.Nodes[0].Etc(), fmt.Sprintf("hosts.d/h%d.test/heavy", i)), "interval: 10s\ntimeout: 3s\n")
 	}
