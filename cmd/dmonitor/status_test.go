@@ -271,3 +271,12 @@ func TestStatusNamesFlakyChecks(t *testing.T) {
 		t.Errorf("no %q in\n%s", want, out)
 	}
 }
+
+// tokyo reaches fra and nyc, which can't reach each other. Any arbiter may answer the command on tokyo, and that of fra doesn't hear nyc.
+func TestStatusCountsANodeThatTheAnsweringOneMisses(t *testing.T) {
+	f := view.Facts{Known: view.Known{Nodes: []events.Presence{{Node: "fra", Site: "fra"}, {Node: "tokyo", Site: "tokyo"}}}}
+	f.Members.Links.Cuts = [][2]string{{"fra", "nyc"}}
+	if got := judged(f).Summary; !strings.HasSuffix(got, "3 of 3 nodes up") {
+		t.Errorf("the summary is %q", got)
+	}
+}

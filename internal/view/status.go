@@ -91,7 +91,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 		}
 	}
 	b.Members(func(node string) events.Role { return bus.RoleOf(node, f.Members.members) }, silent)
-	b.Hidden(f.Members.Links.Hidden)
+	b.Hidden(f.Members.Links.Apart()) // The arbiter that has answered may be one of a pair, also if this node reaches both.
 	o := b.Overview(now)
 	s := Status{
 		Summary: o.Summary, Nodes: list(f.Nodes), Checks: o.Checks, Down: []events.Outage{}, Blind: b.BlindChecks(now), MoreBlind: f.Others[events.StateBlind],

@@ -30,6 +30,14 @@ func (l Links) Sentence() string {
 	return strings.Join(all, "; ")
 }
 
+// Apart returns the nodes of all pairs. Each of them runs, but the messages of each are missing on some node.
+func (l Links) Apart() (nodes []string) {
+	for _, pair := range l.Cuts {
+		nodes = append(nodes, pair[:]...)
+	}
+	return nodes
+}
+
 // CutFrom returns the running nodes that a node can't reach, sorted.
 func (l Links) CutFrom(node string) (others []string) {
 	for _, pair := range l.Cuts {
