@@ -25,12 +25,15 @@ func StillDown(c *events.Catalog, items []Item, open []Open) string {
 			recovered[x.items[0].Outage.Host] = true
 		}
 	}
+	if len(recovered) == 0 {
+		return ""
+	}
 	left := slices.DeleteFunc(slices.Clone(open), func(x Open) bool {
 		_, runs := c.Checks[x.Check]
 		isRemoved := !runs && x.AlertID() == "" // Its outage ends within a minute.
 		return !x.Hers || own[x.Outage] || isRemoved
 	})
-	if len(recovered) == 0 || len(left) == 0 {
+	if len(left) == 0 {
 		return ""
 	}
 	slices.SortStableFunc(left, func(a, b Open) int {
