@@ -14,6 +14,7 @@ import (
 
 	"github.com/caarlos0/env/v11"
 
+	"github.com/dmonitor/dmonitor/internal/base/proxy"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
@@ -109,6 +110,7 @@ func load(environ []string, host string, lan bool) (Env, error) {
 		e.Plugins[i] = strings.TrimSpace(dir)
 	}
 	e.mendPage()
+	e.pageMistakes = append(e.pageMistakes, proxy.Mistakes(vars)...)
 	return e, errors.Join(unknown(vars), errors.Join(errs...), errors.Join(e.validate(unread)...))
 }
 

@@ -3,6 +3,7 @@ package proc
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -150,6 +151,23 @@ func TestPageURL(t *testing.T) {
 				t.Errorf("the mistake has the password: %v", err)
 			}
 		})
+	}
+}
+
+// A node with a mistake in a proxy's address starts, and says what it ignores.
+func TestProxyMistakes(t *testing.T) {
+	for value, wrong := range map[string]bool{
+		"http://proxy:3128": false, "proxy:3128": false, "proxy": false, "socks5://[::1]:1080": false, "http://ann:se%23cret@proxy:3128/": false,
+		"http://ann:se@cret@proxy:3128": false, "http://ann:se%cret@proxy:3128": true, "http://ann:se#cret@proxy:3128": true,
+		"http://ann:12/cret@proxy:3128": true, `"http://proxy:3128"`: true, "http://proxy:3128 ": true, "http://proxy:port": true, "http://": true,
+	} {
+		for _, name := range []string{"HTTPS_PROXY", "http_proxy"} {
+			e, err := Load([]string{name + "=" + value}, "vm")
+			said := fmt.Sprint(e.PageMistakes())
+			if err != nil || strings.Contains(said, name+": want an address") != wrong || strings.Contains(said, "cret") {
+				t.Errorf("%s=%s: mistakes %s, error %v", name, value, said, err)
+			}
+		}
 	}
 }
 

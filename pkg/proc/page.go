@@ -18,7 +18,7 @@ import (
 // noName replaces an invalid name in DMONITOR_HTTP_NAMES: as long as there are names, users must log in to see the page.
 const noName = "name.invalid"
 
-// PageMistakes returns what Load ignored in the settings of the page, each with the variable's name and the remedy.
+// PageMistakes returns what Load ignored in the settings of the page and of proxies, each with the variable's name and the remedy.
 func (e *Env) PageMistakes() []error { return e.pageMistakes }
 
 func (e *Env) reportMistakes(problems *Problems, log zerolog.Logger) {

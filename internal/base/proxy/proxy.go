@@ -3,6 +3,7 @@
 package proxy
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 
@@ -19,6 +20,29 @@ func Variables() (env []string) {
 		}
 	}
 	return env
+}
+
+// Mistakes returns an error for each of these variables that names no proxy. Package http ignores such a value, or connects to a part of it.
+// No error has the value, because of its password.
+func Mistakes(vars map[string]string) (errs []error) {
+	for _, name := range []string{"HTTPS_PROXY", "HTTP_PROXY"} {
+		if vars[name] == "" {
+			name = strings.ToLower(name)
+		}
+		if vars[name] != "" && !isAddress(vars[name]) {
+			errs = append(errs, fmt.Errorf("%s: want an address such as http://proxy.example.com:3128; in a password, write %%23 for #, %%25 for %%, "+
+				"%%2F for / and %%3F for ?", name))
+		}
+	}
+	return errs
+}
+
+func isAddress(value string) bool {
+	if !strings.Contains(value, "://") {
+		value = "http://" + value
+	}
+	u, err := url.Parse(value)
+	return err == nil && u.Hostname() != "" && !strings.Contains(u.Path+u.RawQuery+u.Fragment, "@")
 }
 
 // Hide removes the proxies' logins from what a program has said. curl and wget repeat an address that they can't read.
