@@ -23,7 +23,7 @@ const (
 	sendEvery     = 7 // Of an inquiry's maxSends, two then follow the first control questions, when the resolver is known to work.
 	maxZoneWait   = 4 * time.Second
 	silentFor     = time.Minute      // how long a domain counts as silent
-	voidFor       = 10 * time.Second // how long nobody asks again after a void question
+	clearedFor    = 10 * time.Second // how long nobody asks again about a domain that is cleared
 )
 
 // zoneWatches has the recent questions about domains. A nil pointer has none, and asks none: a single run has nobody to share with.
@@ -32,26 +32,31 @@ type zoneWatches struct {
 	all map[zoneAt]*zoneWatch
 }
 
-// zoneWatch is the question whether a resolver answers for any name in a domain.
+// zoneWatch is the question whether a resolver answers for any name in a domain. It is open at first, and then has one of two outcomes:
+//
+//   - Cleared: the domain has answered, or the resolver fails for other domains, too. Checks send all their queries.
+//   - Silent: the time was over without a reply. Checks leave out most repetitions, and may still call the domain broken.
+//
+// While it is open, checks leave out repetitions, too. If it is then cleared, a check that has left out most has asked too rarely to judge.
 type zoneWatch struct {
-	began  time.Time
-	void   atomic.Bool // the domain has answered, or the resolver has failed for others, too
-	silent atomic.Bool // it has ended without a reply
+	began   time.Time
+	cleared atomic.Bool
+	silent  atomic.Bool
 }
 
 // mayBeSilent reports whether the domain is silent, or has been so far.
-func (w *zoneWatch) mayBeSilent() bool { return w != nil && !w.void.Load() }
+func (w *zoneWatch) mayBeSilent() bool { return w != nil && !w.cleared.Load() }
 
 // discard ends the suspicion against the domain.
 func (w *zoneWatch) discard() {
 	if w != nil {
-		w.void.Store(true)
+		w.cleared.Store(true)
 	}
 }
 
 func (w *zoneWatch) isStale() bool {
 	age := time.Since(w.began)
-	return age > silentFor || age > voidFor && w.void.Load()
+	return age > silentFor || age > clearedFor && w.cleared.Load()
 }
 
 // zoneWatches returns those that the run shares with others.
@@ -118,7 +123,7 @@ func (w *zoneWatch) ask(q inquiry, resolver netip.AddrPort, name dnsmessage.Name
 		}
 		return none
 	})
-	w.silent.Store(!w.void.Load())
+	w.silent.Store(!w.cleared.Load())
 }
 
 // sparing returns the inquiry for the lookups. It leaves out repetitions while the domain may be silent, and sets spared if that were most.
