@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
 
@@ -82,6 +83,15 @@ func TestSharedSilenceMisleadsNoCheck(t *testing.T) {
 		if w.zones.find("www.shop.test.", resolversIn(w.resolv)[0]).mayBeSilent() {
 			t.Error("the domain counts as silent")
 		}
+	})
+	together(t, &all, "a check that has left out its repetitions doesn't blame a domain that is only suspected", func(t *testing.T) {
+		w := &worker{resolv: readResolverConfig()}
+		names := resolverOf(t, w, ignoring.in("shop.test.", denying))
+		w.zones.all = map[zoneAt]*zoneWatch{}
+		for _, resolver := range resolversIn(w.resolv) {
+			w.zones.all[zoneAt{"shop.test.", resolver}] = &zoneWatch{began: time.Now()} // It stays open.
+		}
+		expectEvidence(t, names, check, "unknown without evidence")
 	})
 	together(t, &all, "the domain is slow to answer, and the host is silent", func(t *testing.T) {
 		w := &worker{resolv: readResolverConfig()}
