@@ -37,7 +37,7 @@ type zoneWatches struct {
 //   - Cleared: the domain has answered, or the resolver fails for other domains, too. Checks send all their queries.
 //   - Silent: the time was over without a reply. Checks leave out most repetitions, and may still call the domain broken.
 //
-// While it is open, checks leave out repetitions, too. If it is then cleared, a check that has left out most has asked too rarely to judge.
+// While it is open, checks leave out repetitions, too. A check that has left out most judges only if the domain has turned out silent.
 type zoneWatch struct {
 	began   time.Time
 	cleared atomic.Bool

@@ -69,6 +69,8 @@ type Env struct {
 	LogLevel     string        `env:"LOG_LEVEL" envDefault:"info" help:"debug, info, warn or error"`
 	LogFormat    string        `env:"LOG_FORMAT" envDefault:"auto" help:"console, json, or auto: console on a terminal and under systemd, json elsewhere"`
 
+	proxyMistakes []error // Only a running node reports them: a laptop's proxy says nothing about a folder.
+
 	pageMistakes []error // see PageMistakes
 	publicOff    bool    // DMONITOR_PUBLIC_LISTEN is off, which wins over cluster.yaml
 	lan          bool    // see LoadForLAN
@@ -110,7 +112,7 @@ func load(environ []string, host string, lan bool) (Env, error) {
 		e.Plugins[i] = strings.TrimSpace(dir)
 	}
 	e.mendPage()
-	e.pageMistakes = append(e.pageMistakes, proxy.Mistakes(vars)...)
+	e.proxyMistakes = proxy.Mistakes(vars)
 	return e, errors.Join(unknown(vars), errors.Join(errs...), errors.Join(e.validate(unread)...))
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rs/zerolog"
 )
 
 func TestLoadDefaults(t *testing.T) {
@@ -154,16 +156,19 @@ func TestPageURL(t *testing.T) {
 	}
 }
 
-// A node with a mistake in a proxy's address starts, and says what it ignores.
+// A node with a mistake in a proxy's address starts, and reports the mistake.
 func TestProxyMistakes(t *testing.T) {
 	for value, wrong := range map[string]bool{
 		"http://proxy:3128": false, "proxy:3128": false, "proxy": false, "socks5://[::1]:1080": false, "http://ann:se%23cret@proxy:3128/": false,
 		"http://ann:se@cret@proxy:3128": false, "http://ann:se%cret@proxy:3128": true, "http://ann:se#cret@proxy:3128": true,
 		"http://ann:12/cret@proxy:3128": true, `"http://proxy:3128"`: true, "http://proxy:3128 ": true, "http://proxy:port": true, "http://": true,
+		"http:/proxy:3128": true, "http//proxy:3128": true, ":3128": false,
 	} {
 		for _, name := range []string{"HTTPS_PROXY", "http_proxy"} {
 			e, err := Load([]string{name + "=" + value}, "vm")
-			said := fmt.Sprint(e.PageMistakes())
+			problems := newProblems(newRegistry())
+			e.reportMistakes(problems, zerolog.Nop())
+			said := fmt.Sprint(problems.List())
 			if err != nil || strings.Contains(said, name+": want an address") != wrong || strings.Contains(said, "cret") {
 				t.Errorf("%s=%s: mistakes %s, error %v", name, value, said, err)
 			}

@@ -18,17 +18,23 @@ import (
 // noName replaces an invalid name in DMONITOR_HTTP_NAMES: as long as there are names, users must log in to see the page.
 const noName = "name.invalid"
 
-// PageMistakes returns what Load ignored in the settings of the page and of proxies, each with the variable's name and the remedy.
+// PageMistakes returns what Load ignored in the settings of the page, each with the variable's name and the remedy.
 func (e *Env) PageMistakes() []error { return e.pageMistakes }
 
 func (e *Env) reportMistakes(problems *Problems, log zerolog.Logger) {
-	for _, err := range e.pageMistakes {
-		text := err.Error() + "; dmonitor ignores this setting"
+	report := func(err error, consequence string) {
+		text := err.Error() + "; " + consequence
 		log.Error().Msg(text)
 		problems.Report(err.Error(), problem.New(problem.SettingIgnored, events.Problem{
 			Cause: err.Error(),
 			Text:  text, Remedy: "correct the setting and restart dmonitor",
 		}))
+	}
+	for _, err := range e.pageMistakes {
+		report(err, "dmonitor ignores this setting")
+	}
+	for _, err := range e.proxyMistakes {
+		report(err, "until then, dmonitor's own requests fail or bypass the proxy")
 	}
 }
 

@@ -42,7 +42,12 @@ func isAddress(value string) bool {
 		value = "http://" + value
 	}
 	u, err := url.Parse(value)
-	return err == nil && u.Hostname() != "" && !strings.Contains(u.Path+u.RawQuery+u.Fragment, "@")
+	if err != nil || u.Hostname()+u.Port() == "" {
+		return false
+	}
+	cutInLogin := strings.Contains(u.Path+u.RawQuery+u.Fragment, "@")
+	mistypedScheme := u.Hostname() == "http" || u.Hostname() == "https" // as in http:/proxy
+	return !cutInLogin && !mistypedScheme
 }
 
 // Hide removes the proxies' logins from what a program has said. curl and wget repeat an address that they can't read.

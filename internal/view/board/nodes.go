@@ -25,7 +25,7 @@ type Node struct {
 	Hidden bool `json:"-"` // it runs, but only other nodes reach it
 }
 
-// Hidden sets the nodes that run, but which only other nodes reach. They aren't absent, although their messages are missing here.
+// Hidden sets the nodes that run, but which not all nodes reach. They aren't absent, even if their messages are missing here.
 func (b *Board) Hidden(nodes []string) { b.hidden = nodes }
 
 // NodesUp returns the names of the nodes that are up, including the hidden ones, sorted.
