@@ -23,6 +23,7 @@ var tiedFailure = failure{span: span{start, atSecond(600)}, check: events.Check{
 func TestTieExcusesOnlyItsOwnMessage(t *testing.T) {
 	for tie, cases := range map[string]map[string]tieCase{
 		"rival": rivalCases(), "answer": answerCases(), "parent": parentCases(), "shift": shiftCases(), "late cover": lateCoverCases(),
+		"end of the history": historyEndCases(), "earlier end": earlierEndCases(), "next": nextCases(), "flapping": flappingCases(),
 	} {
 		for name, c := range cases {
 			if wrongs := c.examine(); (len(wrongs) == 0) != c.excused {
@@ -154,6 +155,95 @@ func shiftCases() map[string]tieCase {
 		"the check names Kim, who leaves":   {namingKim(withAbsence("kim", within)), kim, onlyAnn, true},
 		"the check names Kim, and Joe goes": {namingKim(withAbsence("joe", within)), kim, onlyAnn, false},
 	}
+}
+
+// The story ends at second 400.
+func historyEndCases() map[string]tieCase {
+	ends := func(l *lived) { l.end = atSecond(400) }
+	return map[string]tieCase{
+		"Bob is due just then": {ends, nil, bobAt(398), true},
+		"Bob is due earlier":   {ends, nil, bobAt(390), false},
+	}
+}
+
+// The check was down until 15 s before this failure. Kim's phone and Bob are due after two minutes.
+func earlierEndCases() map[string]tieCase {
+	flaps := events.Remark{Outage: tiedFailure.id(), Kind: events.Suppressed, Cause: events.ByFlapping, Step: 1, Time: start}
+	wasDownFor := func(seconds int, remarks ...events.Remark) func(*lived) {
+		return func(l *lived) {
+			after := events.Millis(2 * time.Minute)
+			l.files.Recipients = []events.Recipient{{Address: "call/kim", After: after}, {Address: "bob", After: after}}
+			failsEarlier(l, -15-seconds, -15)
+			withRemarks(remarks...)(l)
+		}
+	}
+	call := notifications{downAt("call/kim", 0)}
+	return map[string]tieCase{
+		"the call was due at that end": {wasDownFor(120, flaps), nil, call, true},
+		"the call was due before it":   {wasDownFor(130, flaps), nil, call, false},
+		"the call isn't due yet":       {wasDownFor(110, flaps), nil, call, false},
+		"the check doesn't flap":       {wasDownFor(120), nil, call, false},
+		"Bob gets no calls":            {wasDownFor(120, flaps), nil, bobAt(0), false},
+	}
+}
+
+// Joe has handed over to Ida 40 s after the delays of the series began. In this failure alone, he is next at second 360.
+func nextCases() map[string]tieCase {
+	handedOver := func(remarks ...events.Remark) func(*lived) {
+		return func(l *lived) {
+			turn := events.Turn{Days: 1, First: "2025-12-27", At: "23:44", People: []string{"person/ida", "person/joe"}}
+			l.files.Rotas = []events.Rota{{Name: "ops", Turns: []events.Turn{turn}}}
+			l.files.Recipients = []events.Recipient{{Address: rota, Next: events.Millis(6 * time.Minute)}}
+			for _, name := range pastPeople {
+				l.files.Logins.People = append(l.files.Logins.People, events.Person{Name: name, Steps: []events.PersonStep{{To: name}}})
+			}
+			failsEarlier(l, -1015, -15)
+			withRemarks(remarks...)(l)
+		}
+	}
+	undoneAt := func(seconds int) events.Remark {
+		return events.Remark{Outage: tiedFailure.id(), Kind: events.Unacknowledged, Time: atSecond(seconds)}
+	}
+	joeAt := func(seconds int) notifications { return notifications{downAt("joe", seconds)} }
+	return map[string]tieCase{
+		"Joe waits until he is next":       {handedOver(), joeAt(0), joeAt(360), true},
+		"Joe waits for an answer's end":    {handedOver(undoneAt(450)), joeAt(0), joeAt(450), true},
+		"Joe waits longer":                 {handedOver(), joeAt(0), joeAt(450), false},
+		"an answer ends before he is next": {handedOver(undoneAt(200)), joeAt(0), joeAt(200), false},
+		"Ida is on call, and waits":        {handedOver(), notifications{downAt("ida", 0)}, notifications{downAt("ida", 360)}, false},
+	}
+}
+
+// The check has failed some times before. Only the world may have taken the first of these failures for behind its parent.
+func flappingCases() map[string]tieCase {
+	hasFailed := func(times int, isCovered bool) func(*lived) {
+		return func(l *lived) {
+			for i := range times {
+				f := failsEarlier(l, -3000+i*600, -2900+i*600)
+				if isCovered && i == 0 {
+					withRemarks(events.Remark{Outage: f.id(), Kind: events.Suppressed, Cause: events.ByParent, Step: 1, Time: atSecond(-2979)})(l)
+				}
+			}
+		}
+	}
+	remindedAt := func(seconds int) notifications {
+		return append(bobAt(200), notificationAt(backtest.Reminder, "bob", seconds))
+	}
+	return map[string]tieCase{
+		"only the backtest flaps":    {hasFailed(3, true), remindedAt(300), bobAt(200), true},
+		"Bob lacks a later reminder": {hasFailed(3, true), remindedAt(400), bobAt(200), false},
+		"the world has the reminder": {hasFailed(3, true), bobAt(200), remindedAt(300), false},
+		"it has failed too seldom":   {hasFailed(2, true), remindedAt(300), bobAt(200), false},
+		"nothing was covered":        {hasFailed(3, false), remindedAt(300), bobAt(200), false},
+	}
+}
+
+// failsEarlier adds a failure of the same check between two seconds.
+func failsEarlier(l *lived, from, until int) failure {
+	f := failure{span: span{atSecond(from), atSecond(until)}, check: tiedFailure.check}
+	l.fate.failures = append(l.fate.failures, f)
+	slices.SortStableFunc(l.fate.failures, func(a, b failure) int { return a.from.Compare(b.from) })
+	return f
 }
 
 func withRemarks(all ...events.Remark) func(*lived) {

@@ -64,6 +64,11 @@ var pastsThatFailed = []uint64{
 	1744804121, // Only one mailer counted a fourth host, and the backtest had the second pause of a storm.
 	1744804425, // A call that said FLAPPING met an acknowledgement, and stayed silent.
 	1744805612, // Somebody was next in the rota only until the first attempt had ended, and her message waited for its host.
+
+	1103984126, 2019149280, // A call was due just as an outage of a flapping check ended, and stayed silent in the backtest.
+	1103985500, 2019151025, // Only the backtest had somebody next in the rota until the first attempt had ended. The world notified him later.
+	1103984362, // An escalation was due just as the history ended.
+	2019149838, // An outage that was covered late didn't count, so only the backtest began to flap.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {

@@ -64,7 +64,10 @@ func isNear(a, b time.Time) bool { return a.Sub(b).Abs() <= leeway }
 
 // isCloseCall reports whether a tie explains a message that only one side has. instead are those that only the other side has.
 func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Notification) bool {
-	if slices.ContainsFunc(instead, func(o backtest.Notification) bool { return c.isMovedByTie(n, o) || c.followsTie(n, o) }) {
+	isMoved := func(o backtest.Notification) bool {
+		return c.isMovedByTie(n, o) || c.followsTie(n, o) || c.waitsUntilNext(n, o)
+	}
+	if slices.ContainsFunc(instead, isMoved) {
 		return true
 	}
 	if n.Kind == backtest.End {
@@ -77,7 +80,39 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
 		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n) ||
-		c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n)
+		c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n) || c.meetsEarlierEnd(n) || c.endsFlappingOfBacktest(n) ||
+		c.meetsEndOfHistory(n)
+}
+
+// meetsEndOfHistory reports whether a message was due just as the story ended. A side that is a second later sends it afterwards.
+func (c comparison) meetsEndOfHistory(n backtest.Notification) bool {
+	return isNear(n.Time, c.world.end)
+}
+
+// meetsEarlierEnd reports whether the failures of a flapping check before this one add up to just the delay of a call. On one side, that call
+// was due as the last of them ended, and was used up without ringing. A real phone reports that, and the outbox calls again. The phones of
+// the world and of the backtest don't.
+func (c comparison) meetsEarlierEnd(n backtest.Notification) bool {
+	isFirstCall := n.Kind == backtest.Down && strings.HasPrefix(n.To, "call/")
+	flaps := c.hasRemark(func(r *events.Remark) bool { return r.Cause == events.ByFlapping })
+	if !isFirstCall || !flaps || !isNear(n.Time, c.failure.from) {
+		return false
+	}
+	headStart := c.headStart(c.world.fate.catalog(c.world.files), n.Time)
+	from := n.Time.Add(-headStart)
+	return headStart > 0 && c.isDue(n.To, from.Add(-leeway), n.Time) && !c.isDue(n.To, from.Add(leeway), n.Time)
+}
+
+// hasRemark reports whether the world has some kind of remark about the failure.
+func (c comparison) hasRemark(is func(*events.Remark) bool) bool {
+	return slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool { return s.message.Outage == c.failure.id() && is(&s.message) })
+}
+
+// isDue reports whether an address is due at a moment, if the delays count from another one.
+func (c comparison) isDue(address string, from, at time.Time) bool {
+	catalog := c.world.fate.catalog(c.world.files)
+	people, _ := oncall.DueNow(catalog, reach.Recipients(catalog, c.failure.check), from, at)
+	return slices.ContainsFunc(people, func(p oncall.Person) bool { return p.Address == address })
 }
 
 // flappingKnownBy returns the last line that an address got about the check before this failure, if that says FLAPPING; otherwise nil.
@@ -141,13 +176,36 @@ func (c comparison) catchesUp(n backtest.Notification) bool {
 // endsOtherFlapping reports whether a reminder is about a failure with which only the world began to flap. There, an earlier one was covered
 // late, and didn't count.
 func (c comparison) endsOtherFlapping(n backtest.Notification) bool {
-	beginsToFlap := slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool {
-		return s.message.Outage == c.failure.id() && s.message.Kind == events.Flapping
-	})
-	return n.Kind == backtest.Reminder && beginsToFlap && slices.ContainsFunc(c.world.fate.failures, func(f failure) bool {
-		wouldCount := f.check == c.failure.check && f.from.Before(c.failure.from) && c.failure.from.Sub(f.from) <= quiet.FlapsWithin
-		return wouldCount && comparison{world: c.world, failure: &f}.isCoveredLate()
-	})
+	beginsToFlap := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Flapping })
+	return n.Kind == backtest.Reminder && beginsToFlap && c.followsLateCover()
+}
+
+// endsFlappingOfBacktest is endsOtherFlapping for a failure with which only the backtest began to flap: the world has counted one too few.
+// The backtest's reminder says that the check has stayed down.
+func (c comparison) endsFlappingOfBacktest(n backtest.Notification) bool {
+	const staysDownAfter = 5 * time.Minute
+	if n.Kind != backtest.Reminder || !slices.Contains(c.missing(), n) {
+		return false
+	}
+	wait := n.Time.Sub(c.failure.from) - staysDownAfter // for the run of a parent
+	saysStaysDown := wait >= -leeway && wait <= quiet.ParentTimeout
+	flaps := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Flapping || r.Cause == events.ByFlapping })
+	mayFlap := len(c.recentFailures())+1 >= quiet.FlapsAfter
+	return saysStaysDown && !flaps && mayFlap && c.followsLateCover()
+}
+
+// recentFailures returns the earlier failures of the check that may count towards flapping.
+func (c comparison) recentFailures() (all []failure) {
+	for _, f := range c.world.fate.failures {
+		if f.check == c.failure.check && f.from.Before(c.failure.from) && c.failure.from.Sub(f.from) <= quiet.FlapsWithin {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+func (c comparison) followsLateCover() bool {
+	return slices.ContainsFunc(c.recentFailures(), func(f failure) bool { return comparison{world: c.world, failure: &f}.isCoveredLate() })
 }
 
 func (c comparison) dueAtOnce(at time.Time) []string {
@@ -193,13 +251,23 @@ func (c comparison) meetsFirstAttempt(n backtest.Notification) bool {
 	if !isNear(n.Time, atOnce.Time) {
 		return false
 	}
-	catalog := c.world.fate.catalog(c.world.files)
-	isDueFrom := func(from time.Time) bool {
-		people, _ := oncall.DueNow(catalog, reach.Recipients(catalog, c.failure.check), from, n.Time)
-		return slices.ContainsFunc(people, func(p oncall.Person) bool { return p.Address == n.To })
+	from := n.Time.Add(-c.headStart(c.world.fate.catalog(c.world.files), n.Time))
+	return !c.isDue(n.To, from, n.Time) && c.isDue(n.To, from.Add(latest), n.Time)
+}
+
+// waitsUntilNext reports whether two messages are the same one, which has met the first attempt on one side. On the other side it comes when
+// its recipient is next in this failure alone, or when what has suppressed the failure at that moment ends. So both sides notify her, once.
+func (c comparison) waitsUntilNext(a, b backtest.Notification) bool {
+	if b.Time.Before(a.Time) {
+		a, b = b, a
 	}
-	from := n.Time.Add(-c.headStart(catalog, n.Time))
-	return !isDueFrom(from) && isDueFrom(from.Add(latest))
+	if !isSame(a, b) || !c.meetsFirstAttempt(a) || !c.isDue(b.To, c.failure.from, b.Time.Add(leeway)) {
+		return false
+	}
+	hasJustBecomeDue := !c.isDue(b.To, c.failure.from, b.Time.Add(-leeway))
+	answerEnds := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Unacknowledged && isNear(r.Time, b.Time) })
+	changeEnds := slices.ContainsFunc(c.changes(b), func(change span) bool { return isNear(change.until, b.Time) })
+	return hasJustBecomeDue || answerEnds || changeEnds
 }
 
 // headStart returns by how much the failures just before this one have shortened its delays by a moment.

@@ -27,7 +27,8 @@
 //     mailer may look at the outage only then, and take it for suppressed from its beginning. So its delays count from the end of that
 //     cover, and it doesn't count towards flapping. A run has no such mailer.
 //   - While a notice waits for its host, only its own mailer counts it towards a storm. So a run may have pauses that a cluster doesn't.
-//   - If a call stays silent because somebody has just acknowledged the outage, a run lacks the reminder that makes up for it later.
+//   - If a call stays silent because somebody has just acknowledged the outage, or an outage of a flapping check has just ended, a run lacks
+//     the reminder that makes up for it later.
 //   - Only notifications of outages are run: no warnings, digests, reports, reminders of turns or problems of dmonitor itself.
 //   - Of the time before the history, only backtest.LeadIn counts. A check that has flapped for longer begins to flap anew.
 //   - A warning that becomes an outage is one of its own, also if a real outage of that alert followed it at once. One that has ended has
