@@ -50,7 +50,10 @@ var house = []layer{
 	{"pkg/oncall", []string{"pkg/events", "internal/base"}},
 	{"pkg/beat", []string{"pkg/events"}},
 	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
-	{"pkg/proc", []string{"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker", "internal/base/problem", "internal/base/resolvers", "internal/base/sleep"}},
+	{"pkg/proc", []string{
+		"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker",
+		"internal/base/problem", "internal/base/proxy", "internal/base/resolvers", "internal/base/sleep",
+	}},
 
 	{everywhere, nil},
 	{everyTest, nil},
