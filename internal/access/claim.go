@@ -21,6 +21,9 @@ const (
 	SessionLife  = 30 * 24 * time.Hour
 	ProviderLife = 12 * time.Hour // of a session by single sign-on; then the provider is asked again
 	MaxLinkLife  = 7 * 24 * time.Hour
+
+	LongSessionLife = 365 * 24 * time.Hour // of a session by a link, if the guard has Options.Long
+	DeviceLinkLife  = 10 * time.Minute
 )
 
 // claim is who somebody has proved to be. It has no rights: see person.
@@ -37,6 +40,8 @@ type claim struct {
 	Issued  time.Time `json:"t"`           // when the token or the link was made; revocations compare this
 	Began   time.Time `json:"b,omitzero"`  // of a session
 	Expires time.Time `json:"e"`
+
+	Session *claim `json:"s,omitempty"` // only in a link for another device: the session that has made it
 }
 
 // person returns the rights of a claim in a configuration.
@@ -53,7 +58,7 @@ func (c claim) person(cat events.Catalog) (Person, error) {
 	if len(files) == 0 || revoked(name) || revoked(c.Name) {
 		return Person{}, unauthorized(fmt.Sprintf("The access of %s is revoked.", name))
 	}
-	p := Person{Name: name, Classic: c.Classic, Since: c.Began, files: files, catalog: &cat}
+	p := Person{Name: name, Classic: c.Classic, Since: c.Began, files: files, catalog: &cat, claim: c}
 	for _, f := range files {
 		if f.Role.Includes(Viewer) && !p.Is(f.Role) {
 			p.Role = f.Role
@@ -135,6 +140,7 @@ type purpose string
 const (
 	forSession purpose = "login session"
 	forLink    purpose = "login link"
+	forDevice  purpose = "login device" // An older node would make 30 days of the session in such a link.
 	forSignOn  purpose = "login attempt"
 )
 
@@ -206,5 +212,9 @@ func (l Link) URL(ring *key.Ring, now time.Time) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("make a link: %w", err)
 	}
-	return strings.TrimRight(l.Page, "/") + "/login?" + url.Values{"link": {text}}.Encode(), nil
+	return linkAt(l.Page, text), nil
+}
+
+func linkAt(page, secret string) string {
+	return strings.TrimRight(page, "/") + "/login?" + url.Values{"link": {secret}}.Encode()
 }

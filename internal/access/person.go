@@ -2,6 +2,7 @@ package access
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/rights"
@@ -35,6 +36,7 @@ type Person struct {
 
 	files   []events.Person // whose rights add up; nil: Role and Hosts say all
 	catalog *events.Catalog // nil: it has no groups and no parents
+	claim   claim           // what she has proved
 	warning string          // that the person's token expires soon
 }
 
@@ -46,6 +48,20 @@ func (p Person) Warn(h http.Header) {
 	if p.warning != "" {
 		h.Set(WarningHeader, p.warning)
 	}
+}
+
+// StaysAdminIn reports whether the person's session or token would make her an admin of all hosts in another configuration.
+func (p Person) StaysAdminIn(c events.Catalog) bool {
+	next, err := p.claim.person(c)
+	return err == nil && next.Can(Admin, Everything)
+}
+
+// HasFellowAdminIn reports whether a configuration has an admin of all hosts whose file is none of the person's.
+func (p Person) HasFellowAdminIn(c events.Catalog) bool {
+	return slices.ContainsFunc(c.Logins.People, func(other events.Person) bool {
+		isHers := slices.ContainsFunc(p.files, func(own events.Person) bool { return own.Name == other.Name })
+		return !isHers && other.Role == Admin && len(other.Hosts) == 0
+	})
 }
 
 // limit returns what the person may change with one of her roles; empty: everything.

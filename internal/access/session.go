@@ -66,6 +66,10 @@ func (g *Guard) link(r *http.Request, text string) (claim, Person, error) {
 	if err := g.Admits(r); err != nil {
 		return claim{}, Person{}, err
 	}
+	if c, err := open[claim](g.o.Key(), forDevice, text); err == nil && c.Session != nil {
+		p, err := g.deviceRights(r.Context(), c)
+		return c, p, err
+	}
 	c, err := open[claim](g.o.Key(), forLink, text)
 	switch {
 	case g.o.Key() == nil:
@@ -101,7 +105,13 @@ func (g *Guard) LogInByLink(w http.ResponseWriter, r *http.Request, text string)
 	if err != nil {
 		return g.failed(r, byLink, err)
 	}
+	if c.Session != nil {
+		return g.begin(w, r, *c.Session, p, "with a link from another device")
+	}
 	c.Expires = g.o.Now().Add(SessionLife)
+	if g.o.Long {
+		c.Expires = g.o.Now().Add(LongSessionLife)
+	}
 	return g.begin(w, r, c, p, "with a link")
 }
 
