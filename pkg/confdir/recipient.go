@@ -10,7 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-var recipientKeys = []string{"hosts", "tests", "operator", "else", "when", "after", "next", "warnings", "reports", "turn_reminder"}
+var recipientKeys = []string{"hosts", "tests", "operator", "else", "when", "after", "next", "warnings", "reports", "turn_reminder", "zone"}
 
 // minNext is the shortest time between two people of a rota.
 const minNext = time.Second
@@ -27,6 +27,9 @@ func parseRecipient(file string, data []byte, address, zone string, edited time.
 
 // recipient returns whom to notify of what, according to the fields.
 func (l *lines) recipient(fields []field, address string, edited time.Time) events.Recipient {
+	if i := slices.IndexFunc(fields, func(f field) bool { return f.key == "zone" }); i >= 0 { // Hours in the lines above it need it, too.
+		l.zone = l.zoneName(fields[i])
+	}
 	r := events.Recipient{Address: address, Zone: l.zone, Edited: edited}
 	r.Operator = !slices.ContainsFunc(fields, func(f field) bool { return slices.Contains(choosing, f.key) })
 	for _, f := range fields {

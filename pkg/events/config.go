@@ -146,7 +146,7 @@ type Recipient struct {
 	Warnings     WarningMode `json:"warnings,omitempty"`         // how it is notified of warnings; empty: see WarningMode
 	Reports      ReportMode  `json:"reports,omitempty"`          // which reports it gets; empty: none
 	TurnReminder Millis      `json:"turn_reminder_ms,omitempty"` // how long before a turn on call it is reminded of it; 0: not at all
-	Zone         string      `json:"zone,omitempty"`             // the time zone of the node that has the file, for what is sent at a time of day; empty: UTC
+	Zone         string      `json:"zone,omitempty"`             // the time zone in its file, or else of the node that has the file, for what is sent at a time of day; empty: UTC
 	Edited       time.Time   `json:"edited"`
 	Sealed       string      `json:"sealed,omitempty"`  // its ChannelSettings, encrypted with the cluster key; empty: it has none, or see Holder
 	Holder       string      `json:"holder,omitempty"`  // the node that didn't publish its ChannelSettings, because there is no cluster key

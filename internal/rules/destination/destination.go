@@ -23,6 +23,7 @@ type Destination struct {
 	Recipient string // a mail address, or CHANNEL/NAME; empty: any name will do
 	Channel   string // empty for a mail address, and for a URL that doesn't say it
 	Settings  events.ChannelSettings
+	Zone      string // for the times in its messages; empty: the node's
 }
 
 func invalid(text string) error { return refusal.New(refusal.Invalid, text) }
@@ -129,6 +130,9 @@ func (d Destination) File() (text []byte) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Settings.Values)) {
 		text = fmt.Appendf(text, "  %s: %q\n", name, d.Settings.Values[name])
+	}
+	if d.Zone != "" {
+		text = fmt.Appendf(text, "zone: %q\n", d.Zone)
 	}
 	return text
 }
