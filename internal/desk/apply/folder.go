@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -127,4 +128,27 @@ func (c *collector) folder() Folder {
 	}
 	slices.SortStableFunc(c.Problems, func(a, b confdir.Problem) int { return strings.Compare(a.File, b.File) })
 	return c.Folder
+}
+
+// Fate is what an apply does with a file.
+type Fate int
+
+// The fates.
+const (
+	Sent        Fate = iota
+	Unread           // dmonitor doesn't read it
+	StaysOnNode      // no applied folder may have it, as with the cluster key or a program
+)
+
+// FateOf returns what an apply would do with one file. The name must be a valid path.
+func FateOf(name string, data []byte) Fate {
+	var c collector
+	wanted, _ := c.wants(name, false) // One file is within the limits.
+	if !wanted && len(c.Problems) == 0 {
+		return Unread
+	}
+	if !wanted || c.add(name, int64(len(data)), bytes.NewReader(data)) != nil || len(c.folder().Problems) > 0 {
+		return StaysOnNode
+	}
+	return Sent
 }

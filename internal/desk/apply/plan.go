@@ -3,9 +3,7 @@ package apply
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/feature"
@@ -65,7 +63,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	sources := append(slices.Clone(others), d.next)
 	after := events.Merge(sources)
 	more, vetted := a.vet(d, after, source.AllSources, now)
-	problems = slices.Concat(problems, missingRecipients(d.read, d.tree, after), more)
+	problems = slices.Concat(problems, source.MissingRecipients(d.tree, d.read, after), more)
 	if len(problems) > 0 {
 		return plan{Result: Refused(r, problems)}
 	}
@@ -185,12 +183,4 @@ func same(stored, next events.Contribution) bool {
 	stored.Logins.Removed = next.Logins.Removed // It follows from the other sources.
 	source.SortByHost(&stored)
 	return source.SameContent(stored, next)
-}
-
-// missingRecipients returns the recipients that the folder names, and that no source has.
-func missingRecipients(read confdir.Snapshot, t tree, after events.Catalog) confdir.Problems {
-	read.Recipients, read.Rotas, read.Logins = after.Recipients, slices.Collect(maps.Values(after.Rotas)), after.Logins
-	problems := slices.DeleteFunc(confdir.MissingRecipients(t, read), func(p confdir.Problem) bool { return t[p.File] == nil })
-	slices.SortStableFunc(problems, func(a, b confdir.Problem) int { return strings.Compare(a.File, b.File) })
-	return problems
 }

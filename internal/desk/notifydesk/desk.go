@@ -14,7 +14,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk"
-	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -23,7 +22,6 @@ import (
 )
 
 const (
-	busWait     = 8 * time.Second
 	publishWait = 15 * time.Second // for the node to notice a file
 	lookEvery   = 100 * time.Millisecond
 )
@@ -46,30 +44,14 @@ func (d Desk) sources(ctx context.Context) ([]events.Contribution, error) {
 	if d.Bus == nil {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, busWait)
-	defer cancel()
-	all, err := d.Bus.Contributions(ctx)
-	return all, unavailable(err)
+	return desk.Sources(ctx, d.Bus)
 }
 
 func (d Desk) audit(ctx context.Context, who access.Person, kind store.AuditKind, action, file string) error {
 	if d.Bus == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, busWait)
-	defer cancel()
-	if err := d.Bus.Majority(ctx); err != nil { // Otherwise the entry could turn up later, for a change that was refused.
-		return unavailable(err)
-	}
-	entry := store.AuditEntry{Time: d.Now(), Kind: kind, By: who.Name, Action: action, Target: file, AsFile: true, Detail: store.AuditAsFile, Node: d.Node}
-	return unavailable(desk.Audit(ctx, d.Bus, entry))
-}
-
-func unavailable(err error) error {
-	if err == nil {
-		return nil
-	}
-	return refusal.Newf(refusal.Unavailable, "the cluster doesn't answer (%v); try again when more than half of the nodes are up", err)
+	return desk.AuditFile(ctx, d.Bus, store.AuditEntry{Time: d.Now(), Kind: kind, By: who.Name, Action: action, Target: file, Node: d.Node})
 }
 
 // await waits until the cluster's configuration has a change, and reports whether it does.

@@ -1,0 +1,16 @@
+// Package filedesk lets an admin create, change and delete the files in one node's configuration folder. The node publishes them like any
+// other edit.
+//
+// Guarantees:
+//
+//   - It reads and writes only regular files that dmonitor apply would send, and follows no link. So it never has the cluster key,
+//     editors.yaml or a program, and runs none. It never returns the content of a file in secrets.d.
+//   - A change is judged among all sources. It may leave the folder's mistakes, but add none. What package guard calls damage needs a
+//     confirmation, and so does an admin who gives up her role. The last admin can't do that.
+//   - Of two people who change the same revision through one Desk, the second is refused.
+//   - The audit has its entry before a file changes, so a change needs a majority. No entry has content.
+//
+// What may go wrong: an edit on the disk is overwritten if it comes in the moment between the last look and the write.
+//
+// The folder "examples" has the examples for new files. The manual shows the same texts, and a test writes them there.
+package filedesk

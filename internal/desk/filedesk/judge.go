@@ -1,0 +1,150 @@
+package filedesk
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/rules/guard"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// reading is what a folder means among the other sources.
+type reading struct {
+	own       events.Contribution // what the node would publish
+	published time.Time           // when it last did
+	catalog   events.Catalog
+	mistakes  confdir.Problems
+	notes     []string
+}
+
+// ownIn returns what the node has published, and the other sources.
+func (d *Desk) ownIn(sources []events.Contribution) (own events.Contribution, others []events.Contribution) {
+	own.Node = d.Node.Name
+	for _, c := range sources {
+		if c.Node == d.Node.Name {
+			own = c
+		} else {
+			others = append(others, c)
+		}
+	}
+	return own, others
+}
+
+// read judges a folder as the node would. A file with a mistake, and a program that lists hosts, keep the content that is in force.
+func (d *Desk) read(fsys fs.FS, sources []events.Contribution) (reading, error) {
+	stored, others := d.ownIn(sources)
+	snapshot, mistakes := confdir.Read(fsys, d.Node.ForFiles())
+	own, err := source.Compile(source.Folder{
+		Name: stored.Node, Source: stored.Source, Snapshot: snapshot, Problems: mistakes, Before: confdir.Stored(stored), Stored: &stored,
+	}, source.SpellingIn(events.Merge(sources)), source.Secrets{Node: stored.Node, Key: d.Key}, d.Now())
+	if err != nil {
+		return reading{}, refusal.Newf(refusal.Invalid, "the folder can't be put in force: %v", err)
+	}
+	r := reading{own: own, published: stored.Time, catalog: events.Merge(append(others, own))}
+	r.mistakes = slices.Concat(mistakes, snapshot.ParentProblems(), snapshot.Circles(), source.MissingRecipients(fsys, snapshot, r.catalog))
+	if d.Vet != nil {
+		mistakes, r.notes = d.Vet(d.Node, snapshot.ExpandParents(), r.catalog, d.Key())
+		source.AddSettingLines(fsys, mistakes)
+		r.mistakes = append(r.mistakes, mistakes...)
+	}
+	return r, nil
+}
+
+// about returns the mistakes of one file, and what else can never work in it.
+func (r reading) about(name string) (mistakes confdir.Problems, notes []string) {
+	for _, p := range r.mistakes {
+		if p.File == name {
+			mistakes = append(mistakes, p)
+		}
+	}
+	all := slices.Clone(r.notes)
+	for _, p := range confdir.Flaws(r.catalog, nil, 0) {
+		all = append(all, p.String())
+	}
+	for _, note := range all {
+		if text, ok := strings.CutPrefix(note, name+":"); ok {
+			notes = append(notes, strings.TrimSpace(strings.TrimLeft(text, "0123456789:"))) // without its line
+		}
+	}
+	return mistakes, notes
+}
+
+// judge returns a refusal unless a person may turn one folder into another.
+func (d *Desk) judge(ctx context.Context, who access.Person, before, after reading, confirmed []string) error {
+	if added := addedMistakes(before.mistakes, after.mistakes); len(added) > 0 {
+		return mistakesError{refusal.Newf(refusal.Invalid, "the change has %s", events.Count(len(added), "mistake")), added}
+	}
+	warnings, err := d.damage(ctx, before, after)
+	if err != nil {
+		return err
+	}
+	if !who.StaysAdminIn(after.catalog) {
+		if !who.HasFellowAdminIn(after.catalog) {
+			return refusal.New(refusal.Conflict, "you are the last admin, and this would lock you out; give another person the role admin first")
+		}
+		warnings = append(warnings, "you lose the role admin, so another admin must be able to log in")
+	}
+	if slices.ContainsFunc(warnings, func(w string) bool { return !slices.Contains(confirmed, w) }) {
+		return &refusal.Error{Reason: refusal.Unconfirmed, Text: "this change needs your confirmation", Warnings: warnings}
+	}
+	return nil
+}
+
+// addedMistakes returns the mistakes that are new. One that has only moved to another line isn't.
+func addedMistakes(before, after confdir.Problems) (added confdir.Problems) {
+	type mistake struct{ file, message string }
+	old := map[mistake]bool{}
+	for _, p := range before {
+		old[mistake{p.File, p.Message}] = true
+	}
+	for _, p := range after {
+		if !old[mistake{p.File, p.Message}] {
+			added = append(added, p)
+		}
+	}
+	return added
+}
+
+// damage returns why dmonitor apply would want --yes.
+func (d *Desk) damage(ctx context.Context, before, after reading) (texts []string, err error) {
+	c := guard.Change{
+		Before: before.catalog, After: after.catalog, Now: d.Now(),
+		Replaced: &guard.Replaced{Source: "this folder", Checks: before.own.Checks, Next: after.own.Checks},
+	}
+	if c.Reported.Senders, err = source.ReportedSenders(ctx, d.Bus, &before.own); err != nil {
+		return nil, err
+	}
+	if jobs := guard.JobsAtRisk(c.Before, c.After); len(jobs) > 0 { // That is rare, and the history of all jobs is large.
+		if c.Reported.Jobs, err = store.NewBeats(d.Bus).Reported(ctx, jobs); err != nil {
+			return nil, err
+		}
+	}
+	for _, damage := range guard.Judge(c) {
+		texts = append(texts, damage.Text)
+	}
+	return texts, nil
+}
+
+// mistakesError is the refusal of a change that adds mistakes.
+type mistakesError struct {
+	refusal  *refusal.Error
+	mistakes confdir.Problems
+}
+
+func (e mistakesError) Error() string { return e.refusal.Error() }
+func (e mistakesError) Unwrap() error { return e.refusal }
+
+// MistakesIn returns the mistakes for which a change was refused. They may be in other files.
+func MistakesIn(err error) confdir.Problems {
+	e, _ := errors.AsType[mistakesError](err)
+	return e.mistakes
+}
