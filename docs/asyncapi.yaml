@@ -603,6 +603,7 @@ components:
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
         note: {type: string, maxLength: 8192, description: 'The check''s note.'}
         gap: {$ref: '#/components/schemas/Gap', description: 'Only in a closed event: the check may have recovered in this time.'}
+        paused: {type: boolean, description: 'Only in a removed event: somebody has only paused the check.'}
         reported_by: {type: string, maxLength: 256, description: 'Only of an alert: the file in inbound.d, or the person.'}
         alert: {$ref: '#/components/schemas/Alert'}
         where: {$ref: '#/components/schemas/Where'}

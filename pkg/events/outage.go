@@ -31,6 +31,9 @@ type Outage struct {
 	Gap    *Gap       `json:"gap,omitempty"`   // in a closed event: when the check may have recovered unseen
 	Where  *Where     `json:"where,omitempty"` // in an opened event: where the check breaks, as far as it was known then
 
+	// Paused is set in a removed event if somebody has only paused the check.
+	Paused bool `json:"paused,omitempty"`
+
 	// Format is set in an opened event: the oldest format among the nodes at that moment; 0: its arbiter is older than format 6.
 	// Rules that change who is notified apply only to outages that began after the last node had them.
 	Format int `json:"format,omitempty"`

@@ -15,6 +15,7 @@ func writeEnded(opened, closed Item, o Options) Letter {
 	o.Attempt, o.Failure, o.Closed, o.Removed = opened.Attempt, opened.Failure, closed.Outage.Time, closed.Outage.Event == events.Removed
 	opened.Outage.Gap, o.whyRemoved = closed.Outage.Gap, closed.Outage.Reason
 	o.caveat = caveatOf(&closed.Outage)
+	o.paused = closed.Outage.Paused
 	if o.Failure == "" {
 		o.Failure = closed.Failure
 	}

@@ -214,12 +214,14 @@ func linesOf(items []Item) []*outageLine {
 // hasEnded reports whether there is nothing left to do about the outage.
 func (x *outageLine) hasEnded() bool {
 	switch x.state() {
-	case "UP", "STEADY", stateRemoved, "WAS DOWN":
+	case "UP", "STEADY", stateRemoved, statePaused, "WAS DOWN":
 		return true
 	default:
 		return false
 	}
 }
+
+func (x *outageLine) isPaused() bool { return x.closed != nil && x.closed.Paused }
 
 func (x *outageLine) state() string {
 	switch {
@@ -227,6 +229,8 @@ func (x *outageLine) state() string {
 		return stateAcknowledged
 	case x.remark != nil && x.remark.Kind == events.Steady && x.closed != nil:
 		return "STEADY"
+	case x.opened == nil && x.isPaused():
+		return statePaused
 	case x.opened == nil && x.removed:
 		return stateRemoved
 	case x.opened == nil:
@@ -266,6 +270,8 @@ func (x *outageLine) news(now time.Time) []string {
 		up = "; " + unresolved(x.closed.Reason) + ", at "
 	case x.removed && x.alert:
 		up = "; " + unresolved("") + ", at "
+	case x.isPaused():
+		up = ", paused at "
 	case x.removed:
 		up = ", removed from the configuration at "
 	}
@@ -342,7 +348,7 @@ func countStates(checks []*outageLine) string {
 		count[x.state()]++
 	}
 	var parts []string
-	for _, s := range []string{"DOWN", stillDown, stateAcknowledged, stateFlapping, "UP", "STEADY", stateRemoved, "WAS DOWN"} {
+	for _, s := range []string{"DOWN", stillDown, stateAcknowledged, stateFlapping, "UP", "STEADY", stateRemoved, statePaused, "WAS DOWN"} {
 		if n := count[s]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%s %d", s, n))
 		}

@@ -36,7 +36,7 @@ func toneOf(state string) tone {
 		return toneWarn
 	case "UP", "STEADY", "WAS DOWN":
 		return toneUp
-	case stateAcknowledged, stateRemoved:
+	case stateAcknowledged, stateRemoved, statePaused:
 		return toneQuiet
 	}
 	return tonePlain

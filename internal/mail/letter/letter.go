@@ -58,6 +58,7 @@ type Options struct {
 	acknowledged *events.Remark // as in Item
 	correction   bool           // likewise
 	caveat       string         // see caveatOf
+	paused       bool           // with Removed: the check was only paused
 	whyRemoved   string         // the reason in the event that ended the outage; empty if that isn't known
 }
 

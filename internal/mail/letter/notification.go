@@ -130,6 +130,8 @@ func outageSubject(x *outageLine, o Options, several bool) events.Subject {
 	s.Acknowledge = o.answerPage(s.Answer)
 	if x.remark != nil {
 		s.Kind = string(x.remark.Kind)
+	} else if s.State == statePaused { // People's programs would take an unknown state for an outage.
+		s.State = stateRemoved
 	} else if s.State == stateAcknowledged {
 		s.Kind = string(events.Acknowledged)
 	}

@@ -51,7 +51,7 @@ func (v *view) text() string {
 	put("", "", "For details:")
 	putPage(&b, v.Page)
 	put(indent, v.Commands...)
-	if v.State != stateRemoved && v.Alert == nil { // Nobody voted.
+	if v.State != stateRemoved && v.State != statePaused && v.Alert == nil { // Nobody voted.
 		put("", "", "Result of each node:", "")
 		v.table(put)
 	}

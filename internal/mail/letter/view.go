@@ -27,6 +27,7 @@ const (
 // States that need more than their name in places.
 const (
 	stateRemoved  = "REMOVED" // of a check that was removed while it was down
+	statePaused   = "PAUSED"  // the same for people, if it was only paused
 	stateFlapping = "FLAPPING"
 )
 
@@ -55,6 +56,7 @@ type view struct {
 	Evidence   []fact // what the decision rests on
 	Foot       string
 	removed    bool // the outage ended because the check was removed
+	alone      bool // see Options.isAlone
 }
 
 type fact struct{ Name, Value string }
@@ -67,7 +69,7 @@ type row struct {
 
 func newView(n events.Notice, o Options) view {
 	ev := n.Outage
-	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes), removed: o.Removed}
+	v := view{Test: cleanName(ev.Test), Host: cleanName(ev.Host), ShowSite: events.HaveSites(ev.Votes), removed: o.Removed, alone: o.isAlone(&ev)}
 	v.Alert = newAlertView(&ev)
 	if v.Alert != nil {
 		v.Test = `"` + v.Alert.Title + `"`
@@ -128,6 +130,9 @@ func newView(n events.Notice, o Options) view {
 	}
 	v.Commands = append(v.Commands, "dmonitor status")
 	v.Foot = fmt.Sprintf("dmonitor, outage %s, decided by %s", cleanName(ev.Outage), cleanName(ev.By))
+	if v.alone {
+		v.Foot = "dmonitor, outage " + cleanName(ev.Outage)
+	}
 	return v
 }
 
@@ -145,6 +150,12 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 	case ev.Event == events.Removed && v.Alert != nil:
 		v.State, v.InBrief = stateRemoved, events.Cut(unresolved(ev.Reason), maxSubject)
 		v.describeUnresolved(ev)
+	case ev.Paused:
+		v.State, v.InBrief = statePaused, "was down for "+lasted(ev.Opened, ev.Time, o.Now)
+		v.Sentences = []string{
+			fmt.Sprintf("%s was paused while it was DOWN. It had been DOWN since %s.", check, stamp(ev.Opened)),
+			"dmonitor has closed the outage, and doesn't run the check until somebody resumes it on the web page.",
+		}
 	case ev.Event == events.Removed:
 		v.State, v.InBrief = stateRemoved, "was down for "+lasted(ev.Opened, ev.Time, o.Now)
 		v.Sentences = []string{
@@ -172,6 +183,10 @@ func (v *view) howEnded(o Options) string {
 		v.InBrief = "removed"
 		if v.Alert != nil {
 			return "The alert has ended: " + unresolved(o.whyRemoved) + "."
+		}
+		if o.paused {
+			v.InBrief = "paused"
+			return "The outage ended because the check was paused."
 		}
 		return "The outage ended because the check was removed from the configuration."
 	}
@@ -226,11 +241,22 @@ func (v *view) reporters(ev events.Outage, vote events.Vote) string {
 	if ev.Alert != nil {
 		return sender(&ev)
 	}
+	if v.alone {
+		return "the only node"
+	}
 	return v.share(ev, vote) + names(ev.Witnesses(vote))
+}
+
+// isAlone reports whether the only node has decided an event with its own vote. Its name then tells the reader nothing.
+func (o Options) isAlone(ev *events.Outage) bool {
+	return o.Lone && len(ev.Votes) == 1 && ev.Votes[0].Node == ev.By && ev.Able <= 1
 }
 
 // evidence lists the votes and the reason of the arbiter that decided.
 func (v *view) evidence(ev events.Outage) (out []fact) {
+	if v.alone && ev.Gap == nil { // The table has the one vote.
+		return nil
+	}
 	if len(ev.Votes) > 0 { // Nobody votes on a removal.
 		down, up := ev.Witnesses(events.Down), ev.Witnesses(events.Up)
 		votes := fmt.Sprintf("%d down%s, %d up%s", len(down), names(down), len(up), names(up))

@@ -26,6 +26,7 @@ type Evidence struct {
 	Results []Result          // of all checks of the host, including this one, in any order; also earlier ones
 	Traces  []events.Trace    // the latest of each node
 	Watched time.Time         // since when the caller has collected results; zero: all the time
+	Alone   string            // the node, if the cluster has no other one. Sentences then leave its name out.
 }
 
 // Result is a node's result of one of the host's checks.

@@ -51,6 +51,9 @@ type Finding struct {
 
 // Locate says where a check breaks.
 func Locate(e Evidence) Finding {
+	if e.Alone != "" {
+		return locateAlone(e)
+	}
 	f := sift(e)
 	found := Finding{
 		Symptom: f.symptom(), Since: f.Since, Partial: f.lacksVotes(), Keep: f.worthKeeping(),

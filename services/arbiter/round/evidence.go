@@ -21,6 +21,9 @@ func (t Standing) Evidence(since time.Time) cause.Evidence {
 	s, c := t.state, t.check
 	e := cause.Evidence{Test: c.Test, Agree: c.def.Agree, Since: since}
 	for name := range s.nodes {
+		if s.alone && len(s.nodes) == 1 {
+			e.Alone = name
+		}
 		i, ok := c.find(name)
 		switch {
 		case s.obstacle(c, name) != "":

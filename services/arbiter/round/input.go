@@ -27,7 +27,10 @@ type NodeGone struct{ Node string }
 
 // CatalogChanged replaces the configured checks. A current round continues with the definition from its start. The checks are sorted by
 // host and test, and nobody may change them afterwards.
-type CatalogChanged struct{ Checks []events.Definition }
+type CatalogChanged struct {
+	Checks []events.Definition
+	Paused []events.Pause
+}
 
 // Committed is an event in the log, whichever arbiter proposed it. Events with an old sequence are ignored, so the caller
 // can repeat them.

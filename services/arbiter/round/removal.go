@@ -1,6 +1,7 @@
 package round
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -43,6 +44,10 @@ func (s *State) proposeRemoved(c *check, now time.Time) {
 	o := &events.Outage{
 		Event: events.Removed, Outage: c.outage.Outage, ID: events.EventID(c.outage.Outage, events.Removed), Check: c.Check,
 		Time: now, Opened: c.outage.Opened, Agree: c.outage.Agree, Reason: whyRemoved(s.clock.Of(c.missing), c.lostBy), By: s.by, Note: c.outage.Note,
+	}
+	if i := slices.IndexFunc(s.paused, func(p events.Pause) bool { return p.Check == c.Check }); i >= 0 {
+		o.Paused = true
+		o.Reason = "paused by " + s.paused[i].By + " at " + s.paused[i].Since.UTC().Format(clockLayout)
 	}
 	c.pending = &proposal{undated: o, since: now}
 	s.propose(c)

@@ -116,7 +116,7 @@ func (in *tapeInput) input(def events.Definition) Input {
 	case in.Gone != "":
 		return NodeGone{in.Gone}
 	case in.Def != nil:
-		return CatalogChanged{[]events.Definition{def}}
+		return CatalogChanged{Checks: []events.Definition{def}}
 	case in.Removed:
 		return CatalogChanged{}
 	case in.Slept != nil:

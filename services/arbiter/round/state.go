@@ -18,6 +18,7 @@ type State struct {
 	up         []events.Presence // the same, sorted by name; nil: not computed yet
 	checks     map[events.Check]*check
 	defs       []events.Definition                // sorted by host and test
+	paused     []events.Pause                     // checks that are missing in defs only for now
 	locate     func(*events.Outage) *events.Where // see Locate
 	timers     timers
 	slept      Slept
@@ -89,6 +90,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 	case NodeGone:
 		s.gone(in.Node, now)
 	case CatalogChanged:
+		s.paused = in.Paused
 		s.catalog(in.Checks, now)
 	case Committed:
 		s.committed(in.Outage, in.Seq, now)

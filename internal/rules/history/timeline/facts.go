@@ -55,7 +55,7 @@ func ofOutage(o *Outage) []fact {
 	end := fact{topic: topic{kind: string(events.Closed), verb: "UP", same: o.Name}, at: o.Ended, outage: o}
 	if o.Removed {
 		end.kind = string(events.Removed)
-		end.verb = "Removed, closed or expired:"
+		end.verb = "Removed, paused, closed or expired:"
 	}
 	return []fact{down, end}
 }
