@@ -104,6 +104,8 @@ var kindsOfChange = []kindOfChange{
 	{from: fullAdmin, page: "/do/recipient"},
 	{from: fullAdmin, page: "/do/recipient/remove"},
 	{from: fullAdmin, page: "/do/url"},
+	{from: fullAdmin, page: "/files/edit"},
+	{from: viewer, page: "/do/device"},
 }
 
 func TestEveryKindOfChangeHasARow(t *testing.T) {
@@ -165,7 +167,7 @@ func formsOfThePage(t *testing.T) (all []string) {
 	t.Helper()
 	code, err := os.ReadFile("../../services/dashboard/routes.go")
 	succeeds(t, err)
-	asPath := strings.NewReplacer(`"`, "", " + ", "", "editPath", "/edit")
+	asPath := strings.NewReplacer(`"`, "", " + ", "", "editPath", "/edit", "filePath", "/files/edit")
 	for _, row := range regexp.MustCompile(`\{post, ([^,]+), (\w+),`).FindAllStringSubmatch(string(code), -1) {
 		if row[2] != "anybody" && row[2] != "strangers" {
 			all = append(all, asPath.Replace(row[1]))

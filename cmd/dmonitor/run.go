@@ -68,7 +68,7 @@ func (c runCmd) Run(a *app) error {
 	log := e.Logger(a.stderr)
 	log.Info().Msg(proc.VersionLine("dmonitor") + " starts")
 	parts := []proc.Builder{
-		scheduler.Part, arbiter.Part, backlog.beside(mailer.Part), apiPart, dashboard.PartWith(testsForPage()), statuspage.Part,
+		scheduler.Part, arbiter.Part, backlog.beside(mailer.Part), apiPart, pagePart, statuspage.Part,
 		acme.Part, outgoing.Part, withPlugins(prober.PartBesideArbiter),
 	}
 	if c.Init {
@@ -76,6 +76,8 @@ func (c runCmd) Run(a *app) error {
 			return fmt.Errorf("%w: --init: %w", proc.ErrUsage, err)
 		}
 		parts = append(parts, single.FirstLogin(a.stdout))
+	} else if hint := single.InitHint("/", &e); hint != "" {
+		log.Warn().Msg(hint)
 	}
 	return single.Serve(ctx, e, a.environ, log, parts)
 }
@@ -117,4 +119,9 @@ func testsForPage() (tests []dashboard.Test) {
 // apiPart is the API, which checks an applied folder as the command does.
 func apiPart(p *proc.Process) (proc.Part, error) {
 	return api.PartWith(validate.Applied(p.Env.SMTPURL, p.Env.SMTPPassword))(p)
+}
+
+// pagePart is the web page, which checks an edited file in the same way.
+func pagePart(p *proc.Process) (proc.Part, error) {
+	return dashboard.PartWith(testsForPage(), validate.Applied(p.Env.SMTPURL, p.Env.SMTPPassword))(p)
 }

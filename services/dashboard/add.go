@@ -11,7 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 const addPath = "/add"
@@ -21,11 +20,6 @@ const addPath = "/add"
 type Test struct {
 	Name string `json:"name"`
 	Does string `json:"does"` // such as "reads the greeting of an SSH server"
-}
-
-// PartWith is Part for a page on which operators can add these tests.
-func PartWith(tests []Test) proc.Builder {
-	return func(p *proc.Process) (proc.Part, error) { return part(p, tests) }
 }
 
 // addData is the data of the page with the form for new checks.

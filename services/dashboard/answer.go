@@ -92,6 +92,8 @@ func (a answerData) Title() string {
 		return a.Outage.Check.String() + " was DOWN"
 	case a.Outage.Event == events.Closed:
 		return a.Outage.Check.String() + " is UP again"
+	case a.Outage.Paused:
+		return a.Outage.Check.String() + " was paused"
 	case a.Outage.Event == events.Removed:
 		return a.Outage.Check.String() + " was removed"
 	default:

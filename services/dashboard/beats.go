@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"net/http"
+	"strings"
 
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -31,9 +32,20 @@ func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Be
 		return nil // The results say what is wrong.
 	}
 	if d.buttons(r)("add", def.Host) && d.o.BeatAddress != nil {
-		v.Address = d.o.BeatAddress(known, def.Check)
+		v.Address, _ = d.jobAddress(r, known, d.o.BeatAddress(known, def.Check))
 	}
 	return &v
+}
+
+// jobAddress returns a job's address for a reader, and whether its beginning is a guess. Until url is stored, a container knows only
+// localhost. Then the job probably reaches it as the reader does.
+func (d *Dashboard) jobAddress(r *http.Request, known events.Catalog, address string) (_ string, guessed bool) {
+	_, rest, found := strings.Cut(address, beat.PingPath)
+	hasPublicURL := known.Cluster != nil && known.Cluster.PublicURL != ""
+	if !found || !d.o.LoginAlways || d.configuredPage() != "" || hasPublicURL {
+		return address, false
+	}
+	return d.access.Page(r, root(r)) + beat.PingPath + rest, true
 }
 
 // beatAddress returns Options.BeatAddress for a process.

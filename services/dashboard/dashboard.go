@@ -17,6 +17,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/alertdesk"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/desk/filedesk"
 	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -45,6 +46,10 @@ type Options struct {
 	// Config is the configuration folder, to which operators can add Tests; no tests: they can't.
 	Config string
 	Tests  []Test
+	// Files changes that folder for admins; nil: they can't.
+	Files *filedesk.Desk
+	// LinkCommand is the whole command that prints a login link for the admin of a container; empty: the page names only the subcommand.
+	LinkCommand string
 	// Manual is the folder of the rendered manual. While it is missing, the page has no links to it.
 	Manual string
 	// Key is the cluster key, which verifies an operator's token; nil: nobody can log in.

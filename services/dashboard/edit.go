@@ -52,17 +52,25 @@ func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
 		defer stop()
 		stored, err := d.o.Editor.Get(ctx, who, c)
 		if file := editor.FileIn(err); file != nil {
-			d.show(w, http.StatusOK, d.frame(r, "file", fileData{file}))
+			d.showFileOfCheck(w, r, who, file)
 			return
 		}
 		if err != nil {
-			code, text := editFailure(err)
-			d.fail(w, r, code, text)
+			d.failEdit(w, r, err)
 			return
 		}
 		e = &editData{Form: editor.FormOf(stored.Definition.Check, stored.Text), Revision: stored.Revision, Stored: &stored, Existing: true}
 	}
 	d.showEditor(w, r, http.StatusOK, e)
+}
+
+// showFileOfCheck leads to the editor for a check's file. If the reader can't edit it on this node, she sees its settings.
+func (d *Dashboard) showFileOfCheck(w http.ResponseWriter, r *http.Request, who access.Person, file *editor.File) {
+	if file.Node == d.o.Node && d.o.Files != nil && d.o.Files.Has(who, file.Path) {
+		redirect(w, r, fileAddress(file.Path))
+		return
+	}
+	d.show(w, http.StatusOK, d.frame(r, "file", fileData{file}))
 }
 
 // checkInAddress returns the check that a request is about; the zero check for a new one.
@@ -84,6 +92,9 @@ func (d *Dashboard) edit(w http.ResponseWriter, r *http.Request, who access.Pers
 	e := &editData{Form: readForm(r.PostForm, c), Revision: r.PostForm.Get("revision"), Existing: c != events.Check{}}
 	ctx, stop := context.WithTimeout(detached(r), storeWait)
 	defer stop()
+	if !e.Existing && slices.Contains([]string{"try", "check", "save", "text"}, do) {
+		e.Form = d.o.Editor.Named(ctx, who, e.Form)
+	}
 	if e.Existing {
 		if slices.Contains([]string{"pause", "resume", "delete"}, do) {
 			d.switchCheck(ctx, w, r, editor.Request{Who: who, Check: c}, do)
@@ -172,8 +183,7 @@ func (d *Dashboard) switchCheck(ctx context.Context, w http.ResponseWriter, r *h
 		_, err = d.o.Editor.Pause(ctx, request, do == "pause")
 	}
 	if err != nil {
-		code, text := editFailure(err)
-		d.fail(w, r, code, text)
+		d.failEdit(w, r, err)
 		return
 	}
 	d.awaitBoard(r.Context(), c, do == "resume")
@@ -225,6 +235,7 @@ func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int,
 		}
 	})
 	e.Defaults = d.o.Editor.Defaults()
+	e.NodeZone = d.o.Editor.Zone()
 	e.Audience = audienceOf(known, e.Check(), e.Recipients)
 	if _, derived := known.Secrets[events.BeatSecret]; e.Kind == editor.KindHeartbeat && e.ID == "" && !derived {
 		e.ID = strings.ToLower(rand.Text())
@@ -234,6 +245,7 @@ func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int,
 		if e.Address == "" && d.o.BeatAddress != nil {
 			e.Address = d.o.BeatAddress(known, s.Definition.Check)
 		}
+		e.Address, e.Guessed = d.jobAddress(r, known, e.Address)
 	}
 	d.show(w, code, d.frame(r, "edit", e))
 }

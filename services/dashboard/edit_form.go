@@ -23,6 +23,8 @@ type editData struct {
 	Revision string       // that the form began with
 	Stored   *store.Check // as it is stored now; nil: it isn't
 	Address  string       // of a stored heartbeat check
+	Guessed  bool         // see jobAddress
+	NodeZone string       // of a schedule that names none
 
 	Tried    *editor.Tried
 	Valid    bool // it could be saved
@@ -58,6 +60,7 @@ func readForm(v url.Values, c events.Check) editor.Form {
 	f := editor.Form{
 		Kind: kindOf(v.Get("kind")), Host: get("host"), Test: get("test"), URL: get("url"), Headers: get("headers"), Plugin: get("plugin"), Port: get("port"),
 		Expect: get("expect"), Grace: get("grace"), ID: get("id"), Interval: get("interval"), Agree: get("agree"), Timeout: get("timeout"),
+		Zone: get("zone"), Insecure: get("insecure") != "",
 		For: get("for"), Recipients: get("recipients"), Note: get("note"), Text: strings.ReplaceAll(v.Get("text"), "\r\n", "\n"),
 	}
 	for i := range min(len(v["field"]), len(v["operator"]), len(v["value"]), len(v["otherwise"])) {

@@ -48,12 +48,21 @@ func (e *editData) Conditions() *sideBySide {
 func (e *editData) Worst() string {
 	for _, class := range []string{"down", "warn"} {
 		for _, r := range e.Tried.Results {
-			if (cell{Status: r.Status}).Class() == class {
+			switch {
+			case (cell{Status: r.Status}).Class() != class:
+			case len(e.Nodes) == 1:
+				return fold.Reason(r.Output)
+			default:
 				return r.Node + ": " + fold.Reason(r.Output)
 			}
 		}
 	}
 	return ""
+}
+
+// SelfSigned reports whether the try has failed for a self-signed certificate.
+func (e *editData) SelfSigned() bool {
+	return e.Tried != nil && slices.ContainsFunc(e.Tried.Results, func(r events.Result) bool { return board.IsSelfSigned(&r) })
 }
 
 // Verdict sums a try up.

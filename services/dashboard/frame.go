@@ -79,6 +79,9 @@ func (f *frame) describe(b *board.Board, o board.Overview) {
 	slices.SortFunc(f.Nodes.Cells, func(a, b cell) int { return strings.Compare(a.Node, b.Node) })
 }
 
+// HasSeveralNodes reports whether a sentence has to say which node it means.
+func (f frame) HasSeveralNodes() bool { return len(f.Nodes.Cells) != 1 }
+
 // May reports whether the reader may use a button: see Dashboard.buttons.
 func (f frame) May(what, host string) bool { return f.may != nil && f.may(what, host) }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // Limits on the work that strangers can cause at once. A page takes some milliseconds.
@@ -119,6 +120,8 @@ func receiveBody(w http.ResponseWriter, r *http.Request) bool {
 	most := int64(mostBody)
 	if strings.HasPrefix(r.URL.Path+"/", editPath+"/") {
 		most += 6 * editor.MaxText // A browser sends the end of a line as %0D%0A.
+	} else if path.Clean(r.URL.Path) == filePath {
+		most += 6 * confdir.MaxFile
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, most))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
@@ -139,7 +142,7 @@ func (d *Dashboard) ownForms(next http.Handler) http.Handler {
 	}
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, http.StatusForbidden, "This form was not sent from a page of this dmonitor, so nothing was done. If it was, the web server in "+
-			"front hides its name: let it hand on the Host header, as docs/guides/https.md shows.")
+			"front hides its name or its port: let it hand on the whole Host header. In nginx, write: proxy_set_header Host $http_host;")
 	}))
 	return protection.Handler(next)
 }

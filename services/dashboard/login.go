@@ -20,8 +20,9 @@ type loginData struct {
 	Provider string // for single sign-on; empty: there is none
 	Link     string // the secret of a link that can be used
 	Owner    access.Person
-	Barred   bool // nobody can log in over this connection, so the form asks for no secret
-	InLog    bool // the node prints a link for the first login
+	Barred   bool   // nobody can log in over this connection, so the form asks for no secret
+	InLog    bool   // the node prints a link for the first login
+	Command  string // see Options.LinkCommand
 }
 
 // Title returns the title of the browser's tab.
@@ -29,7 +30,7 @@ func (loginData) Title() string { return "log in" }
 
 // loginForm shows the ways to log in. For a link it shows a button: programs that look at links in mails and chats don't press it.
 func (d *Dashboard) loginForm(w http.ResponseWriter, r *http.Request) {
-	form := loginData{To: local(r.URL.Query().Get("to")), Link: r.URL.Query().Get("link")}
+	form := loginData{To: local(r.URL.Query().Get("to")), Link: r.URL.Query().Get("link"), Command: d.o.LinkCommand}
 	err := d.access.Admits(r)
 	if err != nil {
 		d.refuseLogin(w, r, form.To, err)
@@ -61,7 +62,7 @@ func (d *Dashboard) login(w http.ResponseWriter, r *http.Request) {
 }
 
 func (d *Dashboard) refuseLogin(w http.ResponseWriter, r *http.Request, to string, err error) {
-	form := loginData{To: local(to), Problem: err.Error(), Provider: d.access.Provider(r), Barred: d.access.Admits(r) != nil}
+	form := loginData{To: local(to), Problem: err.Error(), Provider: d.access.Provider(r), Barred: d.access.Admits(r) != nil, Command: d.o.LinkCommand}
 	d.show(w, pageStatus(w, err), d.frame(r, "login", form))
 }
 

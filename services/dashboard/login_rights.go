@@ -89,7 +89,7 @@ func (d *Dashboard) behindLogin(page http.Handler) http.Handler {
 }
 
 // buttons returns a function that reports whether a request's reader gets a button: to "acknowledge", "silence", "try", "alert", "edit" or "add"
-// checks of a host (empty: of any host), to "notify" as a test, to write an "incident", or to read the "audit" trail.
+// checks of a host (empty: of any host), to "notify" as a test, to write an "incident", to edit "files", or to read the "audit" trail.
 func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 	who := d.person(r)
 	return func(what, host string) bool {
@@ -109,6 +109,8 @@ func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 			return who.Can(access.Editor, hosts...) || who.Classic && who.Can(access.Operator, hosts...)
 		case "notify", "incident":
 			return who.Can(access.Operator, access.Everything)
+		case "files":
+			return d.mayUseFiles(who) == nil
 		case "audit":
 			return who.Can(access.Viewer)
 		default:

@@ -158,7 +158,7 @@ func TestFormsOfBrowsers(t *testing.T) {
 			if got.code != tc.want || (len(got.cookies) == 1) != (tc.want == http.StatusSeeOther) {
 				t.Errorf("%s: %d, want %d\n%s", tc.name, got.code, tc.want, got.body)
 			}
-			if tc.want == http.StatusForbidden && !strings.Contains(got.body, "let it hand on the Host header") {
+			if tc.want == http.StatusForbidden && !strings.Contains(got.body, "let it hand on the whole Host header") {
 				t.Errorf("%s: nobody learns what to do:\n%s", tc.name, got.body)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"html/template"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -104,9 +103,8 @@ func (d *Dashboard) myFeed(r *http.Request, person string, loc *time.Location) m
 	f := myFeed{Feed: state, Since: dayAndTime(state.Made, loc, d.now()), Path: feedPath + person + "/" + state.Secret + feedEnd, Guessed: d.configuredPage() == ""}
 	f.Address = strings.TrimSuffix(cmp.Or(d.configuredPage(), d.access.Page(r, root(r))), "/") + f.Path
 	if u, err := url.Parse(f.Address); err == nil {
-		ip, _ := netip.ParseAddr(u.Hostname()) // zero for a name
 		u.Scheme = "webcal"
-		f.App, f.Local = template.URL(u.String()), ip.IsLoopback() || u.Hostname() == "localhost" //nolint:gosec // The scheme is ours.
+		f.App, f.Local = template.URL(u.String()), isOnlyLocal(u) //nolint:gosec // The scheme is ours.
 	}
 	return f
 }

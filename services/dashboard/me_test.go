@@ -22,7 +22,7 @@ func TestMyPageExplains(t *testing.T) {
 		s.sees("nobody", mePath, "login?to=/me")
 		s.sees("classic", mePath, "no file of your own")
 		s.sees("group", mePath, "no file of your own")
-		s.sees("new", mePath, "You have no steps", "people.d/new", "!/do/")
+		s.sees("new", mePath, "You have no steps", "people.d/new", "/do/device", "!/do/steps", "!/do/feed", "!/do/away", "!/do/drill")
 		s.sees("viewer", mePath, "no turn in the next year", "/do/steps", "/do/feed", "!/do/away")
 		s.sees("ann", "/", `id="welcome"`, `href="./me"`)
 		s.sees("new", "/", `!id="welcome"`)

@@ -23,6 +23,7 @@ const folderWait = time.Minute
 type recipientForms struct {
 	Admin     bool
 	Writable  bool // this node may add recipients to its folder
+	Files     bool // she may use Files
 	Removable []events.Recipient
 	CanLink   bool   // she may store url in cluster.yaml
 	Stored    string // that url
@@ -43,6 +44,7 @@ func (d *Dashboard) recipientForms(r *http.Request) recipientForms {
 	if !f.Admin || !f.Writable {
 		return f
 	}
+	f.Files = d.mayUseFiles(d.person(r)) == nil
 	var known events.Catalog
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) { known = b.Known() })
 	for _, recipient := range known.Recipients {
@@ -65,11 +67,16 @@ func addressForOthers(r *http.Request) string {
 	if access.IsSecure(r) {
 		u.Scheme = "https"
 	}
-	ip, _ := netip.ParseAddr(u.Hostname()) // zero for a name
-	if ip.IsLoopback() || ip.IsUnspecified() || strings.HasSuffix("."+u.Hostname(), ".localhost") {
+	if isOnlyLocal(&u) {
 		return ""
 	}
 	return u.String()
+}
+
+// isOnlyLocal reports whether an address leads each machine to itself.
+func isOnlyLocal(u *url.URL) bool {
+	ip, _ := netip.ParseAddr(u.Hostname()) // zero for a name
+	return ip.IsLoopback() || ip.IsUnspecified() || strings.HasSuffix("."+u.Hostname(), ".localhost")
 }
 
 // changesFolder returns the handler of an admin's form for this node's folder. After a refusal it shows the forms again, but not what was
@@ -106,8 +113,17 @@ func (d *Dashboard) addRecipient(r *http.Request, who access.Person) (string, er
 		return "", err
 	}
 	if !to.Complete() {
-		return "", refusal.Newf(refusal.Invalid, "this field takes a mail address, or a URL for %s. For another channel, run a command such as "+
-			"“dmonitor notify --add telegram” on a node, which asks for the settings", strings.Join(destination.URLChannels, ", "))
+		other := "run a command such as “dmonitor notify --add telegram” on a node, which asks for the settings"
+		if d.mayUseFiles(who) == nil {
+			other = "begin with its example under Files"
+		}
+		return "", refusal.Newf(refusal.Invalid, "this field takes a mail address, or a URL for %s. For another channel, %s",
+			strings.Join(destination.URLChannels, ", "), other)
+	}
+	if zone := r.PostFormValue("zone"); !to.IsMail() && zone != "" {
+		if _, unknown := events.Location(zone); unknown == nil { // A browser may know a newer name.
+			to.Zone = zone
+		}
 	}
 	added, err := d.notifyDesk().Add(detached(r), who, to)
 	if err != nil {

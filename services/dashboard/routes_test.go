@@ -122,7 +122,7 @@ func (r *reader) crawl(from ...string) []string {
 			case !strings.HasPrefix(to, r.first):
 				r.t.Errorf("%s links to %s, which is not below %s", address, to, r.first)
 			case m[1] == "form" && strings.Contains(m[0], `method="post"`):
-				if seen["form "+to] || strings.HasSuffix(to, "/logout") {
+				if hasNoFields := strings.HasSuffix(to, "/logout") || strings.HasSuffix(to, "/do/device"); hasNoFields || seen["form "+to] {
 					continue
 				}
 				seen["form "+to] = true
@@ -186,7 +186,7 @@ func TestEveryLink(t *testing.T) {
 			"/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
 			manualPath: manualPath, manualPath + "/{file...}": manualPath + "/index.html",
 		}
-		noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}"} // for an operator
+		noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}", filesPath, filePath} // for an operator
 		for _, rt := range s.d.routes {
 			isPage := rt.method == http.MethodGet && rt.who != anybody && !strings.HasPrefix(rt.pattern, "/api/") && !slices.Contains(noPages, rt.pattern)
 			if isPage && every[rt.pattern] == "" {

@@ -4,31 +4,16 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
-	"unicode"
 
-	"golang.org/x/text/unicode/norm"
-
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// letters are Latin letters that don't consist of another one and a mark.
-var letters = strings.NewReplacer("ß", "ss", "ẞ", "SS", "æ", "ae", "Æ", "AE", "œ", "oe", "Œ", "OE", "ø", "o", "Ø", "O", "ł", "l", "Ł", "L", "đ", "d", "Đ", "D", "ı", "i")
-
-// plain replaces letters with marks, such as é, with those that names may have.
-func plain(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
-			return -1
-		}
-		return r
-	}, norm.NFD.String(letters.Replace(s)))
-}
-
 // word returns s with a dash for everything that allowed refuses, without dashes at its ends or two in a row.
 func word(s string, allowed func(rune) bool) string {
 	var b strings.Builder
-	for _, r := range plain(s) {
+	for _, r := range phrase.Unaccented(s) {
 		switch {
 		case allowed(r):
 			b.WriteRune(r)

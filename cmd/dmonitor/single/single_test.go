@@ -19,8 +19,8 @@ const (
 
 type files = map[string]string
 
-// machine returns a folder with these files, and the variables for its etc and var.
-func machine(t *testing.T, all files) (dir string, environ []string) {
+// newMachine returns a folder with these files, and the variables for its etc and var.
+func newMachine(t *testing.T, all files) (dir string, environ []string) {
 	t.Helper()
 	dir = t.TempDir()
 	for name, text := range all {
@@ -55,7 +55,7 @@ func TestLoad(t *testing.T) {
 		"no restore":        {files{"var/names.json": `{"node":"old"}`}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"another site once": {files{"var/init.json": `{"node":"first","grown":true}`}, RunInit, "", "first 2 :8080 http://localhost:8080"},
 	} {
-		_, environ := machine(t, c.files)
+		_, environ := newMachine(t, c.files)
 		e, err := Load(append(environ, strings.Fields(c.vars)...), "host", c.use)
 		if got := fmt.Sprintf("%s %d %s %s", e.Node, e.Agree, e.HTTPListen, e.PageURL()); err != nil || got != c.want || e.Site != e.Node {
 			t.Errorf("%s: %s at %s (%v); want %s", name, got, e.Site, err, c.want)
@@ -79,7 +79,7 @@ func TestInit(t *testing.T) {
 		"the key is lost":             {files{"var/init.json": initialised}, "", "put the key back"},
 		"the name is lost":            {files{"var/init.json": "{"}, "", "is damaged"},
 	} {
-		dir, environ := machine(t, c.files)
+		dir, environ := newMachine(t, c.files)
 		e, err := Load(environ, "host", RunInit)
 		if err == nil {
 			err = Init(&e, zerolog.Nop())
@@ -95,6 +95,48 @@ func TestInit(t *testing.T) {
 		}
 		if got := strings.Join(written, " "); got != c.creates {
 			t.Errorf("%s: wrote %q; want %q", name, got, c.creates)
+		}
+	}
+}
+
+func TestANewContainerIsCalledHome(t *testing.T) {
+	const id = "3f9c2a7b1d04"
+	for rule, c := range map[string]struct {
+		files            files
+		use              Use
+		host, vars, want string
+	}{
+		"the first start":   {nil, RunInit, id, "", "home"},
+		"without --init":    {nil, Run, id, "", id},
+		"with a host name":  {nil, RunInit, "nas", "", "nas"},
+		"with a variable":   {nil, RunInit, id, "DMONITOR_NODE=fra", "fra"},
+		"one of several":    {files{"etc/nodes.txt": threeNodes}, RunInit, id, "", id},
+		"it has a name":     {files{"var/init.json": initialised}, RunInit, id, "", "first"},
+		"it has run before": {files{"var/a/jetstream/b/streams/RECORDS/msgs/1.blk": ""}, RunInit, id, "", id},
+	} {
+		_, environ := newMachine(t, c.files)
+		if e, err := Load(append(environ, strings.Fields(c.vars)...), c.host, c.use); err != nil || e.Node != c.want {
+			t.Errorf("%s: the node is %s, want %s (%v)", rule, e.Node, c.want, err)
+		}
+	}
+}
+
+func TestInitHint(t *testing.T) {
+	for rule, c := range map[string]struct {
+		files files
+		vars  string
+		want  bool
+	}{
+		"an empty container":      {files{".dockerenv": ""}, "", true},
+		"it has needed --init":    {files{".dockerenv": "", "etc/cluster.key": "", "var/init.json": initialised}, "", true},
+		"no container":            {nil, "", false},
+		"it has files":            {files{".dockerenv": "", "etc/hosts.d/a/ping": ""}, "", false},
+		"its page has an address": {files{".dockerenv": ""}, "DMONITOR_HTTP_LISTEN=off", false},
+	} {
+		root, environ := newMachine(t, c.files)
+		e, err := Load(append(environ, strings.Fields(c.vars)...), "host", Run)
+		if hint := InitHint(root, &e); err != nil || strings.Contains(hint, "run --init") != c.want {
+			t.Errorf("%s: %q, %v", rule, hint, err)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/machine"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -18,6 +19,9 @@ import (
 
 // stateFile is in the data folder of a node that has run with --init.
 const stateFile = "init.json"
+
+// homeName is what a new node with --init is called, instead of by the id of its first container.
+const homeName = "home"
 
 // state is the content of stateFile. The zero value stands for a node without that file.
 type state struct {
@@ -79,6 +83,9 @@ func Load(environ []string, host string, use Use) (proc.Env, error) {
 	name := s.Node
 	if name == "" && !HasOtherNodes(&e) { // In a cluster, another machine may have the restored name.
 		name = bus.RestoredName(e.Data)
+		if isNew := len(blocksOfRecords(e.Data)) == 0; isNew && use == RunInit && machine.IsContainerID(host) {
+			name = homeName
+		}
 	}
 	environ = withDefault(environ, "NODE", name)
 	if !s.exists() && use != RunInit {

@@ -2,20 +2,30 @@ package single
 
 import (
 	"os"
-	"path/filepath"
-	"slices"
 	"syscall"
+
+	"github.com/dmonitor/dmonitor/internal/base/machine"
+	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // goesWithContainer reports whether root is a container's file system, and a folder is part of it instead of a volume.
 func goesWithContainer(root, dir string) bool {
-	isContainer := slices.ContainsFunc([]string{".dockerenv", "run/.containerenv"}, func(mark string) bool {
-		_, err := os.Stat(filepath.Join(root, mark))
-		return err == nil
-	})
 	var ofRoot, ofDir syscall.Stat_t
-	if !isContainer || syscall.Stat(root, &ofRoot) != nil || syscall.Stat(dir, &ofDir) != nil {
+	if machine.ContainerTool(root) == "" || syscall.Stat(root, &ofRoot) != nil || syscall.Stat(dir, &ofDir) != nil {
 		return false
 	}
 	return ofRoot.Dev == ofDir.Dev
+}
+
+// InitHint returns advice for a single node in a container that runs without --init, although it has no files or has needed that flag
+// before. Its web page then listens where a published port doesn't lead. For other nodes it returns "".
+func InitHint(root string, e *proc.Env) string {
+	files, _ := os.ReadDir(e.Config) // A missing folder has no files either.
+	s, _ := readState(e.Data)        // Load has reported that error.
+	isAlone := e.BusURL == "" && !HasOtherNodes(e)
+	if machine.ContainerTool(root) == "" || !isAlone || e.HTTPListen != "127.0.0.1:8080" || len(files) > 0 && !s.exists() {
+		return ""
+	}
+	return "the web page can't be opened from outside this container. To change that, start it with \"run --init\" after the image's name; " +
+		"see docs/guides/one-machine.md"
 }

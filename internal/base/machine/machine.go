@@ -1,4 +1,4 @@
-// Package machine finds out how much of its machine a process may use.
+// Package machine finds out how much of its machine a process may use, and whether that is a container.
 package machine
 
 import (

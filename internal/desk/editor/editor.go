@@ -154,7 +154,7 @@ func (e *Editor) Put(ctx context.Context, r Request, text string) (Outcome, erro
 	})
 }
 
-// Pause stops a check from running, or lets it run again. An outage of a paused check ends as that of a removed one does.
+// Pause stops a check from running, or lets it run again. The outage of a paused check ends with a removed event that says so.
 func (e *Editor) Pause(ctx context.Context, r Request, paused bool) (Outcome, error) {
 	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
 		switch file := fileOf(cat, r.Check); {

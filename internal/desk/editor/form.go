@@ -2,12 +2,16 @@ package editor
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"net"
 	"net/url"
 	"slices"
 	"strings"
+	"unicode"
 
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -33,9 +37,12 @@ type Form struct {
 	Rules   []Rule
 	Headers string // one in each line
 
+	Insecure bool // any certificate is accepted
+
 	Plugin, Port string
 
 	Expect, Grace, ID string
+	Zone              string // of Expect, unless that has no time of day
 
 	Interval, Agree, Timeout, For, Recipients, Note string
 
@@ -67,7 +74,7 @@ func (r Rule) String() string {
 }
 
 // Pasted returns the form with what people paste into its first field in the right places: a URL instead of a host, a host instead of a
-// URL, a host with its port.
+// URL, a host with its port, a schedule with its time zone. A title such as "Home Assistant" becomes a name.
 func (f Form) Pasted() Form {
 	if f.Kind == KindHost && strings.Contains(f.Host, "://") {
 		f.Kind, f.URL, f.Host = KindURL, f.Host, ""
@@ -78,7 +85,35 @@ func (f Form) Pasted() Form {
 	if host, port, err := net.SplitHostPort(f.Host); err == nil && f.Kind == KindHost && f.Port == "" {
 		f.Host, f.Port = host, port
 	}
+	if events.ValidateTest(f.Test) != nil {
+		f.Test = cmp.Or(nameOf(f.Test), f.Test)
+	}
+	if isLabel := f.Kind == KindHeartbeat && !strings.Contains(f.Host, "."); isLabel && events.ValidateHost(f.Host) != nil { // No node connects to it.
+		f.Host = cmp.Or(nameOf(f.Host), f.Host)
+	}
+	return f.withZoneApart()
+}
+
+// withZoneApart moves a time zone from the end of the schedule into its own field.
+func (f Form) withZoneApart() Form {
+	if i := strings.LastIndexByte(f.Expect, ' '); i > 0 && !lacksZone(f.Expect) && lacksZone(f.Expect[:i]) {
+		f.Expect, f.Zone = strings.TrimSpace(f.Expect[:i]), f.Expect[i+1:]
+	}
 	return f
+}
+
+// lacksZone reports whether a schedule is valid, has a time of day, and names no time zone.
+func lacksZone(schedule string) bool {
+	_, err := confdir.ParseExpect(schedule+" UTC", "")
+	return err == nil
+}
+
+// schedule returns the value of expect.
+func (f Form) schedule() string {
+	if f.Zone == "" || !lacksZone(f.Expect) {
+		return f.Expect
+	}
+	return f.Expect + " " + f.Zone
 }
 
 // Check returns the names, with those filled in that follow from the other fields.
@@ -98,9 +133,41 @@ func (f Form) Check() events.Check {
 
 // TestOfPath returns a name for the web check of a path.
 func TestOfPath(path string) string {
-	words := strings.FieldsFunc(strings.ToLower(path), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	words := strings.FieldsFunc(strings.ToLower(phrase.Unaccented(path)), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
 	name := strings.Join(words, "-")
 	return cmp.Or(name[:min(len(name), events.MaxTestLen)], "web")
+}
+
+// nameOf returns a title as a name: "ubersicht" for "Übersicht". It returns "" if a letter would be lost, as a Greek one would.
+func nameOf(title string) string {
+	words := strings.FieldsFunc(strings.ToLower(phrase.Unaccented(title)), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	if name := strings.Join(words, "-"); events.ValidateTest(name) == nil {
+		return name
+	}
+	return ""
+}
+
+// port returns the port of the form's URL; empty if it has no URL.
+func (f Form) port() string {
+	u, err := url.Parse(f.URL)
+	if err != nil {
+		return ""
+	}
+	return cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
+}
+
+// Named returns the form of a new check with a name that has the port, if another service of the host has the name that Check fills in.
+func (e *Editor) Named(ctx context.Context, who access.Person, f Form) Form {
+	c := f.Check()
+	if f.Kind != KindURL || f.Test != "" || f.port() == "" || c.Validate() != nil {
+		return f
+	}
+	other, err := e.Get(ctx, who, c)
+	isOtherService := err == nil && FormOf(c, other.Text).port() != f.port()
+	if isOtherService || FileIn(err) != nil {
+		f.Test = c.Test[:min(len(c.Test), events.MaxTestLen-len("-65535"))] + "-" + f.port()
+	}
+	return f
 }
 
 // File returns the check's file. No field can add a key to it.
@@ -111,6 +178,9 @@ func (f Form) File() string {
 		return f.Text
 	case KindURL:
 		b.key("url", f.URL)
+		if f.Insecure {
+			b.key("insecure", "true")
+		}
 		b.headers(f.Headers)
 		b.rules("assert", f.Rules, false)
 		b.rules("warn", f.Rules, true)
@@ -122,7 +192,7 @@ func (f Form) File() string {
 			b.list("args", []string{"--port", f.Port})
 		}
 	case KindHeartbeat:
-		b.key("expect", f.Expect)
+		b.key("expect", f.schedule())
 		b.key("grace", f.Grace)
 		b.key("id", f.ID)
 	}

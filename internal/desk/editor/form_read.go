@@ -33,6 +33,7 @@ func FormOf(c events.Check, text string) Form {
 	case f.Expect != "":
 		f.Kind = KindHeartbeat
 		f.For = "" // That form has no such field, so a line "for: 0" needs the text.
+		f = f.withZoneApart()
 	default:
 		f.Plugin = parsed.Plugin
 		if len(parsed.Args) == 2 {
@@ -49,6 +50,8 @@ func FormOf(c events.Check, text string) Form {
 func (f *Form) readWeb(args []string) {
 	for _, arg := range args {
 		switch key, value, _ := strings.Cut(arg, "="); key {
+		case "--insecure":
+			f.Insecure = true
 		case "--header":
 			f.Headers += value + "\n"
 		case "--assert", "--warn":
@@ -165,3 +168,6 @@ func Exported(c store.Check) string {
 	}
 	return text.String()
 }
+
+// Zone returns the time zone of a schedule that names none.
+func (e *Editor) Zone() string { return cmp.Or(e.o.Defaults.Zone, "UTC") }

@@ -27,6 +27,13 @@ func TestFormsAndTheirFiles(t *testing.T) {
 		{Form{Kind: KindHost, Host: "db1", Plugin: "ping", For: "2m"}, "db1/ping", "for: 2m\n"},
 		{Form{Kind: KindURL, URL: "https://a.example", For: "90s"}, "a.example/web", "url: https://a.example\nfor: 90s\n"},
 		{Form{Kind: KindHeartbeat, Host: "db1", Test: "backup", Expect: "daily 03:00", Grace: "2h"}, "db1/backup", "expect: daily 03:00\ngrace: 2h\n"},
+		{Form{Kind: KindHeartbeat, Host: "My NAS", Test: "Nightly Backup", Expect: "daily 03:00", Zone: "Asia/Tokyo"}, "my-nas/nightly-backup", "expect: daily 03:00 Asia/Tokyo\n"},
+		{Form{Kind: KindHeartbeat, Host: "a", Test: "b", Expect: "daily 03:00 UTC", Zone: "Asia/Tokyo"}, "a/b", "expect: daily 03:00 UTC\n"},
+		{Form{Kind: KindHeartbeat, Host: "a", Test: "b", Expect: "cron 0 3 * * mon", Zone: "Asia/Tokyo"}, "a/b", "expect: cron 0 3 * * mon Asia/Tokyo\n"},
+		{Form{Kind: KindHeartbeat, Host: "a", Test: "b", Expect: "0 3 * * *", Zone: "Asia/Tokyo"}, "a/b", "expect: 0 3 * * * Asia/Tokyo\n"},
+		{Form{Kind: KindHeartbeat, Host: "a", Test: "b", Expect: "every 5m", Zone: "Asia/Tokyo"}, "a/b", "expect: every 5m\n"},
+		{Form{Kind: KindURL, URL: "https://a.example/Übersicht", Insecure: true}, "a.example/ubersicht", "url: \"https://a.example/Übersicht\"\ninsecure: true\n"},
+		{Form{Kind: KindURL, URL: "https://a.example", Test: "Große Übersicht"}, "a.example/grosse-ubersicht", "url: https://a.example\n"},
 		{
 			Form{Kind: KindURL, URL: "https://a.example", Headers: "X-Key: a: b\n", Rules: []Rule{
 				{"$.status", "==", "UP", false},
@@ -140,5 +147,13 @@ func TestEverySettingIsShownAndAudited(t *testing.T) {
 	}
 	if got := differences(empty.Definition, full.Definition); got != "interval 30s, timeout 5s, agree, nodes, sites, recipients, remind, target, note" {
 		t.Errorf("the audit says %q", got)
+	}
+}
+
+// A title whose letters no name can have stays as it is, so that the form refuses it.
+func TestATitleLosesNoLetter(t *testing.T) {
+	t.Parallel()
+	if f := (Form{Kind: KindURL, Test: "Сайт shop"}).Pasted(); f.Test != "Сайт shop" {
+		t.Errorf("the name is %q", f.Test)
 	}
 }

@@ -45,6 +45,8 @@ type NodeResult struct {
 	Perf    []events.Perf `json:"perf,omitempty"`
 	Reply   string        `json:"-"` // only for people who have logged in
 
+	SelfSigned bool `json:"-"` // it fails for such a certificate
+
 	short string // the output as the board has it
 }
 
@@ -60,8 +62,19 @@ func (d *Detail) AddDetails(r *events.Result) {
 		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.short == cutOutput(r.Output) {
 			n.Output, n.Detail, n.Address, n.Perf, n.Elapsed, n.Response = r.Output, r.Detail, r.Address(), r.Perf, r.Elapsed, r.Response
 			n.Reply = r.Reply
+			n.SelfSigned = IsSelfSigned(r)
 		}
 	}
+}
+
+// IsSelfSigned reports whether a check has failed because the host's certificate has signed itself.
+func IsSelfSigned(r *events.Result) bool {
+	return r.Probe != nil && r.Probe.Fault == events.FaultSelfSigned
+}
+
+// SelfSigned reports whether that is so in a valid result.
+func (d Detail) SelfSigned() bool {
+	return slices.ContainsFunc(d.Nodes, func(n NodeResult) bool { return n.SelfSigned && !n.Old })
 }
 
 // FailedReply returns the first valid result in which a web server explains its status; nil if there is none.

@@ -8,3 +8,4 @@ if ($("feed-file")) {
   }
   field.addEventListener("focus", () => field.select());
 }
+$("device-link")?.addEventListener("focus", (e) => e.target.select());

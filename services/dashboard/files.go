@@ -1,0 +1,151 @@
+package dashboard
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk/filedesk"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/view/board"
+)
+
+const (
+	filesPath = "/files"
+	filePath  = "/files/edit"
+)
+
+// fileAddress returns where a file is edited.
+func fileAddress(name string) string { return filePath + "?name=" + url.QueryEscape(name) }
+
+// mayUseFiles returns a refusal unless a person may edit this node's files.
+func (d *Dashboard) mayUseFiles(who access.Person) error {
+	if d.o.Files == nil {
+		return refusal.New(refusal.Conflict, "this process has no configuration folder, so edit the files on a node")
+	}
+	return d.o.Files.May(who)
+}
+
+// forFiles returns a handler for those who may. It leads a stranger to the login.
+func (d *Dashboard) forFiles(next personal) plain {
+	return func(w http.ResponseWriter, r *http.Request) {
+		who := d.person(r)
+		if who.Name == "" && d.ring() != nil && r.Method != http.MethodPost {
+			toLogin(w, r)
+			return
+		}
+		if err := d.mayUseFiles(who); err != nil {
+			d.failEdit(w, r, err)
+			return
+		}
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(folderWait)) // If that fails, the server's deadline applies.
+		next(w, r, who)
+	}
+}
+
+// failEdit answers with a page that has an error of a desk.
+func (d *Dashboard) failEdit(w http.ResponseWriter, r *http.Request, err error) {
+	code, text := editFailure(err)
+	if refusal.Is(err, refusal.Unidentified) {
+		code = http.StatusForbidden // see pageStatus
+	}
+	d.fail(w, r, code, text)
+}
+
+// filesData is the data of the list of files.
+type filesData struct {
+	filedesk.Listing
+	Find               string
+	Examples, Channels []filedesk.Example
+}
+
+// Title returns the title of the browser's tab.
+func (filesData) Title() string { return "Files" }
+
+// Still keeps the page from reading the whole folder again and again.
+func (filesData) Still() {}
+
+func (d *Dashboard) filesPage(w http.ResponseWriter, r *http.Request, who access.Person) {
+	find := strings.TrimSpace(r.URL.Query().Get("find"))
+	listing, err := d.o.Files.List(r.Context(), who, find)
+	if err != nil {
+		d.failEdit(w, r, err)
+		return
+	}
+	d.show(w, http.StatusOK, d.frame(r, "files", filesData{listing, find, filedesk.Examples(), filedesk.ChannelExamples()}))
+}
+
+// filePage shows the editor: with a file, with an example, or empty.
+func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.Person) {
+	q := r.URL.Query()
+	form := fileForm{File: filedesk.File{Name: q.Get("name")}}
+	example, isExample := filedesk.ExampleOf(q.Get("example"))
+	if isExample {
+		own, _ := who.File()
+		form.Zone = cmp.Or(own.Zone, d.o.Files.Node.Zone, "UTC")
+		form.File = example.For(cmp.Or(q.Get("host"), d.anyHost(r)), form.Zone)
+	}
+	if form.Name != "" {
+		existing, err := d.o.Files.Open(r.Context(), who, form.Name)
+		switch {
+		case refusal.Is(err, refusal.NotFound): // She may create it.
+		case err != nil:
+			d.failEdit(w, r, err)
+			return
+		case isExample:
+			form.File = form.Beside(existing)
+		default:
+			form.File = existing
+		}
+	}
+	d.show(w, http.StatusOK, d.frame(r, "files_edit", form))
+}
+
+// anyHost returns the first host that has a check; empty if there is none.
+func (d *Dashboard) anyHost(r *http.Request) (first string) {
+	d.watch.withBoard(r.Context(), func(b *board.Board) {
+		for c := range b.Known().Checks {
+			first = min(cmp.Or(first, c.Host), c.Host)
+		}
+	})
+	return first
+}
+
+// saveFile saves or deletes a file. After a refusal it shows the editor again, with what was typed.
+func (d *Dashboard) saveFile(w http.ResponseWriter, r *http.Request, who access.Person) {
+	if err := d.mayUseFiles(who); err != nil {
+		d.failEdit(w, r, err)
+		return
+	}
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(folderWait)) // If that fails, the server's deadline applies.
+	c := filedesk.Change{
+		Name: strings.TrimSpace(r.PostFormValue("name")), Revision: r.PostForm.Get("revision"), Text: r.PostForm.Get("text"),
+		Delete: r.PostForm.Get("do") == "delete", Confirmed: r.PostForm["confirmed"],
+	}
+	c.Name = strings.TrimPrefix(c.Name, d.o.Files.Node.Config+"/") // as the manual writes it
+	err := d.o.Files.Save(detached(r), who, c)
+	if err == nil {
+		back, done := fileAddress(c.Name), "Saved "+c.Name+"."
+		if c.Delete {
+			back, done = filesPath, "Deleted "+c.Name+"."
+		}
+		r.PostForm.Set("back", back)
+		d.goBack(w, r, who.Name, done)
+		return
+	}
+	form := fileForm{File: filedesk.File{Name: c.Name, Text: c.Text, Revision: c.Revision, Mistakes: filedesk.MistakesIn(err)}, Deleting: c.Delete}
+	code, text := editFailure(err)
+	form.Failure = text
+	if refused, ok := refusal.As(err); ok {
+		form.Warnings = refused.Warnings
+	}
+	if refusal.Is(err, refusal.Outdated) {
+		theirs, _ := d.o.Files.Open(r.Context(), who, c.Name) // If it is gone, she can create it again.
+		form.Theirs = &theirs
+		form.Revision = theirs.Revision
+	}
+	d.show(w, code, d.frame(r, "files_edit", form))
+}
