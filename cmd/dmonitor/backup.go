@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -89,7 +90,8 @@ func mayReplace(name string) error {
 }
 
 type restoreCmd struct {
-	File string `arg:"" help:"A file that \"dmonitor backup\" wrote."`
+	File  string `arg:"" help:"A file that \"dmonitor backup\" wrote."`
+	Files bool   `help:"Also write the files of a single node into the configuration folder. That needs the cluster key."`
 }
 
 // Help is shown under the command's flags.
@@ -126,8 +128,9 @@ func (c restoreCmd) Run(a *app) error {
 	if r.Dropped > 0 {
 		fmt.Fprintf(a.stdout, "Dropped %s that had not been sent.\n", events.Count(r.Dropped, "notification"))
 	}
-	fmt.Fprintln(a.stdout, "next: put back the cluster key and nodes.txt, then start dmonitor. Other nodes need empty data folders.")
-	fmt.Fprintf(a.stdout, "To get a node's files back: dmonitor config restore NODE --from %s --to %s\n", c.File, e.Config)
+	if err := c.finish(a, r.Single, e.Config); err != nil {
+		return err
+	}
 	if len(r.Nodes) > 1 {
 		fmt.Fprintf(a.stdout, "The backup has the configuration of %s. For a node that won't come back: dmonitor nodes forget NAME\n",
 			events.CleanText(strings.Join(r.Nodes, ", "), events.MaxReason))
@@ -147,6 +150,27 @@ func (c restoreCmd) Run(a *app) error {
 	have := ring.IDs()
 	printTodo(a.stdout, slices.Concat(contents.KeyAdvice(have), contents.ApplyAdvice(have), contents.RevokeAdvice(have),
 		contents.FileAdvice(), contents.ListAdvice(), contents.ProberAdvice()))
+	return nil
+}
+
+// finish restores the files if that is wanted, and says what is next. Single is the backup's only node; empty if it has several.
+func (c restoreCmd) finish(a *app, single, config string) error {
+	byHand := fmt.Sprintf("dmonitor config restore %s --from %s --to %s", cmp.Or(events.CleanText(single, events.MaxNodeLen), "NODE"), c.File, config)
+	if !c.Files || single == "" {
+		fmt.Fprintln(a.stdout, "next: put back the cluster key and nodes.txt, then start dmonitor. Other nodes need empty data folders.")
+		fmt.Fprintln(a.stdout, "To get a node's files back: "+byHand)
+	}
+	if !c.Files {
+		return nil
+	}
+	if single == "" {
+		return errors.New("the data is restored, but no files: --files is for the backup of a single node")
+	}
+	if err := (configRestoreCmd{Source: single, To: config, fromFlag: fromFlag{From: c.File}}).Run(a); err != nil {
+		fmt.Fprintln(a.stdout, "The data is restored, but the files aren't. Correct the following, and run: "+byHand)
+		return err
+	}
+	fmt.Fprintln(a.stdout, "next: start dmonitor")
 	return nil
 }
 

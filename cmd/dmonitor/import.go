@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -35,6 +37,9 @@ type importFlags struct {
 	Node string `placeholder:"NODE" help:"Node that runs the checks of the old tool's own machine, such as its disks."`
 	JSON bool   `name:"json" help:"Print as JSON."`
 }
+
+// defaultImport is the default of --to.
+const defaultImport = "dmonitor-import"
 
 // Sizes of the largest files that are read. 100,000 checks of Nagios take 100 MB; the files of other tools are much smaller.
 const (
@@ -94,6 +99,9 @@ func (f importFlags) run(a *app, convert func(imports.Options) (imports.Result, 
 		if err := events.ValidateNode(f.Node); err != nil {
 			return fmt.Errorf("%w: --node: %w", proc.ErrUsage, err)
 		}
+	}
+	if f.To == defaultImport && unix.Access(".", unix.W_OK) != nil { // as in a container
+		f.To = filepath.Join(os.TempDir(), defaultImport)
 	}
 	if err := usableFolder(f.To); err != nil {
 		return err

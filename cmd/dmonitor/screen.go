@@ -83,7 +83,7 @@ func (s *status) attendance() string {
 	if members > 0 {
 		facts = append(facts, fmt.Sprintf("%d of %s up", here, events.Count(members, "node")))
 	}
-	if s.Scheduler != "" {
+	if isAlone := members == 1 && len(s.Nodes) <= 1; s.Scheduler != "" && !isAlone {
 		facts = append(facts, s.Scheduler+" is the scheduler")
 	}
 	if len(facts) == 0 {
