@@ -268,7 +268,7 @@ test-compose: ## the containers: an outage, its mail, and the same with one node
 test-container: ## from "docker run" to an outage's push, with Chromium and a real ntfy (downloaded, not installed); needs Docker and "make images"
 	@.ci/need git=git chromium=chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core
 	@SUITE=trixie .ci/unpack .cache/ntfy ntfy
-	$(GO) test -tags browser,compose -count=1 -v -timeout 14m -run '^TestContainer$$' $(TESTFLAGS) ./tests/browser
+	$(GO) test -tags browser,compose -count=1 -v -timeout 14m -run '^TestContainer' $(TESTFLAGS) ./tests/browser
 
 FOR_DEB := hugo=hugo debootstrap=debootstrap lintian=lintian systemd-nspawn=systemd-container file=file
 

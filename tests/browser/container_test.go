@@ -115,15 +115,22 @@ func (h *home) awaitPush(title string) (push string) {
 // run runs the guide's command, with the test's own names, network and port.
 func (h *home) run() {
 	h.t.Helper()
-	guide, err := os.ReadFile("../../docs/guides/one-machine.md")
-	if err != nil {
-		h.t.Fatal(err)
-	}
 	line := strings.NewReplacer(
 		"--name dmonitor", "--name "+h.name+" --network "+h.name, "-v dmonitor", "-v "+h.name, "-p 8080", "-p "+h.address+":"+h.port,
 		"dmonitor run", h.image+" run", `\`, "",
-	).Replace(string(regexp.MustCompile(`docker run .*\n.*`).Find(guide)))
+	).Replace(h.inGuide(`docker run .*\n.*`))
 	rig.Docker(h.t, strings.Fields(line)[1:]...)
+}
+
+// inGuide returns the first part of the guide that matches a pattern.
+func (h *home) inGuide(pattern string) string {
+	h.t.Helper()
+	guide, err := os.ReadFile("../../docs/guides/one-machine.md")
+	found := regexp.MustCompile(pattern).Find(guide)
+	if found == nil {
+		h.t.Fatalf("the guide lacks %s (%v)", pattern, err)
+	}
+	return string(found)
 }
 
 // page returns the web page's address for another machine in the network.
@@ -159,7 +166,6 @@ func TestContainer(t *testing.T) {
 	}
 	b.open(h.page())
 	b.says("#open", "Notified") // A node that is killed before it has stored that sends the push again.
-	node := rig.Docker(t, "inspect", "-f", "{{.Config.Hostname}}", h.name)
 
 	rig.Docker(t, "rm", "-f", h.name)
 	h.run()
@@ -175,7 +181,7 @@ func TestContainer(t *testing.T) {
 	if h.link() != "" {
 		t.Error("the log has a link, although somebody has logged in")
 	}
-	h.commands(b, node)
+	h.commands(b, "home")
 	b.wantNoErrors()
 	rig.Docker(t, "stop", h.name)
 	h.wrongMounts()

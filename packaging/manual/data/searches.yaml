@@ -12,6 +12,7 @@ guides/containers.html: monitor docker container, docker healthcheck, unhealthy
 guides/cron-jobs.html: heartbeat, push monitor, passive check, dead man's switch, scheduled task, cronjob, freshness, grace period
 guides/deploy.html: deployment, mute during deploy, reboot
 guides/edit-checks.html: add monitor, edit monitor, pause monitor, delete monitor, pause check, disable check, delete check, remove check
+guides/files.html: config editor, edit configuration, settings page
 guides/git.html: gitops, config as code, version control, CI pipeline, GitHub Actions, GitLab, dry run
 guides/graphs.html: charts, latency, perfdata, trends
 guides/groups.html: hostgroup, host template, inventory, service discovery, bulk add hosts, many servers
