@@ -12,8 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/oapi-codegen/runtime"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/oapi-codegen/runtime"
 )
 
 // Defines values for CheckState.
@@ -1117,6 +1118,9 @@ type Status struct {
 
 		// Outage The id of the outage.
 		Outage string `json:"outage"`
+
+		// Paused Only when an outage ends: somebody has paused its check.
+		Paused *bool `json:"paused,omitempty"`
 
 		// Reason One sentence for people.
 		Reason *string `json:"reason,omitempty"`

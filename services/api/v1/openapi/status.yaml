@@ -57,6 +57,7 @@ schemas:
             round: {type: string, description: The id of the result that started the round.}
             by: {type: string, description: The node that stored the event.}
             where: {$ref: "#/components/schemas/Where", description: "The newest diagnosis. Only of the 100 oldest outages, and only if it can be read."}
+            paused: {type: boolean, description: "Only when an outage ends: somebody has paused its check."}
             gap:
               type: object
               description: "Only when an outage ends: the time in which the check was not monitored."
