@@ -166,7 +166,11 @@ func eventLine(o events.Outage) string {
 	case events.Closed:
 		return fmt.Sprintf("%s  UP    %s  after %s  %s", moment(o.Time), o.Check, events.Span(o.Time.Sub(o.Opened)), seen(o.Votes, events.Up))
 	case events.Removed:
-		return fmt.Sprintf("%s  REMOVED  %s  after %s  %s", moment(o.Time), o.Check, events.Span(o.Time.Sub(o.Opened)), o.Reason)
+		state := "REMOVED"
+		if o.Paused {
+			state = "PAUSED"
+		}
+		return fmt.Sprintf("%s  %s  %s  after %s  %s", moment(o.Time), state, o.Check, events.Span(o.Time.Sub(o.Opened)), o.Reason)
 	default:
 		return fmt.Sprintf("%s  %s  %s", moment(o.Time), o.Event, o.Check)
 	}

@@ -22,7 +22,7 @@ const (
 	ProviderLife = 12 * time.Hour // of a session by single sign-on; then the provider is asked again
 	MaxLinkLife  = 7 * 24 * time.Hour
 
-	LongSessionLife = 365 * 24 * time.Hour // of a session by a link, if the guard has Options.Long
+	LongSessionLife = 365 * 24 * time.Hour // of a session by a link, on a single node with Options.LAN
 	DeviceLinkLife  = 10 * time.Minute
 )
 

@@ -15,7 +15,7 @@ import (
 
 func (n *node) sessionBy(link string) (*http.Cookie, error) {
 	w := httptest.NewRecorder()
-	err := n.LogInByLink(w, request("/"), link)
+	err := n.LogInByLink(w, request("https://nas/"), link)
 	return cookieOf(w, SessionCookie), err
 }
 
@@ -64,8 +64,9 @@ func TestALongSessionLastsAYear(t *testing.T) {
 		configure(t, b, events.Person{Name: "ann", Role: Admin})
 		n := start(t, b, ring, "")
 		usual := must(n.sessionBy(newLink(ring, "ann")))
-		n.o.Long = true
+		n.o.LAN = true
 		long := must(n.sessionBy(newLink(ring, "ann")))
+		n.o.LAN = false // The test's other requests come from a public address.
 		byToken := n.logIn(tokenOf(ring, "ann"))
 		n.ahead.Store(int64(LongSessionLife - time.Hour))
 		if n.role(long) != Admin || n.role(usual) != "" || n.role(byToken) != "" {

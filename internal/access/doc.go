@@ -26,7 +26,7 @@
 // role operator, which a file can only lower.
 //
 // If no source has Ann's file for a while, her sessions end. Her tokens work again if, within an hour, the unchanged file is restored or
-// appears in another source.
+// appears in another source. A session of a year then does, too, but only after 30 days.
 //
 // With single sign-on, a person's own file counts instead of her groups, unless the file is new and has a mistake. The rights of several
 // groups add up. The client secret goes in the header, and in the form if the provider refuses that.

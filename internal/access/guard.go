@@ -32,7 +32,6 @@ type Options struct {
 	Config  string     // the node's configuration folder
 	Page    string     // DMONITOR_HTTP_URL; empty: url in cluster.yaml
 	LAN     bool       // without TLS, only private addresses get in
-	Long    bool       // a session by a link lasts a year, because a new link needs a shell
 	Metrics prometheus.Registerer
 	Used    func(expiry.Credential) // is called for each token that is accepted, or has expired; may be nil
 	Now     func() time.Time
@@ -62,7 +61,6 @@ func Of(p *proc.Process) *Guard {
 	return proc.Shared(p, "logins", func() *Guard {
 		g := New(Options{
 			Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Config: p.Env.Config, Page: p.Env.HTTPURL, LAN: p.Env.ForLAN(),
-			Long:    p.Env.ForLAN() && p.Bus.Alone(),
 			Metrics: p.Metrics, Used: watcher.Used, Now: p.Clock.Now, Log: p.Log,
 		})
 		p.GuardMetrics(g.ForViewers)

@@ -2,7 +2,6 @@ package access
 
 import (
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/rights"
@@ -54,14 +53,6 @@ func (p Person) Warn(h http.Header) {
 func (p Person) StaysAdminIn(c events.Catalog) bool {
 	next, err := p.claim.person(c)
 	return err == nil && next.Can(Admin, Everything)
-}
-
-// HasFellowAdminIn reports whether a configuration has an admin of all hosts whose file is none of the person's.
-func (p Person) HasFellowAdminIn(c events.Catalog) bool {
-	return slices.ContainsFunc(c.Logins.People, func(other events.Person) bool {
-		isHers := slices.ContainsFunc(p.files, func(own events.Person) bool { return own.Name == other.Name })
-		return !isHers && other.Role == Admin && len(other.Hosts) == 0
-	})
 }
 
 // limit returns what the person may change with one of her roles; empty: everything.

@@ -109,7 +109,7 @@ func (g *Guard) LogInByLink(w http.ResponseWriter, r *http.Request, text string)
 		return g.begin(w, r, *c.Session, p, "with a link from another device")
 	}
 	c.Expires = g.o.Now().Add(SessionLife)
-	if g.o.Long {
+	if g.o.LAN && store.Lone(g.o.Bus) { // In one container, a new link needs a shell.
 		c.Expires = g.o.Now().Add(LongSessionLife)
 	}
 	return g.begin(w, r, c, p, "with a link")

@@ -30,7 +30,8 @@ type Beats struct {
 	Runs      []Run           `json:"runs"`                 // newest first
 	NoHistory bool            `json:"no_history,omitempty"` // it can't be read now, so runs and their output are missing
 
-	Spec beat.Spec `json:"-"`
+	Spec    beat.Spec `json:"-"`
+	Guessed bool      `json:"-"` // the caller has guessed the beginning of Address
 }
 
 // Run is a beat with what the job sent.

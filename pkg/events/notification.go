@@ -15,7 +15,7 @@ type Notification struct {
 	Outage    string            `json:"outage,omitempty"`
 	Host      string            `json:"host,omitempty"`
 	Test      string            `json:"test,omitempty"`
-	State     string            `json:"state"` // DOWN, UP, REMOVED, FLAPPING … as in the subject of a mail
+	State     string            `json:"state"` // DOWN, UP, REMOVED, FLAPPING … as in the subject of a mail, but REMOVED for PAUSED
 	Title     string            `json:"title"` // one line
 	Text      string            `json:"text"`  // the whole message, as plain text
 	Since     time.Time         `json:"since,omitzero"`

@@ -32,7 +32,7 @@ func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Be
 		return nil // The results say what is wrong.
 	}
 	if d.buttons(r)("add", def.Host) && d.o.BeatAddress != nil {
-		v.Address, _ = d.jobAddress(r, known, d.o.BeatAddress(known, def.Check))
+		v.Address, v.Guessed = d.jobAddress(r, known, d.o.BeatAddress(known, def.Check))
 	}
 	return &v
 }

@@ -29,20 +29,26 @@ func (d *Dashboard) mayUseFiles(who access.Person) error {
 	return d.o.Files.May(who)
 }
 
-// forFiles returns a handler for those who may. It leads a stranger to the login.
-func (d *Dashboard) forFiles(next personal) plain {
-	return func(w http.ResponseWriter, r *http.Request) {
-		who := d.person(r)
-		if who.Name == "" && d.ring() != nil && r.Method != http.MethodPost {
-			toLogin(w, r)
-			return
-		}
+// forFiles returns a handler that calls next only for those who may.
+func (d *Dashboard) forFiles(next personal) personal {
+	return func(w http.ResponseWriter, r *http.Request, who access.Person) {
 		if err := d.mayUseFiles(who); err != nil {
 			d.failEdit(w, r, err)
 			return
 		}
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(folderWait)) // If that fails, the server's deadline applies.
 		next(w, r, who)
+	}
+}
+
+// showsFiles is forFiles for a page. It leads a stranger to the login.
+func (d *Dashboard) showsFiles(next personal) plain {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if who := d.person(r); who.Name == "" && d.ring() != nil {
+			toLogin(w, r)
+		} else {
+			d.forFiles(next)(w, r, who)
+		}
 	}
 }
 
@@ -86,7 +92,7 @@ func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.
 	if isExample {
 		own, _ := who.File()
 		form.Zone = cmp.Or(own.Zone, d.o.Files.Node.Zone, "UTC")
-		form.File = example.For(cmp.Or(q.Get("host"), d.anyHost(r)), form.Zone)
+		form.File = example.For(d.anyHost(r), form.Zone)
 	}
 	if form.Name != "" {
 		existing, err := d.o.Files.Open(r.Context(), who, form.Name)
@@ -101,26 +107,30 @@ func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.
 			form.File = existing
 		}
 	}
+	if form.Revision != "" { // Her own lines keep their zone.
+		form.Zone = ""
+	}
 	d.show(w, http.StatusOK, d.frame(r, "files_edit", form))
 }
 
-// anyHost returns the first host that has a check; empty if there is none.
-func (d *Dashboard) anyHost(r *http.Request) (first string) {
+// anyHost returns a host with a check, for an example; empty if there is none. It prefers one without a maintenance window, because the name
+// of that example can be changed only while the file is new.
+func (d *Dashboard) anyHost(r *http.Request) string {
+	var first, firstWithout string
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		for c := range b.Known().Checks {
+		known := b.Known()
+		for c := range known.Checks {
 			first = min(cmp.Or(first, c.Host), c.Host)
+			if len(known.Hosts[c.Host].Windows) == 0 {
+				firstWithout = min(cmp.Or(firstWithout, c.Host), c.Host)
+			}
 		}
 	})
-	return first
+	return cmp.Or(firstWithout, first)
 }
 
 // saveFile saves or deletes a file. After a refusal it shows the editor again, with what was typed.
 func (d *Dashboard) saveFile(w http.ResponseWriter, r *http.Request, who access.Person) {
-	if err := d.mayUseFiles(who); err != nil {
-		d.failEdit(w, r, err)
-		return
-	}
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(folderWait)) // If that fails, the server's deadline applies.
 	c := filedesk.Change{
 		Name: strings.TrimSpace(r.PostFormValue("name")), Revision: r.PostForm.Get("revision"), Text: r.PostForm.Get("text"),
 		Delete: r.PostForm.Get("do") == "delete", Confirmed: r.PostForm["confirmed"],

@@ -131,6 +131,19 @@ func TestTheEditorKeepsHerText(t *testing.T) {
 	})
 }
 
+// The page's script puts the browser's zone into a field with data-zone. That must not move a window that she has written earlier.
+func TestOnlyANewFileGetsHerZone(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, _, sessions := filesStage(t)
+		example := func() string { return s.with(filePath+"?example=maintenance", sessions[access.Admin]).body }
+		first := example()
+		s.post(filePath, url.Values{"name": valuesOf(first, "name"), "text": {typedIn(first)}}, sessions[access.Admin])
+		if again := example(); !strings.Contains(first, `data-zone="UTC"`) || strings.Contains(again, "data-zone") || typedIn(again) != typedIn(first) {
+			t.Errorf("at first:\n%s\nand then:\n%s", first, again)
+		}
+	})
+}
+
 func TestAnotherDeviceLogsIn(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s, _, sessions := filesStage(t)

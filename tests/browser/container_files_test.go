@@ -168,7 +168,7 @@ func (h *home) shell(line string) string {
 func (h *home) asInGuide(dir, pattern string) string {
 	h.t.Helper()
 	return h.shell("cd " + dir + "\n" + strings.NewReplacer(
-		"exec dmonitor", "exec "+h.name, " dmonitor:/", " "+h.name+":/", " dmonitor-etc:", " "+h.name+"-etc:", "sh dmonitor", "sh "+h.image,
+		"exec dmonitor", "exec "+h.name, "-i dmonitor tar", "-i "+h.name+" tar", " dmonitor:/", " "+h.name+":/", " dmonitor-etc:", " "+h.name+"-etc:", "sh dmonitor", "sh "+h.image,
 	).Replace(h.inGuide(pattern)))
 }
 
@@ -212,7 +212,7 @@ func (h *home) moveToANewMachine() {
 	h.asInGuide(dir, `docker exec dmonitor dmonitor backup.*\n.*`)
 	rig.Docker(h.t, "rm", "-f", h.name)
 	rig.Docker(h.t, "volume", "rm", h.name, h.name+"-etc")
-	if out := h.asInGuide(dir, `tar -c .*\n.*`); strings.Contains(out, "Left to do") {
+	if out := h.asInGuide(dir, `tar -c cluster.*\n.*`); strings.Contains(out, "Left to do") {
 		h.t.Error("the restore leaves something to do")
 	}
 	h.run()
@@ -221,11 +221,11 @@ func (h *home) moveToANewMachine() {
 
 func (h *home) importFromKuma() {
 	dir := h.t.TempDir()
-	rig.Write(h.t, filepath.Join(dir, "kuma-data", "kuma.db"), fmt.Sprintf(`{"version": "1.23.16", "notificationList": [], "monitorList": [
+	rig.Write(h.t, filepath.Join(dir, "kuma.db"), fmt.Sprintf(`{"version": "1.23.16", "notificationList": [], "monitorList": [
 		{"id": 1, "name": "Shop", "type": "http", "url": %q, "interval": 60, "active": true, "accepted_statuscodes": ["200-299"]}]}`, h.shop))
 	h.shopIsDown.Store(false)
-	h.shell("chmod -R a+rX " + dir)
-	h.asInGuide(dir, `docker cp kuma-data.*\n.*\n.*`)
+	h.shell("chmod 600 " + dir + "/kuma.db")
+	h.asInGuide(dir, `tar -c kuma.*\n.*\n.*`)
 	rig.Until(h.t, "the imported check runs", func() bool { return strings.Contains(rig.Docker(h.t, "exec", h.name, "dmonitor", "checks"), "/shop") })
 }
 

@@ -23,7 +23,9 @@ func InitHint(root string, e *proc.Env) string {
 	files, _ := os.ReadDir(e.Config) // A missing folder has no files either.
 	s, _ := readState(e.Data)        // Load has reported that error.
 	isAlone := e.BusURL == "" && !HasOtherNodes(e)
-	if machine.ContainerTool(root) == "" || !isAlone || e.HTTPListen != "127.0.0.1:8080" || len(files) > 0 && !s.exists() {
+	isHidden := machine.ContainerTool(root) != "" && e.HTTPListen == "127.0.0.1:8080"
+	needsInit := len(files) == 0 || s.exists()
+	if !isAlone || !isHidden || !needsInit {
 		return ""
 	}
 	return "the web page can't be opened from outside this container. To change that, start it with \"run --init\" after the image's name; " +

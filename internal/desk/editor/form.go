@@ -147,9 +147,9 @@ func nameOf(title string) string {
 	return ""
 }
 
-// port returns the port of the form's URL; empty if it has no URL.
-func (f Form) port() string {
-	u, err := url.Parse(f.URL)
+// portOf returns the port of a URL; empty if it is none.
+func portOf(address string) string {
+	u, err := url.Parse(address)
 	if err != nil {
 		return ""
 	}
@@ -157,18 +157,32 @@ func (f Form) port() string {
 }
 
 // Named returns the form of a new check with a name that has the port, if another service of the host has the name that Check fills in.
+// The same service keeps that name, so that it is refused instead of checked twice.
 func (e *Editor) Named(ctx context.Context, who access.Person, f Form) Form {
-	c := f.Check()
-	if f.Kind != KindURL || f.Test != "" || f.port() == "" || c.Validate() != nil {
+	c, port := f.Check(), portOf(f.URL)
+	if f.Kind != KindURL || f.Test != "" || port == "" || c.Validate() != nil {
 		return f
 	}
-	other, err := e.Get(ctx, who, c)
-	isOtherService := err == nil && FormOf(c, other.Text).port() != f.port()
-	if isOtherService || FileIn(err) != nil {
-		f.Test = c.Test[:min(len(c.Test), events.MaxTestLen-len("-65535"))] + "-" + f.port()
+	stored, err := e.Get(ctx, who, c)
+	other := &stored.Definition
+	if file := FileIn(err); file != nil && file.Definition != nil {
+		other = file.Definition
+	} else if err != nil {
+		return f
+	}
+	run, _ := other.Unwrap()
+	isSameService := slices.ContainsFunc(run.Args, func(arg string) bool {
+		address, isURL := strings.CutPrefix(arg, "--url=")
+		return isURL && portOf(address) == port
+	})
+	if !isSameService {
+		f.Test = c.Test[:min(len(c.Test), events.MaxTestLen-len("-65535"))] + "-" + port
 	}
 	return f
 }
+
+// MayGetAnyZone reports whether a time zone would change nothing: the form has none, and no time of day yet.
+func (f Form) MayGetAnyZone() bool { return f.Zone == "" && !lacksZone(f.Expect) }
 
 // File returns the check's file. No field can add a key to it.
 func (f Form) File() string {

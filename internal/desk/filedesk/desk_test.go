@@ -183,6 +183,11 @@ func TestDamageNeedsAConfirmation(t *testing.T) {
 	withStage(t, map[string]string{"hosts.d/a/ping": "", "alert.d/a@example.com": ""}, func(t *testing.T, s *stage) {
 		s.confirms(s.remove("alert.d/a@example.com"), "no recipient would be left")
 		s.confirms(s.edit("hosts.d/a/ping", "off: true"), "no check would be left")
+
+		git := events.Contribution{Node: "git", Time: time.Now(), Cluster: &events.Cluster{URL: "http://nas", Edited: time.Now().Add(-time.Hour)}}
+		must(t, s.Bus.PutContribution(t.Context(), git))
+		s.confirms(s.edit("cluster.yaml", "url: http://nas\nmail_from: a@example.com"), "only that of home counts")
+		s.confirms(s.edit("cluster.yaml", "url: https://nas"), "can lock you out")
 	})
 }
 
@@ -204,7 +209,8 @@ func TestTheLastAdminStaysIn(t *testing.T) {
 			s.refuses(c, refusal.Conflict)
 		}
 		s.save(s.edit("people.d/eve", "role: admin"))
-		s.confirms(s.remove("people.d/ann"), "you lose the role admin")
+		s.refuses(s.remove("people.d/ann"), refusal.Conflict) // Eve may have no login yet.
+		s.save(s.remove("people.d/eve"))
 	})
 }
 

@@ -6,7 +6,8 @@
 //   - It reads and writes only regular files that dmonitor apply would send, and follows no link. So it never has the cluster key,
 //     editors.yaml or a program, and runs none. It never returns the content of a file in secrets.d.
 //   - A change is judged among all sources. It may leave the folder's mistakes, but add none. What package guard calls damage needs a
-//     confirmation, and so does an admin who gives up her role. The last admin can't do that.
+//     confirmation, and so do a new conflict with another source and a new address of the web page.
+//   - Nobody takes the role admin from herself. So the last admin who can log in stays one.
 //   - Of two people who change the same revision through one Desk, the second is refused.
 //   - The audit has its entry before a file changes, so a change needs a majority. No entry has content.
 //

@@ -71,7 +71,8 @@ func (e edited) isGone(name string) bool {
 // having returns the file system that has a name after the change.
 func (e edited) having(name string) fs.FS {
 	leadsToFile := e.saved != nil && strings.HasPrefix(e.name, name+"/")
-	if name == e.name || e.isGone(name) || leadsToFile && !exists(filepath.Join(e.dir, name)) {
+	isNewFolder := leadsToFile && !exists(filepath.Join(e.dir, name))
+	if name == e.name || e.isGone(name) || isNewFolder {
 		return e.saved
 	}
 	return os.DirFS(e.dir)
@@ -88,7 +89,8 @@ func (e edited) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(e.having(name), name)
 	saved, _ := e.saved.ReadDir(name) // Most folders don't lead to the file.
 	entries = slices.DeleteFunc(entries, func(old fs.DirEntry) bool {
-		return e.isGone(path.Join(name, old.Name())) || len(saved) > 0 && old.Name() == saved[0].Name()
+		isReplaced := len(saved) > 0 && old.Name() == saved[0].Name()
+		return isReplaced || e.isGone(path.Join(name, old.Name()))
 	})
 	return append(entries, saved...), err // Package confdir sorts them.
 }

@@ -79,10 +79,13 @@ func (e Example) For(host, zone string) File {
 // Beside returns what to edit if the name of an example is taken. Most files can have any name, so the example stays a new file. A host has
 // only one file for its windows, and the mail server shares its file with other settings.
 func (f File) Beside(existing File) File {
-	switch {
-	case f.Name != confdir.ClusterFile && path.Base(f.Name) != confdir.MaintenanceFile:
+	if path.Base(f.Name) == confdir.MaintenanceFile {
+		return existing
+	}
+	if f.Name != confdir.ClusterFile {
 		return f
-	case f.Name == confdir.ClusterFile && !strings.Contains("\n"+existing.Text, "\nsmtp_url"):
+	}
+	if hasMailServer := strings.Contains("\n"+existing.Text, "\nsmtp_url"); !hasMailServer {
 		existing.Text = strings.TrimLeft(strings.TrimRight(existing.Text, "\n")+"\n\n", "\n") + f.Text
 	}
 	return existing

@@ -211,12 +211,8 @@ func (d *Desk) prepare(c Change) (edited, error) {
 	case old.Revision != c.Revision:
 		return edited{}, refusal.Newf(refusal.Outdated, "somebody has changed or deleted %s since you opened it", c.Name)
 	}
-	dir := filepath.Dir(filepath.Join(d.Node.Config, c.Name))
-	for !exists(dir) {
-		dir = filepath.Dir(dir)
-	}
-	if !isWritable(dir) {
-		return edited{}, refusal.Newf(refusal.Conflict, "dmonitor may not write to %s; give that folder to the user %d", dir, os.Getuid())
+	if locked := lockedOnTheWay(filepath.Join(d.Node.Config, c.Name)); locked != "" {
+		return edited{}, refusal.Newf(refusal.Conflict, "dmonitor may not write to %s; edit it on the machine, or give it to the user %d", locked, os.Getuid())
 	}
 	if c.Delete {
 		return without(d.Node.Config, c.Name), nil
@@ -227,7 +223,23 @@ func (d *Desk) prepare(c Change) (edited, error) {
 	return with(d.Node.Config, c.Name, c.content(), old.mode, d.Now()), nil
 }
 
-func isWritable(dir string) bool { return unix.Access(dir, unix.W_OK) == nil }
+// lockedOnTheWay returns the file, or the nearest folder above it, if this process may not write to that; otherwise "". A writable folder
+// would be enough to replace the file, but its owner has a reason.
+func lockedOnTheWay(file string) string {
+	if exists(file) && !isWritable(file) {
+		return file
+	}
+	dir := filepath.Dir(file)
+	for !exists(dir) {
+		dir = filepath.Dir(dir)
+	}
+	if !isWritable(dir) {
+		return dir
+	}
+	return ""
+}
+
+func isWritable(name string) bool { return unix.Access(name, unix.W_OK) == nil }
 
 func exists(name string) bool {
 	_, err := os.Lstat(name)

@@ -1,6 +1,7 @@
 package filedesk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/guard"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/source"
@@ -83,16 +85,14 @@ func (d *Desk) judge(ctx context.Context, who access.Person, before, after readi
 	if added := addedMistakes(before.mistakes, after.mistakes); len(added) > 0 {
 		return mistakesError{refusal.Newf(refusal.Invalid, "the change has %s", events.Count(len(added), "mistake")), added}
 	}
+	if !who.StaysAdminIn(after.catalog) { // Another admin's file doesn't prove that anybody else can log in.
+		return refusal.New(refusal.Conflict, "this would lock you out; only another admin can take your role or your login away")
+	}
 	warnings, err := d.damage(ctx, before, after)
 	if err != nil {
 		return err
 	}
-	if !who.StaysAdminIn(after.catalog) {
-		if !who.HasFellowAdminIn(after.catalog) {
-			return refusal.New(refusal.Conflict, "you are the last admin, and this would lock you out; give another person the role admin first")
-		}
-		warnings = append(warnings, "you lose the role admin, so another admin must be able to log in")
-	}
+	warnings = slices.Concat(warnings, overridden(before.catalog, after.catalog), movedPage(before.catalog.Cluster, after.catalog.Cluster))
 	if slices.ContainsFunc(warnings, func(w string) bool { return !slices.Contains(confirmed, w) }) {
 		return &refusal.Error{Reason: refusal.Unconfirmed, Text: "this change needs your confirmation", Warnings: warnings}
 	}
@@ -132,6 +132,30 @@ func (d *Desk) damage(ctx context.Context, before, after reading) (texts []strin
 		texts = append(texts, damage.Text)
 	}
 	return texts, nil
+}
+
+// overridden returns a warning for each file of another source that a change overrides, such as cluster.yaml in git.
+func overridden(before, after events.Catalog) (warnings []string) {
+	old := change.Conflicts(before)
+	for _, c := range change.Conflicts(after) {
+		if !slices.Contains(old, c) && len(warnings) < mostOverridden {
+			warnings = append(warnings, c.File+": "+c.Text())
+		}
+	}
+	return warnings
+}
+
+// mostOverridden limits these warnings. A group's file may override thousands of checks.
+const mostOverridden = 5
+
+// movedPage returns a warning if the web page gets another address, or begins or stops to use HTTPS.
+func movedPage(before, after *events.Cluster) []string {
+	was, is := cmp.Or(before, &events.Cluster{}), cmp.Or(after, &events.Cluster{})
+	losesURL := was.URL != "" && was.URL != is.URL
+	if !losesURL && (was.HTTPS == nil) == (is.HTTPS == nil) {
+		return nil
+	}
+	return []string{"this changes how people reach the web page; a mistake in url or https can lock you out, and cron jobs may use the old address"}
 }
 
 // mistakesError is the refusal of a change that adds mistakes.

@@ -272,6 +272,8 @@ func (x *outageLine) news(now time.Time) []string {
 		up = "; " + unresolved("") + ", at "
 	case x.isPaused():
 		up = ", paused at "
+	case x.removed && x.closed == nil:
+		up = ", removed or paused at "
 	case x.removed:
 		up = ", removed from the configuration at "
 	}

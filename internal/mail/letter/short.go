@@ -153,6 +153,8 @@ func (s *short) ended(x *outageLine) string {
 		return period + ". Its sender has not resolved it, so the problem may still exist."
 	case x.isPaused():
 		return period + ", when it was paused. No node checks it until somebody resumes it."
+	case x.removed && x.closed == nil:
+		return period + ", when it was removed or paused. No node checks it now."
 	case x.removed:
 		return period + ", when it was removed from the configuration. No node checks it any more."
 	case ev.Gap != nil:

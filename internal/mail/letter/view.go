@@ -188,6 +188,10 @@ func (v *view) howEnded(o Options) string {
 			v.InBrief = "paused"
 			return "The outage ended because the check was paused."
 		}
+		if o.whyRemoved == "" { // Its end is in another message.
+			v.InBrief = "removed or paused"
+			return "The outage ended because the check was removed or paused."
+		}
 		return "The outage ended because the check was removed from the configuration."
 	}
 	v.InBrief = "up again"

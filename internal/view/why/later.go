@@ -60,7 +60,7 @@ func (m *incident) lasted() (at time.Time, why string) {
 	if m.closed != nil {
 		at, why = m.closed.Time, "it recovered before that"
 		if m.removed() {
-			why = "it was removed before that"
+			why = "it was removed or paused before that"
 		}
 	}
 	if r := events.AcknowledgedBy(m.outage(), m.Remarks); r != nil && r.Time.Before(at) {

@@ -3,6 +3,7 @@ package quiet
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -36,7 +37,9 @@ func (b *Book) dueUp(c events.Check, _ *outage, now time.Time) (d Decision, next
 		return d, at
 	}
 	why := b.whySteady(c, f, now)
-	if _, configured := b.catalog.Definition(c); !configured {
+	if slices.ContainsFunc(b.catalog.Paused, func(p events.Pause) bool { return p.Check == c }) {
+		why += "; it was paused"
+	} else if _, configured := b.catalog.Definition(c); !configured {
 		why += "; it was removed from the configuration"
 	}
 	return b.notify(c, f, events.Steady, why, now), next

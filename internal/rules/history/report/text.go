@@ -232,7 +232,7 @@ func (o *Outage) Proof() (lines []string) {
 	}
 	switch {
 	case o.Removed:
-		lines = append(lines, "ended when the check was removed")
+		lines = append(lines, "ended when the check was removed or paused")
 	case o.End != "":
 		lines = append(lines, "ended: "+o.End)
 	}
