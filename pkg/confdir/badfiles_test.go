@@ -157,7 +157,7 @@ else:3: else: recipient "boss": want an address such as ops@example.com, or CHAN
 	"recipient/unknown-key":    `unknown-key:1: unknown key "host"; did you mean hosts?`,
 	"channel/alias":            `alias:2: settings: "password": a value that starts with * is an alias in YAML; put it in quotes: "*..."`,
 	"channel/no-space":         `no-space:1: not YAML; want lines of the form key: value, with a space after the colon; put a value with ': ' or ' #' in it in quotes`,
-	"channel/only-url":         `only-url:1: want lines of the form key: value; keys are hosts, tests, operator, else, when, after, next, warnings, reports, turn_reminder, url, settings`,
+	"channel/only-url":         `only-url:1: want lines of the form key: value; keys are hosts, tests, operator, else, when, after, next, warnings, reports, turn_reminder, zone, url, settings`,
 	"channel/pattern":          `pattern:2: hosts: "web[0-9" is no pattern; write for example "*.example.com" or "web[0-9]"`,
 	"channel/settings-control": `settings-control:2: settings: "token" is too long, or holds control characters; write at most 8192 bytes of text`,
 	"channel/settings-list":    `settings-list:1: settings: want lines of the form key: value below it; indent them by two spaces`,
@@ -168,8 +168,8 @@ settings-name:3: settings: "chat id" is not a name for a setting; use lower-case
 	"channel/settings-text":     `settings-text:1: settings: want lines of the form key: value below it; indent them by two spaces`,
 	"channel/settings-twice":    `settings-twice:3: settings: "token" stands on line 2 already; keep one of the two`,
 	"channel/tab":               `tab:2: not YAML; the line begins with a tab; use spaces`,
-	"channel/unknown-key": `unknown-key:1: unknown key "token"; keys are hosts, tests, operator, else, when, after, next, warnings, reports, turn_reminder, url, settings; what the channel needs belongs below settings
-unknown-key:2: unknown key (not shown); keys are hosts, tests, operator, else, when, after, next, warnings, reports, turn_reminder, url, settings; what the channel needs belongs below settings
+	"channel/unknown-key": `unknown-key:1: unknown key "token"; keys are hosts, tests, operator, else, when, after, next, warnings, reports, turn_reminder, zone, url, settings; what the channel needs belongs below settings
+unknown-key:2: unknown key (not shown); keys are hosts, tests, operator, else, when, after, next, warnings, reports, turn_reminder, zone, url, settings; what the channel needs belongs below settings
 unknown-key:3: unknown key "urls"; did you mean url?`,
 	"channel/url-lines":         `url-lines:1: url: want an address without spaces; write for example url: https://example.com/hook`,
 	"channel/url-list":          `url-list:1: url: want one value, not a list; write url: value`,

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/base/latin"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -13,7 +13,7 @@ import (
 // word returns s with a dash for everything that allowed refuses, without dashes at its ends or two in a row.
 func word(s string, allowed func(rune) bool) string {
 	var b strings.Builder
-	for _, r := range phrase.Unaccented(s) {
+	for _, r := range latin.Plain(s) {
 		switch {
 		case allowed(r):
 			b.WriteRune(r)

@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/base/latin"
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -133,14 +133,14 @@ func (f Form) Check() events.Check {
 
 // TestOfPath returns a name for the web check of a path.
 func TestOfPath(path string) string {
-	words := strings.FieldsFunc(strings.ToLower(phrase.Unaccented(path)), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	words := strings.FieldsFunc(strings.ToLower(latin.Plain(path)), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
 	name := strings.Join(words, "-")
 	return cmp.Or(name[:min(len(name), events.MaxTestLen)], "web")
 }
 
 // nameOf returns a title as a name: "ubersicht" for "Übersicht". It returns "" if a letter would be lost, as a Greek one would.
 func nameOf(title string) string {
-	words := strings.FieldsFunc(strings.ToLower(phrase.Unaccented(title)), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	words := strings.FieldsFunc(strings.ToLower(latin.Plain(title)), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	if name := strings.Join(words, "-"); events.ValidateTest(name) == nil {
 		return name
 	}

@@ -53,6 +53,12 @@ func removed(o events.Outage, after time.Duration) events.Outage {
 	return o
 }
 
+func paused(o events.Outage, after time.Duration) events.Outage {
+	end := removed(o, after)
+	end.Paused, end.Reason = true, "paused by ann at 2026-03-01 16:09:05 UTC"
+	return end
+}
+
 func noticeOf(o events.Outage) events.Notice {
 	const to = "ops@example.com"
 	return events.Notice{ID: events.NoticeID(o.Outage, o.Event, to), Recipient: to, Created: o.Time.Add(50 * time.Millisecond), Outage: o}
@@ -116,6 +122,7 @@ func golden() map[string]func() (events.Notice, Options) {
 		"closed":        plain(closed(two, 4*time.Minute+10*time.Second, parisUp, vote("osaka-1", "osaka-1", events.OK, "SSH OK", time.Second))),
 		"closed-gap":    plain(gap),
 		"removed":       plain(removed(noted, 4*time.Hour+10*time.Minute)),
+		"paused":        plain(paused(noted, 4*time.Hour+10*time.Minute)),
 		"uncommitted": with(two, func(n *events.Notice, o *Options) {
 			o.Now, o.Uncommitted = n.Outage.Time.Add(33*time.Second), "tokyo-1"
 		}),

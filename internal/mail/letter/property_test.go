@@ -17,7 +17,7 @@ func checkLetter(t interface{ Errorf(string, ...any) }, l Letter) {
 	checkAny(t, l)
 	const ours = "Result of each node:"
 	want := 1
-	if strings.HasPrefix(l.Subject, stateRemoved) {
+	if strings.HasPrefix(l.Subject, stateRemoved) || strings.HasPrefix(l.Subject, statePaused) {
 		want = 0 // Nobody voted.
 	}
 	// A paragraph may have a line like it, but not between empty lines.

@@ -27,14 +27,12 @@ func TestSentencesLeaveOutTheOnlyNode(t *testing.T) {
 func TestAPausedCheckIsNotCalledRemoved(t *testing.T) {
 	t.Parallel()
 	down := opened(vote("fra", "fra", events.Fail, "FAIL refused", time.Second))
-	end := removed(down, time.Hour)
-	end.Paused, end.Reason = true, "paused by ann"
-	paused := Item{Notice: noticeOf(end)}
-	o := optionsFor(paused.Notice)
+	end := Item{Notice: noticeOf(paused(down, time.Hour))}
+	o := optionsFor(end.Notice)
 	for want, items := range map[string][]Item{
-		"PAUSED ":   {paused},
-		"WAS DOWN ": {{Notice: noticeOf(down)}, paused},
-		"PAUSED 1":  append(storm(2), paused),
+		"PAUSED ":   {end},
+		"WAS DOWN ": {{Notice: noticeOf(down)}, end},
+		"PAUSED 1":  append(storm(2), end),
 	} {
 		l := WriteGroup(items, o)
 		all := strings.ToLower(l.Subject + l.Text + l.HTML)
@@ -42,7 +40,7 @@ func TestAPausedCheckIsNotCalledRemoved(t *testing.T) {
 			t.Errorf("want %s:\n%s\n%s", want, l.Subject, l.Text)
 		}
 	}
-	if n := Notify([]Item{paused}, o, nil); n.State != stateRemoved || !strings.HasPrefix(n.Title, "PAUSED ") || !n.Subjects[0].Ends {
+	if n := Notify([]Item{end}, o, nil); n.State != stateRemoved || !strings.HasPrefix(n.Title, "PAUSED ") || !n.Subjects[0].Ends {
 		t.Errorf("a channel gets %+v", n)
 	}
 }
