@@ -349,3 +349,19 @@ func TestPaceOfBeats(t *testing.T) {
 		}
 	})
 }
+
+func TestAPausedJobMayGoOnReporting(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		paused := events.Contribution{Node: "page", Time: time.Now(), Paused: []events.Pause{{Check: backup, By: "ann", Since: time.Now()}}}
+		configure(t, b, map[string]string{"export": ""})
+		testkit.Eventually(t, "the pause is stored", func() bool { return b.PutContribution(t.Context(), paused) == nil })
+		k, _ := start(t, b, "fra", t.TempDir())
+		for test, want := range map[string]int{"backup": http.StatusOK, "backup/fail": http.StatusOK, "other": http.StatusNotFound} {
+			address := beat.Path([]byte(secret), events.Check{Host: "db", Test: test})
+			if got := request(k, http.MethodPost, address, strings.NewReader("done")); got.Code != want {
+				t.Errorf("%s: %d, want %d", test, got.Code, want)
+			}
+		}
+	})
+}

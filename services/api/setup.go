@@ -33,6 +33,7 @@ type setup struct {
 type door struct {
 	check  events.Check
 	spec   beat.Spec
+	paused bool         // its beats are accepted, and not stored
 	shared bool         // another check has the same id
 	busy   atomic.Int64 // until when its beats so far would have lasted at the allowed rate
 }
@@ -124,6 +125,11 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 			lacking = err // Without a cluster key only the nodes with a copy of the file receive its beats, but all judge them.
 		default:
 			lacking, s.deaf, s.unusable[check] = err, exists && key == nil, "the check has no address: "+err.Error()
+		}
+	}
+	for _, p := range c.Paused { // Otherwise a job that goes on running would fail at its last command.
+		if key, err := secret(); err == nil {
+			s.doors[beat.HashID(beat.Key(key, p.Host)+"/"+p.Test)] = &door{check: p.Check, paused: true}
 		}
 	}
 	checks = slices.DeleteFunc(checks, func(c beat.Configured) bool { return s.unusable[c.Check] != "" })

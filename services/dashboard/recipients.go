@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -120,7 +121,8 @@ func (d *Dashboard) addRecipient(r *http.Request, who access.Person) (string, er
 		return "", refusal.Newf(refusal.Invalid, "this field takes a mail address, or a URL for %s. For another channel, %s",
 			strings.Join(destination.URLChannels, ", "), other)
 	}
-	if zone := r.PostFormValue("zone"); !to.IsMail() && zone != "" {
+	own, _ := who.File()
+	if zone := cmp.Or(r.PostFormValue("zone"), own.Zone); !to.IsMail() && zone != "" {
 		if _, unknown := events.Location(zone); unknown == nil { // A browser may know a newer name.
 			to.Zone = zone
 		}

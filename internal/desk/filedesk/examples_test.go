@@ -33,6 +33,11 @@ func TestEachExampleCanBeSaved(t *testing.T) {
 		if _, notes := now.about("status.d/shop/page"); len(notes) > 0 {
 			t.Errorf("the status page doesn't show her host: %q", notes)
 		}
+		for host, want := range map[string]int{"nas": 0, "nass": 1} {
+			if _, notes := now.about("hosts.d/" + host + "/_maintenance"); len(notes) != want {
+				t.Errorf("the window of %s has the notes %q", host, notes)
+			}
+		}
 		if zone := now.catalog.Recipient("telegram/ops").Zone; zone != "Asia/Tokyo" || len(now.catalog.Hosts["nas"].Windows) != 1 {
 			t.Errorf("Telegram has the zone %q, and her host %+v", zone, now.catalog.Hosts)
 		}

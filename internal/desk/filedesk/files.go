@@ -183,8 +183,8 @@ func vetContent(name string, data []byte) error {
 	}
 	switch apply.FateOf(name, data) {
 	case apply.Unread:
-		return refusal.Newf(refusal.Invalid, "dmonitor reads no file %s; a path begins with a folder such as hosts.d, alert.d or status.d, "+
-			"and no name in it begins with a dot", name)
+		return refusal.Newf(refusal.Invalid, "dmonitor reads no file %s; write cluster.yaml, login.yaml, or a path in a folder such as hosts.d, "+
+			"alert.d or status.d. It ignores hidden files, and names such as ping~ or README.md", name)
 	case apply.StaysOnNode:
 		return refusal.Newf(refusal.Forbidden, "%s can't be edited here: the cluster key, nodes.txt, editors.yaml and programs stay on the machine", name)
 	case apply.Sent:
@@ -212,7 +212,7 @@ func (d *Desk) prepare(c Change) (edited, error) {
 		return edited{}, refusal.Newf(refusal.Outdated, "somebody has changed or deleted %s since you opened it", c.Name)
 	}
 	if locked := lockedOnTheWay(filepath.Join(d.Node.Config, c.Name)); locked != "" {
-		return edited{}, refusal.Newf(refusal.Conflict, "dmonitor may not write to %s; edit it on the machine, or give it to the user %d", locked, os.Getuid())
+		return edited{}, refusal.Newf(refusal.Conflict, "dmonitor may not write to %s; edit it on the machine, or make it writable for the user %d", locked, os.Getuid())
 	}
 	if c.Delete {
 		return without(d.Node.Config, c.Name), nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -68,6 +69,9 @@ func (r reading) about(name string) (mistakes confdir.Problems, notes []string) 
 			mistakes = append(mistakes, p)
 		}
 	}
+	if host := r.hostWithoutChecks(name); host != "" {
+		notes = append(notes, "no check has the host "+host)
+	}
 	all := slices.Clone(r.notes)
 	for _, p := range confdir.Flaws(r.catalog, nil, 0) {
 		all = append(all, p.String())
@@ -78,6 +82,17 @@ func (r reading) about(name string) (mistakes confdir.Problems, notes []string) 
 		}
 	}
 	return mistakes, notes
+}
+
+// hostWithoutChecks returns the host of a maintenance file if it has no check, as after a typo; otherwise "".
+func (r reading) hostWithoutChecks(name string) string {
+	if isWindow, _ := path.Match(confdir.HostsDir+"/*/"+confdir.MaintenanceFile, name); !isWindow {
+		return ""
+	}
+	if host := path.Base(path.Dir(name)); len(r.catalog.Matching(host)) == 0 {
+		return host
+	}
+	return ""
 }
 
 // judge returns a refusal unless a person may turn one folder into another.

@@ -337,3 +337,21 @@ func TestShorterAfterWithoutTheComponent(t *testing.T) {
 	w.Catalog.Pages[0].After = 0
 	w.want(6, "operational operational; over detected@2 closed@6")
 }
+
+// A paused component is grey, and leaves the headline to the others.
+func TestPausedComponent(t *testing.T) {
+	w := newWorld(t)
+	delete(w.Catalog.Checks, card)
+	if p := w.want(1, "operational unknown"); p.State != Unknown {
+		t.Errorf("after a removal, the page is %s", p.State)
+	}
+	w.Catalog.Paused = []events.Pause{{Check: card}}
+	if p := w.want(2, "operational unknown"); p.State != Operational {
+		t.Errorf("after a pause, the page is %s", p.State)
+	}
+	clear(w.Catalog.Checks)
+	w.Catalog.Paused = append(w.Catalog.Paused, events.Pause{Check: www1})
+	if p := w.want(3, "unknown unknown"); p.State != Unknown {
+		t.Errorf("when all is paused, the page is %s", p.State)
+	}
+}

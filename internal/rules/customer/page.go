@@ -40,6 +40,8 @@ type Component struct {
 	Changed   time.Time `json:"-"` // since when it has its state, as far as that is known
 	Available *float64  `json:"-"` // in percent; nil: nothing is known
 	Days      []Day     `json:"-"` // today is the last
+
+	paused bool // its state is unknown only because its checks are paused
 }
 
 // Pages returns all pages as they are stored, in the order of the catalog. A page without a Record has what its first one will have.
@@ -82,6 +84,7 @@ func (m *maker) show() Page {
 		}
 		one := Component{Name: c.Key, ID: c.ID, State: worse(measured[c.ID], states[c.ID]), Added: cmp.Or(c.Added, m.Created), Changed: m.changed(c)}
 		one.Group, one.Title = c.names()
+		one.paused = one.State == Unknown && m.isPaused(c)
 		one.Days, one.Available = m.days(c, one.State)
 		p.Components = append(p.Components, one)
 	}
@@ -92,11 +95,24 @@ func (m *maker) show() Page {
 	return p
 }
 
-// Overall returns the state of some components together: the worst, but a major outage only if all have one.
+// isPaused reports whether a component has paused checks, and no others.
+func (m *maker) isPaused(c *tracked) bool {
+	i := slices.IndexFunc(m.page.Components, func(now events.Component) bool { return now.Name == c.Key })
+	if i < 0 || len(m.checks[c.ID]) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(m.Catalog.Paused, func(p events.Pause) bool { return Has(m.Catalog, m.page.Components[i], p.Check) })
+}
+
+// Overall returns the state of some components together: the worst, but a major outage only if all have one. Somebody may pause a check for
+// the winter, so its component counts only if there is no other one.
 func Overall(components []Component) State {
+	hasRunning := slices.ContainsFunc(components, func(c Component) bool { return !c.paused })
 	state, allMajor := Operational, true
 	for _, c := range components {
-		state, allMajor = worse(state, c.State), allMajor && c.State == Major
+		if !c.paused || !hasRunning {
+			state, allMajor = worse(state, c.State), allMajor && c.State == Major
+		}
 	}
 	if state == Major && !allMajor {
 		return Partial
