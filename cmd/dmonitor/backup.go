@@ -110,9 +110,10 @@ func (c restoreCmd) Run(a *app) error {
 	if info, err := os.Stat(c.File); err == nil && !info.Mode().IsRegular() {
 		return hintError{fmt.Errorf("%s is not a regular file", c.File), "copy the backup to a file: it is checked first, and then read again"}
 	}
-	if ring, _ := e.LoadKey(); c.Files && ring == nil {
-		keyPath, _ := e.KeyPath()
-		return hintError{errors.New("--files needs the cluster key, so nothing was restored"), "put it back as " + keyPath + ", with mode 0600"}
+	if c.Files {
+		if _, err := keyForSources(&e); err != nil {
+			return fmt.Errorf("--files: nothing was restored: %w", err)
+		}
 	}
 	f, err := os.Open(c.File)
 	if err != nil {

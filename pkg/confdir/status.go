@@ -180,8 +180,7 @@ func (f *flaws) pages() {
 		file := path.Join(StatusDir, p.Name, PageFile)
 		for _, c := range p.Components {
 			for _, pattern := range c.Checks {
-				isPaused := func(p events.Pause) bool { return f.catalog.Groups.Match(pattern, p.Check) }
-				if len(f.catalog.Matching(pattern)) == 0 && !slices.ContainsFunc(f.catalog.Paused, isPaused) {
+				if len(f.catalog.Matching(pattern)) == 0 && len(f.catalog.PausedMatching(pattern)) == 0 {
 					f.report(file, fmt.Sprintf("component %s: %s matches no check", quoted(c.Name), quoted(pattern)), "correct or remove it")
 				}
 			}

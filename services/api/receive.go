@@ -64,6 +64,7 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	case d == nil || kuma && action != "":
 		return errUnknownAddress
 	case d.paused:
+		k.markIfAlone(w) // The others may know that it runs again.
 		_, no := readBody(r.Body)
 		return no
 	case d.shared:
@@ -100,10 +101,15 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	if err := k.receive(d.check, b, text); err != nil {
 		return refusal.New(refusal.Unavailable, "this node can't store the beat")
 	}
+	k.markIfAlone(w)
+	return nil
+}
+
+// markIfAlone tells a job to report to another node, too, if this one is cut off.
+func (k *Keeper) markIfAlone(w http.ResponseWriter) {
 	if !k.listens.Load() {
 		w.Header().Set(beat.AloneHeader, "true")
 	}
-	return nil
 }
 
 // isCommonName reports whether the host of a request, with or without a port, is the name that all nodes share. In some clusters, url leads

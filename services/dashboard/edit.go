@@ -92,7 +92,7 @@ func (d *Dashboard) edit(w http.ResponseWriter, r *http.Request, who access.Pers
 	e := &editData{Form: readForm(r.PostForm, c), Revision: r.PostForm.Get("revision"), Existing: c != events.Check{}}
 	ctx, stop := context.WithTimeout(detached(r), storeWait)
 	defer stop()
-	if !e.Existing && do == "save" {
+	if fixesName := do == "save" || do == "text"; fixesName && !e.Existing {
 		e.Form = d.o.Editor.Named(ctx, who, e.Form)
 	}
 	if e.Existing {

@@ -89,7 +89,7 @@ func (r reading) hostWithoutChecks(name string) string {
 	if isWindow, _ := path.Match(confdir.HostsDir+"/*/"+confdir.MaintenanceFile, name); !isWindow {
 		return ""
 	}
-	if host := path.Base(path.Dir(name)); len(r.catalog.Matching(host)) == 0 {
+	if host := path.Base(path.Dir(name)); len(r.catalog.Matching(host))+len(r.catalog.PausedMatching(host)) == 0 {
 		return host
 	}
 	return ""
@@ -167,7 +167,8 @@ const mostOverridden = 5
 func movedPage(before, after *events.Cluster) []string {
 	was, is := cmp.Or(before, &events.Cluster{}), cmp.Or(after, &events.Cluster{})
 	losesURL := was.URL != "" && was.URL != is.URL
-	if !losesURL && (was.HTTPS == nil) == (is.HTTPS == nil) {
+	keepsHTTPS := (was.HTTPS == nil) == (is.HTTPS == nil) && (is.HTTPS == nil || is.HTTPS.HTTPSPort == was.HTTPS.HTTPSPort)
+	if !losesURL && keepsHTTPS {
 		return nil
 	}
 	return []string{"this changes how people reach the web page; a mistake in url or https can lock you out, and cron jobs may use the old address"}

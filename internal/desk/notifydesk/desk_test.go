@@ -80,7 +80,7 @@ func TestOnlyTheServiceCanReadTheFile(t *testing.T) {
 func TestNothingIsLeftWithoutTheAudit(t *testing.T) {
 	t.Parallel()
 	d := Desk{Config: t.TempDir()}
-	wantRefusal(t, d.create(d.fileOf("ntfy/ann"), topic.File(), func() error { return unavailable(io.EOF) }), refusal.Unavailable)
+	wantRefusal(t, d.create(d.fileOf("ntfy/ann"), topic.File(), func() error { return refusal.New(refusal.Unavailable, "no majority") }), refusal.Unavailable)
 	if left, _ := os.ReadDir(d.Config); len(left) > 0 {
 		t.Errorf("the folder has %v", left)
 	}
