@@ -16,6 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type backupCmd struct {
@@ -111,8 +112,8 @@ func (c restoreCmd) Run(a *app) error {
 		return hintError{fmt.Errorf("%s is not a regular file", c.File), "copy the backup to a file: it is checked first, and then read again"}
 	}
 	if c.Files {
-		if _, err := keyForSources(&e); err != nil {
-			return fmt.Errorf("--files: nothing was restored: %w", err)
+		if err := needKeyForFiles(&e); err != nil {
+			return fmt.Errorf("nothing was restored: %w", err)
 		}
 	}
 	f, err := os.Open(c.File)
@@ -156,6 +157,16 @@ func (c restoreCmd) Run(a *app) error {
 	printTodo(a.stdout, slices.Concat(contents.KeyAdvice(have), contents.ApplyAdvice(have), contents.RevokeAdvice(have),
 		contents.FileAdvice(), contents.ListAdvice(), contents.ProberAdvice()))
 	return nil
+}
+
+// needKeyForFiles returns an error unless the cluster key can be read. Otherwise the data would be restored, and the files not.
+func needKeyForFiles(e *proc.Env) error {
+	ring, err := keyForSources(e)
+	if err == nil && ring == nil {
+		keyPath, _ := e.KeyPath()
+		return hintError{errors.New("--files needs the cluster key"), "put it back as " + keyPath + ", with mode 0600"}
+	}
+	return err
 }
 
 // finish restores the files if that is wanted, and says what is next. Single is the backup's only node; empty if it has several.
