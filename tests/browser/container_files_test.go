@@ -132,10 +132,10 @@ func TestContainerWithoutAShell(t *testing.T) {
 	bot.await(t, "PAUSED")
 	laptop.wantNoErrors()
 
+	h.shell(newLink)
 	h.moveToANewMachine()
 	phone.open(h.page() + "/files")
 	phone.says("#files", "alert.d/telegram/ops")
-	h.shell(newLink)
 	h.importFromKuma()
 	rig.Until(t, "nothing is left to do", func() bool { return strings.Contains(h.status(), "dmonitor itself: OK (") })
 }

@@ -21,6 +21,9 @@ func TestSentencesLeaveOutTheOnlyNode(t *testing.T) {
 	if text := Write(n, o).Text; strings.Count(text, "home") != 1 || !strings.Contains(text, "\nhome  down") {
 		t.Errorf("want the name only in the table:\n%s", text)
 	}
+	if text := WriteTrial(Trial{Node: "home", By: "ann"}, o).Text; strings.Contains(text, "home") {
+		t.Errorf("the test notification:\n%s", text)
+	}
 }
 
 // People read that a check was paused. Their programs get the state that they know.

@@ -35,6 +35,10 @@ func WriteTrial(t Trial, o Options) Letter {
 		Page: overview(o.Page), Commands: []string{"dmonitor status"},
 		Foot: fmt.Sprintf("dmonitor, test notification, sent by %s", node),
 	}
+	if o.Lone { // People's filters may know the subject.
+		s.Sentences = []string{s.Sentences[0], fmt.Sprintf("%s asked for it at %s, to see whether dmonitor can notify you.", by, stamp(o.Now))}
+		s.Foot = "dmonitor, test notification"
+	}
 	if o.Channel {
 		s.Sentences = append(s.Sentences, "If this has opened an incident, you can close it.")
 	}
