@@ -60,9 +60,9 @@ func (e *editData) Worst() string {
 	return ""
 }
 
-// SelfSigned reports whether the try has failed for a self-signed certificate.
+// SelfSigned reports whether the try may have failed for a self-signed certificate.
 func (e *editData) SelfSigned() bool {
-	return e.Tried != nil && slices.ContainsFunc(e.Tried.Results, func(r events.Result) bool { return board.IsSelfSigned(&r) })
+	return e.Tried != nil && slices.ContainsFunc(e.Tried.Results, func(r events.Result) bool { return board.MayBeSelfSigned(&r) })
 }
 
 // Verdict sums a try up.

@@ -87,6 +87,7 @@ func TestContainerWithoutAShell(t *testing.T) {
 	laptop.mouseHand().write("#first-check [name=url]", h.shop)
 	laptop.tap("#first-check button")
 	h.addJob(laptop)
+	h.trySelfSigned(laptop)
 	laptop.open(h.page())
 	laptop.tap("#store-url button")
 
@@ -136,7 +137,7 @@ func TestContainerWithoutAShell(t *testing.T) {
 	h.moveToANewMachine()
 	phone.open(h.page() + "/files")
 	phone.says("#files", "alert.d/telegram/ops")
-	h.importFromKuma()
+	h.importFromKuma(laptop)
 	rig.Until(t, "nothing is left to do", func() bool { return strings.Contains(h.status(), "dmonitor itself: OK (") })
 }
 
@@ -190,6 +191,20 @@ func (h *home) addJob(b *tab) {
 	b.allLooks("job")
 }
 
+func (h *home) trySelfSigned(b *tab) {
+	router := &httptest.Server{Listener: h.listen(), Config: &http.Server{Handler: h, ReadHeaderTimeout: rig.Patience}}
+	router.StartTLS()
+	defer router.Close()
+	b.open(h.page() + "/edit?kind=url")
+	b.mouseHand().write("#url", router.URL)
+	b.tap("#verdict button[value=try]")
+	b.says("#self-signed", "Accept a self-signed certificate")
+	b.allLooks("certificate")
+	b.mouseHand().use("[name=insecure]")
+	b.tap("#verdict button[value=try]")
+	b.says("#verdict", "Tried from 1 node: up")
+}
+
 func (h *home) addPageAndWindow(b *tab) {
 	b.open(h.page() + "/incidents")
 	b.tap("#create")
@@ -212,21 +227,27 @@ func (h *home) moveToANewMachine() {
 	h.asInGuide(dir, `docker exec dmonitor dmonitor backup.*\n.*`)
 	rig.Docker(h.t, "rm", "-f", h.name)
 	rig.Docker(h.t, "volume", "rm", h.name, h.name+"-etc")
-	if out := h.asInGuide(dir, `tar -c cluster.*\n.*`); strings.Contains(out, "Left to do") {
-		h.t.Error("the restore leaves something to do")
+	_, todo, _ := strings.Cut(h.asInGuide(dir, `tar -c cluster.*\n.*`), "Left to do:")
+	for line := range strings.Lines(strings.TrimSpace(todo)) {
+		if !strings.Contains(line, "revoked since the backup") { // No backup knows of that.
+			h.t.Errorf("the restore leaves this to do: %s", line)
+		}
 	}
 	h.run()
 	rig.Until(h.t, "the node is well again", func() bool { return strings.Contains(h.status(), "dmonitor itself: OK (") })
 }
 
-func (h *home) importFromKuma() {
+func (h *home) importFromKuma(b *tab) {
 	dir := h.t.TempDir()
 	rig.Write(h.t, filepath.Join(dir, "kuma.db"), fmt.Sprintf(`{"version": "1.23.16", "notificationList": [], "monitorList": [
 		{"id": 1, "name": "Shop", "type": "http", "url": %q, "interval": 60, "active": true, "accepted_statuscodes": ["200-299"]}]}`, h.shop))
 	h.shopIsDown.Store(false)
 	h.shell("chmod 600 " + dir + "/kuma.db")
 	h.asInGuide(dir, `tar -c kuma.*\n.*\n.*`)
-	rig.Until(h.t, "the imported check runs", func() bool { return strings.Contains(rig.Docker(h.t, "exec", h.name, "dmonitor", "checks"), "/shop") })
+	rig.Until(h.t, "the imported check runs", func() bool { return strings.Contains(rig.Docker(h.t, "exec", h.name, "dmonitor", "checks"), "/http") })
+	b.open(h.page() + "/check/" + h.address + "/http")
+	b.tap(`#truth a[href*="edit/"]`)
+	b.says("h1", "hosts.d/"+h.address+"/http")
 }
 
 // replaceInFile selects a text in the editor, and types another one over it.

@@ -45,7 +45,7 @@ type NodeResult struct {
 	Perf    []events.Perf `json:"perf,omitempty"`
 	Reply   string        `json:"-"` // only for people who have logged in
 
-	SelfSigned bool `json:"-"` // it fails for such a certificate
+	SelfSigned bool `json:"-"` // see MayBeSelfSigned
 
 	short string // the output as the board has it
 }
@@ -62,14 +62,16 @@ func (d *Detail) AddDetails(r *events.Result) {
 		if n := &d.Nodes[i]; n.Node == r.Node && n.Status == r.Status && n.short == cutOutput(r.Output) {
 			n.Output, n.Detail, n.Address, n.Perf, n.Elapsed, n.Response = r.Output, r.Detail, r.Address(), r.Perf, r.Elapsed, r.Response
 			n.Reply = r.Reply
-			n.SelfSigned = IsSelfSigned(r)
+			n.SelfSigned = MayBeSelfSigned(r)
 		}
 	}
 }
 
-// IsSelfSigned reports whether a check has failed because the host's certificate has signed itself.
-func IsSelfSigned(r *events.Result) bool {
-	return r.Probe != nil && r.Probe.Fault == events.FaultSelfSigned
+// MayBeSelfSigned reports whether a check has failed as it would for a device's own certificate. Most of those also have the wrong name,
+// or come from the device's own authority.
+func MayBeSelfSigned(r *events.Result) bool {
+	faults := []events.Fault{events.FaultSelfSigned, events.FaultWrongName, events.FaultUntrusted, events.FaultNoIntermediate}
+	return r.Probe != nil && slices.Contains(faults, r.Probe.Fault)
 }
 
 // SelfSigned reports whether that is so in a valid result.
