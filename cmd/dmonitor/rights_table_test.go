@@ -105,7 +105,7 @@ var kindsOfChange = []kindOfChange{
 	{from: fullAdmin, page: "/do/recipient/remove"},
 	{from: fullAdmin, page: "/do/url"},
 	{from: fullAdmin, page: "/files/edit"},
-	{from: viewer, page: "/do/device"},
+	{from: nobodyWithAFile, page: "/do/device"}, // The test sends tokens, and only a session can log in another device.
 }
 
 func TestEveryKindOfChangeHasARow(t *testing.T) {
