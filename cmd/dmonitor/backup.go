@@ -162,7 +162,7 @@ func (c restoreCmd) Run(a *app) error {
 // needKeyForFiles returns an error unless the cluster key can be read. Otherwise the data would be restored, and the files not.
 func needKeyForFiles(e *proc.Env) error {
 	ring, err := keyForSources(e)
-	if err == nil && ring == nil {
+	if ring == nil && (err == nil || errors.Is(err, fs.ErrNotExist)) {
 		keyPath, _ := e.KeyPath()
 		return hintError{errors.New("--files needs the cluster key"), "put it back as " + keyPath + ", with mode 0600"}
 	}
