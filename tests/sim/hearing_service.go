@@ -179,6 +179,9 @@ func (s *Service) acknowledge() {
 	if o == nil || s.hasBeenUp(4*time.Minute) {
 		return
 	}
+	if o.Event.Ends() && s.lasted(o.Time, 4*time.Minute) {
+		return // It is down again, but no check has seen that yet.
+	}
 	if o.Event.Ends() {
 		s.count("acknowledgements in a pause")
 	}

@@ -105,7 +105,8 @@ func (s *Service) checkNotQuiet() {
 			s.wrong("the service %s, and %s only knows that it flaps", s.ailment, to)
 		}
 	}
-	mayHaveRecovered := !s.app.down && s.ailment == flapsSlowly // After the first outage of a series, UNHEARD ends at once.
+	maySeemUp := !s.app.down || !s.lasted(s.app.since, blur)
+	mayHaveRecovered := maySeemUp && s.ailment == flapsSlowly // After the first outage of a series, UNHEARD ends at once.
 	if s.hasAnsweredCall() || mayHaveRecovered || s.least < lastDelay+unheardAfter+heardWithin {
 		return
 	}

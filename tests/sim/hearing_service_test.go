@@ -43,3 +43,12 @@ func TestSecondCrashLoop(t *testing.T) {
 		t.Error(f)
 	}
 }
+
+// In these stories something happens just after a crash, before any check has seen it.
+func TestCrashThatNoCheckHasSeenYet(t *testing.T) {
+	for _, seed := range []uint64{1196482006, 1196482038} {
+		for _, f := range NewService(seed).Run() {
+			t.Error(seed, f)
+		}
+	}
+}
