@@ -19,7 +19,10 @@ func Image(t *testing.T) string {
 	for _, main := range []string{"cmd/dmonitor", "plugins/cmd/dmonitor-plugins"} {
 		must(t, testkit.Build(filepath.Join(dir, "out/bin", filepath.Base(main)), "", "github.com/dmonitor/dmonitor/"+main))
 	}
-	Write(t, filepath.Join(dir, "etc/ssl/certs/ca-certificates.crt"), "")
+	const authorities = "/etc/ssl/certs/ca-certificates.crt" // Without any, a check can't judge a certificate.
+	bundle, err := os.ReadFile(authorities)
+	must(t, err)
+	Write(t, filepath.Join(dir, authorities), string(bundle))
 	dockerfile, err := os.ReadFile(Root(t) + "/Dockerfile")
 	must(t, err)
 	_, rest, _ := strings.Cut(string(dockerfile), "\nFROM debian")
