@@ -209,6 +209,10 @@ func (h *home) addPageAndWindow(b *tab) {
 	b.open(h.page() + "/incidents")
 	b.tap("#create")
 	b.tap("#save")
+	rig.Until(h.t, "the node has built the page", func() bool { // It waits a third of a second for more changes, and no hand is that fast.
+		code, _ := rig.Get("http://"+h.address+":"+h.port+"/status/shop/", "")
+		return code == http.StatusOK
+	})
 	b.tap("#open-page")
 	b.says("main", "Website")
 
