@@ -1,14 +1,12 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
@@ -87,9 +85,6 @@ func (c inboundCmd) Run(a *app) error {
 	return nil
 }
 
-// newFileWait is how long a node may take to put a new file in force.
-const newFileWait = 3 * time.Second
-
 // catalog returns a configuration that has the sender. If a key must be derived, and the cluster has no secret for that, it creates one.
 func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (events.Catalog, error) {
 	catalog, err := c.awaitSender(a, b, e)
@@ -107,21 +102,14 @@ func (c inboundCmd) catalog(a *app, b *bus.Bus, e *proc.Env) (events.Catalog, er
 }
 
 // awaitSender returns the merged configuration. If the sender has a new file on this host, it waits until that is in force.
-func (c inboundCmd) awaitSender(a *app, b *bus.Bus, e *proc.Env) (catalog events.Catalog, _ error) {
-	for began, again := time.Now(), time.Tick(newFileWait/20); ; <-again {
-		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
-		all, err := b.Contributions(ctx)
-		cancel()
-		if err != nil {
-			return catalog, logGone(err)
-		}
-		if catalog = events.Merge(all); c.Name == "" || catalog.Inbound[c.Name].Name != "" {
-			return catalog, nil
-		}
-		if isHere := hasSenderFile(e, c.Name); !isHere || time.Since(began) > newFileWait {
-			return catalog, unknownSender(c.Name, catalog, e, isHere)
-		}
+func (c inboundCmd) awaitSender(a *app, b *bus.Bus, e *proc.Env) (events.Catalog, error) {
+	hasSender := func(catalog events.Catalog) bool { return c.Name == "" || catalog.Inbound[c.Name].Name != "" }
+	isHere := hasSenderFile(e, c.Name)
+	catalog, err := a.awaitCatalog(b, func(catalog events.Catalog) bool { return hasSender(catalog) || !isHere })
+	if err != nil || hasSender(catalog) {
+		return catalog, err
 	}
+	return catalog, unknownSender(c.Name, catalog, e, isHere)
 }
 
 func hasSenderFile(e *proc.Env, name string) bool {

@@ -56,12 +56,12 @@ func (c notifyCmd) Run(a *app) error {
 			return err
 		}
 	}
-	b, _, err := a.connect()
+	b, e, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
-	recipients, err := c.recipients(a.ctx, b)
+	recipients, err := c.recipients(a, b, &e)
 	if err != nil {
 		return err
 	}
@@ -116,14 +116,11 @@ func printNotified(w io.Writer, rows []events.TrialRow) {
 }
 
 // recipients returns the recipients that the command names, with the spelling of the configuration; all if it names none.
-func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	contributions, err := b.Contributions(ctx)
+func (c notifyCmd) recipients(a *app, b *bus.Bus, e *proc.Env) (out []string, err error) {
+	catalog, err := a.awaitCatalog(b, func(catalog events.Catalog) bool { return !c.namesNewFile(catalog, e) })
 	if err != nil {
-		return nil, logGone(err)
+		return nil, err
 	}
-	catalog := events.Merge(contributions)
 	all := catalog.Everybody()
 	if len(c.Recipients) == 0 { // A test names nodes, so customers get one only on request.
 		all = oncall.Staff(catalog)
@@ -148,6 +145,17 @@ func (c notifyCmd) recipients(ctx context.Context, b *bus.Bus) (out []string, er
 		}
 	}
 	return out, nil
+}
+
+// namesNewFile reports whether the command names a recipient whose file is new on this host, and not in force yet.
+func (c notifyCmd) namesNewFile(catalog events.Catalog, e *proc.Env) bool {
+	for _, name := range c.Recipients {
+		isInForce := slices.ContainsFunc(catalog.Recipients, func(r events.Recipient) bool { return events.SameRecipient(r.Address, name) })
+		if !isInForce && isNewFile(e, confdir.AlertDir, name) {
+			return true
+		}
+	}
+	return false
 }
 
 // withoutRotas replaces each rota by those who are on call now, and each person by all her steps. A rota that doesn't exist stays.

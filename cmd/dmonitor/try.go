@@ -10,6 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,11 +35,17 @@ type tried struct {
 
 // Run runs one check after the other on all nodes.
 func (c tryCmd) Run(a *app) error {
-	b, _, err := a.connect()
+	b, e, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
+	if isNewFile(&e, confdir.HostsDir, c.Target.pattern()) {
+		hasTarget := func(catalog events.Catalog) bool { return len(catalog.Matching(c.Target.pattern())) > 0 }
+		if _, err := a.awaitCatalog(b, hasTarget); err != nil {
+			return err
+		}
+	}
 	checks, err := c.Target.checks(a.ctx, b)
 	if err != nil {
 		return err
