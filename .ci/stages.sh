@@ -26,6 +26,9 @@ begin() {
   # "make alone" runs the whole of "go vet" on everything. The stages that test need not repeat a part of it, each for itself.
   export TESTFLAGS=-vet=off
 
+  # Both scripts say that they install what they need.
+  export INSTALL_MISSING=yes
+
   # Nobody waits for these runs, and their machines may be busy.
   export TEST_PATIENCE=4m
 

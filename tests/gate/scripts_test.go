@@ -160,25 +160,27 @@ func TestRetry(t *testing.T) {
 func TestNeed(t *testing.T) {
 	t.Parallel()
 	const asRoot, asUser = "echo 0", "echo 1000"
+	const byHand = "missing: no-such-thing (on Debian: apt-get install thing-package)"
 	for name, c := range map[string]struct {
-		id, aptGet, thing string
-		code              int
-		want              string
+		id, agreed, aptGet, thing string
+		code                      int
+		want                      string
 	}{
-		"there":            {asUser, "exit 1", "sh=dash", 0, ""},
-		"a file, there":    {asUser, "exit 1", "/bin/sh=dash", 0, ""},
-		"not root":         {asUser, "exit 0", "no-such-thing=thing-package", 1, "missing: no-such-thing (on Debian: apt-get install thing-package)"},
-		"installed":        {asRoot, "exit 0", "no-such-thing=thing-package", 0, "installing thing-package"},
-		"a file, missing":  {asRoot, "exit 0", "/no/such/file=thing-package", 0, "installing thing-package"},
-		"not to be had":    {asRoot, `[ "$1" = update ]`, "no-such-thing=thing-package", 1, "could not install thing-package"},
-		"old list is fine": {asRoot, `[ "$1" = install ]`, "no-such-thing=thing-package", 0, "installing thing-package"},
+		"there":            {asUser, "", "exit 1", "sh=dash", 0, ""},
+		"a file, there":    {asUser, "", "exit 1", "/bin/sh=dash", 0, ""},
+		"not root":         {asUser, "yes", "exit 0", "no-such-thing=thing-package", 1, byHand},
+		"nobody agreed":    {asRoot, "", "exit 0", "no-such-thing=thing-package", 1, byHand},
+		"installed":        {asRoot, "yes", "exit 0", "no-such-thing=thing-package", 0, "installing thing-package"},
+		"a file, missing":  {asRoot, "yes", "exit 0", "/no/such/file=thing-package", 0, "installing thing-package"},
+		"not to be had":    {asRoot, "yes", `[ "$1" = update ]`, "no-such-thing=thing-package", 1, "could not install thing-package"},
+		"old list is fine": {asRoot, "yes", `[ "$1" = install ]`, "no-such-thing=thing-package", 0, "installing thing-package"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			program(t, dir, "id", c.id)
 			program(t, dir, "apt-get", c.aptGet)
-			code, out := script(t, dir, []string{"PATH=" + dir + ":" + os.Getenv("PATH")}, "need", c.thing)
+			code, out := script(t, dir, []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "INSTALL_MISSING=" + c.agreed}, "need", c.thing)
 			if code != c.code || !strings.Contains(out, c.want) || (c.want == "" && out != "") {
 				t.Errorf("exit code %d, want %d and %q; it printed:\n%s", code, c.code, c.want, out)
 			}
