@@ -10,7 +10,7 @@ maintainer: dmonitor developers <dmonitor@example.com>
 homepage: https://github.com/dmonitor/dmonitor
 description: |
   monitoring in which two or more hosts have to agree
-  Several monitoring hosts run the same checks, and people are notified of an
+  Several nodes run the same checks, and people are notified of an
   outage only if two or more of these hosts see it at the same moment. You
   configure it with files in a folder. A check is any executable that prints OK
   or FAIL. There is no database to install: the hosts store their data in an

@@ -16,7 +16,7 @@ type busCmd struct {
 // Help is shown under the command's flags: this command is set up by the environment.
 func (busCmd) Help() string {
 	var b strings.Builder
-	b.WriteString("Every decision needs a majority: more than half of the nodes. With two nodes there is none when one of\n" +
+	b.WriteString("Every decision needs a quorum: more than half of the nodes. With two nodes there is none when one of\n" +
 		"them is down. This command runs a third node on any small machine. It stores a copy of all decisions, but runs no\n" +
 		"checks and never votes on an outage. List it in nodes.txt on every host, like the others.\n\n" +
 		"It takes no arguments. The environment variables are those of \"dmonitor run\":\n\n")
@@ -37,11 +37,11 @@ func (c busCmd) Run(a *app) error {
 	}
 	if e.BusURL != "" {
 		return hintError{
-			fmt.Errorf("%w: DMONITOR_BUS_URL is set, but a member carries the bus and doesn't connect to another one", proc.ErrUsage),
+			fmt.Errorf("%w: DMONITOR_BUS_URL is set, but this command carries the bus and doesn't connect to another one", proc.ErrUsage),
 			"unset DMONITOR_BUS_URL, and list this host in nodes.txt",
 		}
 	}
 	log := e.Logger(a.stderr)
-	log.Info().Msg(proc.VersionLine("dmonitor") + " starts, as a member of the bus only")
+	log.Info().Msg(proc.VersionLine("dmonitor") + " starts, and only stores the history")
 	return proc.Serve(ctx, e, log, []proc.Builder{watch.Part})
 }

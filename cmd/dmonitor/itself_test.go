@@ -42,15 +42,15 @@ func TestItself(t *testing.T) {
 		{"well", func(*status) {}, true, "dmonitor itself: OK (2 of 2 nodes up, a is the scheduler)\n"},
 		{
 			"a copy is being added", func(s *status) { s.Copies = oneCopy() }, true,
-			"dmonitor itself: adding copies (2 of 2 nodes up, a is the scheduler)\n  COPIES  adding copies: 1 of 2 copies of OUTAGES are complete",
+			"dmonitor itself: adding replicas (2 of 2 nodes up, a is the scheduler)\n  COPIES  adding replicas: 1 of 2 replicas of OUTAGES are complete",
 		},
 		{
 			"it is missing for long", func(s *status) {
 				s.Copies = oneCopy()
 				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{{Kind: problem.KindCopies, Text: "older", Since: *ago(time.Hour)}}}})
 			}, false,
-			"NOT OK (2 of 2 nodes up, a is the scheduler)\n  COPIES  too few copies: 1 of 2 copies of OUTAGES are complete; the nodes are copying the data\n" +
-				"  hint:  wait; if it lasts, the logs of the nodes say why\nno node may fail (copies of the data: 1 of 2)\n",
+			"NOT OK (2 of 2 nodes up, a is the scheduler)\n  COPIES  too few replicas: 1 of 2 replicas of OUTAGES are complete; the nodes are copying the data\n" +
+				"  hint:  wait; if it lasts, the logs of the nodes say why\nno redundancy (replicas: 1 of 2)\n",
 		},
 		{
 			"a node behind NAT that has started alone", func(s *status) {
@@ -88,7 +88,7 @@ func TestItself(t *testing.T) {
 		},
 		{
 			"no majority: nobody schedules then, which is not said besides", func(s *status) { s.Trouble, s.Scheduler = view.NoMajority, "" }, false,
-			"NOT OK (2 of 2 nodes up)\n  TROUBLE  there is no majority of the nodes, or none yet: storing an outage or an acknowledgement can fail; " +
+			"NOT OK (2 of 2 nodes up)\n  TROUBLE  there is no majority of the nodes (no quorum), or none yet: storing an outage or an acknowledgement can fail; " +
 				"people are still notified of what two nodes agree on, after half a minute\n  hint:  more than half of the nodes in nodes.txt have to run and reach each other\n\n",
 		},
 		{

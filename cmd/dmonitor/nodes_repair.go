@@ -26,7 +26,7 @@ func (c repairCmd) Run(a *app) error {
 		return err
 	}
 	fmt.Fprintf(a.stdout, "node %s starts again, and gets the history from the other nodes; "+
-		"keep them running until dmonitor status counts all copies of the data again\n"+
+		"keep them running until dmonitor status counts all replicas again\n"+
 		"its old copy stays in its data folder as bus-cluster.diverged-*, and may be deleted\n", c.Node)
 	return nil
 }

@@ -44,7 +44,7 @@ func (s *status) printItself(w io.Writer, now time.Time) {
 	case !s.Well:
 		verdict = "NOT OK"
 	case s.AddingCopies:
-		verdict = "adding copies"
+		verdict = "adding replicas"
 	case len(s.Itself) > 0:
 		verdict = "OK, with problems that can wait"
 	}

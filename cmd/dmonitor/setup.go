@@ -39,7 +39,7 @@ type setupCmd struct {
 	Upgrade       bool     `help:"Also install where dmonitor is installed already, on one machine after the other."`
 	DryRun        bool     `help:"Print the plan, and change nothing."`
 	Yes           bool     `short:"y" help:"Don't ask."`
-	RiskMajority  bool     `help:"With --yes: go on even if the cluster loses its majority because nodes are down."`
+	RiskMajority  bool     `help:"With --yes: go on even if the cluster loses its quorum because nodes are down."`
 }
 
 // Help is shown under the command's flags.

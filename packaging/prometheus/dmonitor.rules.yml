@@ -66,8 +66,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: dmonitor on {{ $labels.instance }} reaches no majority of the members
-          description: This node can commit no outage. dmonitor nodes shows which nodes are away. Start them until more than half of the members are up.
+          summary: dmonitor on {{ $labels.instance }} has no quorum
+          description: This node can commit no outage. dmonitor nodes shows which nodes are away. Start them until more than half of the nodes are up.
 
       - alert: DmonitorUncommitted
         expr: max by (job) (dmonitor_decisions_uncommitted) > 0

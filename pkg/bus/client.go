@@ -79,7 +79,7 @@ func (c client) waitsFor(context.Context) string {
 	if !c.nc.IsConnected() {
 		return "no answer from " + c.o.URL
 	}
-	return "no member has prepared it yet"
+	return "no node has prepared it yet"
 }
 
 func (c client) majority(_ context.Context, answer error) error {

@@ -261,7 +261,7 @@ func nameTaken(t *testing.T, c *bustest.Cluster) {
 		Node: c.Name(1), Nodes: []string{c.Bus(0).ClusterAddr(), at, "127.0.0.1:1"},
 		Listen: "127.0.0.1:0", ClientListen: "127.0.0.1:0", Data: t.TempDir(), Key: c.Options(1).Key, Log: zerolog.Nop(),
 	})
-	want := fmt.Sprintf(`join the bus as "n1": the member at %s has this name already; every node needs its own (DMONITOR_NODE)`, at)
+	want := fmt.Sprintf(`join the bus as "n1": the node at %s has this name already; every node needs its own (DMONITOR_NODE)`, at)
 	if err == nil || err.Error() != want {
 		t.Errorf("got  %v\nwant %s", err, want)
 	}

@@ -62,7 +62,7 @@ func (d *diskState) see(s diskSeen, now time.Time) (reopen bool) {
 		d.silent = new(problem.New(problem.WritesUnanswered, events.Problem{
 			Cause:  s.silent.Round(time.Second).String(),
 			Urgent: true,
-			Text:   fmt.Sprintf("the log has answered no write for %v, although it has a leader: outages can't be stored", s.silent.Round(time.Second)),
+			Text:   fmt.Sprintf("the outage log has answered no write for %v, although it has a leader: outages can't be stored", s.silent.Round(time.Second)),
 			Remedy: "look for a slow or full disk under the data folder of each node (DMONITOR_DATA); " +
 				"if there is none, restart dmonitor there, one node after the other",
 		}))

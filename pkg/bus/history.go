@@ -144,15 +144,15 @@ func (m *member) settle(ctx context.Context) error {
 // All members must have reported their histories first, because a missing member may have the newest one.
 func whoseTurn(me string, members int, reports []memberReport) (*history, error) {
 	if len(reports) < members {
-		return nil, fmt.Errorf("%d of %d members have reported what they stored before: %s", len(reports), members, names(reports))
+		return nil, fmt.Errorf("%d of %d nodes have reported what they stored before: %s", len(reports), members, names(reports))
 	}
 	switch name, h := newestHistory(reports); {
 	case name == me:
 		return h, nil
 	case h != nil:
-		return nil, fmt.Errorf("the member %s carries over its history", name)
+		return nil, fmt.Errorf("the node %s carries over its history", name)
 	default:
-		return nil, fmt.Errorf("the member %s makes the streams", name)
+		return nil, fmt.Errorf("the node %s makes the streams", name)
 	}
 }
 

@@ -23,7 +23,7 @@ const (
 	apiConsumerStepDown = events.JetStreamAPI + "CONSUMER.LEADER.STEPDOWN."
 )
 
-var errQueueBusy = errors.New("notices are in the queue")
+var errQueueBusy = errors.New("notifications are in the queue")
 
 // takeLead makes this member lead the queue and its consumer, if it leads the log of outages. It returns an error if it should be called
 // again soon.

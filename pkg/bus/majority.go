@@ -69,7 +69,7 @@ func leads(c *jetstream.ClusterInfo) error {
 		}
 	}
 	if all := len(c.Replicas) + 1; here <= all/2 {
-		return lateError{fmt.Errorf("%d of %d copies of the log of outages are there", here, all)}
+		return lateError{fmt.Errorf("%d of %d replicas of the outage log are there", here, all)}
 	}
 	return nil
 }

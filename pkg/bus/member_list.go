@@ -173,7 +173,7 @@ func (m *member) scale(reports []memberReport, k *maintenance, now time.Time) bo
 func (m *member) leave(others []string, k *maintenance, now time.Time) {
 	if now.Sub(k.said) > sayUnlisted {
 		k.said = now
-		m.log.Error().Msgf("this node is not in the nodes.txt (or DMONITOR_NODES) of %s: it is not a member of their bus, and they "+
+		m.log.Error().Msgf("this node is not in the nodes.txt (or DMONITOR_NODES) of %s: it is not in their cluster, and they "+
 			"don't wait for it; add it on every host, or stop dmonitor here", strings.Join(others, ", "))
 	}
 	if _, leads := m.srv.Peers(); leads {
@@ -226,7 +226,7 @@ func (m *member) learnNames() {
 	default:
 	}
 	if !before && m.memberList.lacks(m.o.Node) {
-		m.log.Warn().Msgf("this node is not among the members (%s), because another node answers at each of these addresses: "+
+		m.log.Warn().Msgf("this node is not among the listed nodes (%s), because another node answers at each of these addresses: "+
 			"add it to nodes.txt on every host", strings.Join(m.srv.Nodes(), ", "))
 	}
 }

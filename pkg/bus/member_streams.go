@@ -17,7 +17,7 @@ import (
 
 func (m *member) prepare(ctx context.Context) error {
 	if !m.alone() && !m.srv.Current() {
-		return errors.New("the members have not formed a cluster yet")
+		return errors.New("the nodes have not formed a cluster yet")
 	}
 	if err := m.settle(ctx); err != nil {
 		return err
@@ -205,8 +205,8 @@ func (m *member) waitsFor(ctx context.Context) string {
 	}
 	all := len(m.srv.Nodes())
 	if away := m.away(ctx); len(away) > 0 {
-		return fmt.Sprintf("no answer from %s (a first start needs all %d members, later ones more than half)",
+		return fmt.Sprintf("no answer from %s (a first start needs all %d nodes, later ones more than half)",
 			strings.Join(away, ", "), all)
 	}
-	return fmt.Sprintf("all %d members answer; connected to %s; they are electing", all, strings.Join(m.here(), ", "))
+	return fmt.Sprintf("all %d nodes answer; connected to %s; they are electing", all, strings.Join(m.here(), ", "))
 }

@@ -43,7 +43,7 @@ func (m *member) watchMembers() {
 			m.background(func() {
 				again := leadEvery
 				if err := m.takeLead(); err != nil {
-					m.log.Debug().Err(err).Msg("no member leads all that a mail needs yet; trying again")
+					m.log.Debug().Err(err).Msg("no node leads all that a mail needs yet; trying again")
 					again = settleAfter
 				}
 				lead.Reset(again)
@@ -52,11 +52,11 @@ func (m *member) watchMembers() {
 			now := m.srv.Links()
 			back, lost := compareLinks(links, now)
 			for _, name := range back {
-				m.reconnected("a member is back: " + name)
+				m.reconnected("a node is back: " + name)
 				settled.Reset(settleAfter)
 			}
 			for _, name := range lost {
-				m.log.Warn().Msgf("lost the connection to the member %s", name)
+				m.log.Warn().Msgf("lost the connection to the node %s", name)
 			}
 			links = now
 		}
@@ -107,7 +107,7 @@ type Member struct {
 // for the others. Any connected process may call it.
 func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 	if !b.nc.IsConnected() {
-		return nil, fmt.Errorf("ask the members: %w", ErrNotConnected)
+		return nil, fmt.Errorf("ask the nodes: %w", ErrNotConnected)
 	}
 	var out []Member
 	for _, r := range b.allReports(ctx, askHolders) {

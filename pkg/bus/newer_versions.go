@@ -29,12 +29,12 @@ func fromNewerVersion(err error) bool {
 // leaveToNewer gives a message back, for a newer member. It logs this the first time, and then less and less often.
 func (b *Bus) leaveToNewer(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, err error) {
 	if age := time.Since(meta.Timestamp); age > newerExpiry {
-		b.log.Error().Err(err).Msgf("message on %s is dropped: no member could read it for %v", msg.Subject(), age.Round(time.Minute))
+		b.log.Error().Err(err).Msgf("message on %s is dropped: no node could read it for %v", msg.Subject(), age.Round(time.Minute))
 		_ = msg.Term() // if this is lost, the message comes again and is dropped again
 		return
 	}
 	if n := meta.NumDelivered; n&(n-1) == 0 {
-		b.log.Warn().Err(err).Uint64("seq", meta.Sequence.Stream).Msgf("message on %s is left to a newer member", msg.Subject())
+		b.log.Warn().Err(err).Uint64("seq", meta.Sequence.Stream).Msgf("message on %s is left to a newer node", msg.Subject())
 	}
 	_ = msg.NakWithDelay(min(laterBy(ctx, meta.NumDelivered), newerRetry))
 }

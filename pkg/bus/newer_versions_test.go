@@ -64,7 +64,7 @@ func TestNewerMessagesAreLeft(t *testing.T) {
 	}
 	for _, subject := range newer {
 		eventually(t, "a line about "+subject, func() bool {
-			return strings.Contains(log.String(), "message on "+subject+" is left to a newer member")
+			return strings.Contains(log.String(), "message on "+subject+" is left to a newer node")
 		})
 	}
 	for _, stream := range []string{events.StreamOutages, events.StreamTroubles} {

@@ -18,7 +18,7 @@ const doneWait = 30 * time.Second
 // h, so it is safe to try again after an error.
 func (b *Bus) PutNotice(ctx context.Context, n events.Notice) error {
 	if err := b.putOnce(ctx, &n, n.QueueID()); err != nil {
-		return fmt.Errorf("queue notice %s to %s: %w", n.ID, n.Recipient, err)
+		return fmt.Errorf("queue notification %s to %s: %w", n.ID, n.Recipient, err)
 	}
 	return nil
 }
@@ -46,7 +46,7 @@ func (b *Bus) NoticesSince(ctx context.Context) (waiting uint64, oldest time.Tim
 	defer stop()
 	s, err := b.js.Stream(ctx, events.StreamNotices)
 	if err != nil {
-		return 0, time.Time{}, fmt.Errorf("count the notices: %w", err)
+		return 0, time.Time{}, fmt.Errorf("count the notifications: %w", err)
 	}
 	records, first, err := b.firstWaiting(ctx)
 	if err != nil {
@@ -65,7 +65,7 @@ func (b *Bus) NoticesSince(ctx context.Context) (waiting uint64, oldest time.Tim
 			return nil
 		})
 		if err != nil {
-			return 0, time.Time{}, fmt.Errorf("count the notices that wait: %w", err)
+			return 0, time.Time{}, fmt.Errorf("count the notifications that wait: %w", err)
 		}
 	}
 	if first.Notice.Waited != nil {
@@ -90,7 +90,7 @@ func (b *Bus) UntakenNotices(ctx context.Context) (uint64, error) {
 		err = b.membership.excuse(err)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("count the notices that nobody has taken: %w", err)
+		return 0, fmt.Errorf("count the notifications that nobody has taken: %w", err)
 	}
 	return c.CachedInfo().NumPending, nil
 }
@@ -124,7 +124,7 @@ func (b *Bus) WaitingNotices(ctx context.Context, most int) ([]events.Notice, er
 func (b *Bus) queuedNotices(ctx context.Context, most int) ([]events.Notice, error) {
 	s, err := b.js.Stream(ctx, events.StreamNotices)
 	if err != nil {
-		return nil, fmt.Errorf("read the notices: %w", err)
+		return nil, fmt.Errorf("read the notifications: %w", err)
 	}
 	var out []events.Notice
 	for seq := max(1, s.CachedInfo().State.FirstSeq); len(out) < most; seq++ {
@@ -133,7 +133,7 @@ func (b *Bus) queuedNotices(ctx context.Context, most int) ([]events.Notice, err
 			return out, nil
 		}
 		if err != nil {
-			return out, fmt.Errorf("read the notices: %w", err)
+			return out, fmt.Errorf("read the notifications: %w", err)
 		}
 		seq = msg.Sequence
 		if n, err := events.Decode[events.Notice](msg.Subject, msg.Data); err == nil { // else only counted: a newer version
@@ -146,7 +146,7 @@ func (b *Bus) queuedNotices(ctx context.Context, most int) ([]events.Notice, err
 // PutDelivery records how the sending of a notice ended. It tries as PutNotice does.
 func (b *Bus) PutDelivery(ctx context.Context, d events.Delivery) error {
 	if err := b.putOnce(ctx, &d, d.Subject()); err != nil {
-		return fmt.Errorf("record the delivery of notice %s: %w", d.Notice, err)
+		return fmt.Errorf("record the delivery of notification %s: %w", d.Notice, err)
 	}
 	return nil
 }

@@ -245,11 +245,11 @@ func (b *Bus) asyncError(_ *nats.Conn, sub *nats.Subscription, err error) {
 		return
 	}
 	if sub == nil {
-		b.log.Warn().Err(err).Msg("trouble on the bus")
+		b.log.Warn().Err(err).Msg("problem on the bus")
 		return
 	}
 	dropped, _ := sub.Dropped()
-	b.log.Warn().Err(err).Int("dropped", dropped).Msgf("trouble on the bus with messages of %s", sub.Subject)
+	b.log.Warn().Err(err).Int("dropped", dropped).Msgf("problem on the bus with messages of %s", sub.Subject)
 }
 
 // Conn returns the connection, for what this package doesn't offer.

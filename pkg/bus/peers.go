@@ -74,6 +74,6 @@ func (m *member) setNodes(nodes []string) error {
 	if err := m.srv.SetNodes(nodes); err != nil {
 		return err
 	}
-	m.log.Info().Strs("nodes", nodes).Msgf("the list of members has changed: %d instead of %d", len(nodes), len(before))
+	m.log.Info().Strs("nodes", nodes).Msgf("the list of nodes has changed: %d instead of %d", len(nodes), len(before))
 	return nil
 }

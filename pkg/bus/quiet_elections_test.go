@@ -100,7 +100,7 @@ func loud(t *testing.T, log string) []string {
 	for line := range strings.Lines(log) {
 		var entry struct{ Level, Message string }
 		must(t, json.Unmarshal([]byte(line), &entry))
-		away := strings.HasPrefix(entry.Message, "lost the connection to the member mon")
+		away := strings.HasPrefix(entry.Message, "lost the connection to the node mon")
 		if !away && slices.Contains([]string{"warn", "error"}, entry.Level) {
 			out = append(out, line)
 		}

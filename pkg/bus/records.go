@@ -23,7 +23,7 @@ import (
 // accepts each round of a notice once in an hour.
 func (b *Bus) PutWaiting(ctx context.Context, w events.Waiting) error {
 	if err := b.putOnce(ctx, &w, w.Notice.QueueID()); err != nil {
-		return fmt.Errorf("store that notice %s to %s waits: %w", w.Notice.ID, w.Notice.Recipient, err)
+		return fmt.Errorf("store that notification %s to %s waits: %w", w.Notice.ID, w.Notice.Recipient, err)
 	}
 	return nil
 }
@@ -33,7 +33,7 @@ func (b *Bus) PutWaiting(ctx context.Context, w events.Waiting) error {
 func ReplaceWaiting(ctx context.Context, b *Bus, w events.Waiting, last uint64) (uint64, error) {
 	seq, err := b.replaceRecord(ctx, &w, last)
 	if err != nil {
-		return 0, fmt.Errorf("replace the record of notice %s to %s: %w", w.Notice.ID, w.Notice.Recipient, err)
+		return 0, fmt.Errorf("replace the record of notification %s to %s: %w", w.Notice.ID, w.Notice.Recipient, err)
 	}
 	return seq, nil
 }
@@ -206,7 +206,7 @@ func (b *Bus) firstWaiting(ctx context.Context) (n uint64, first events.Waiting,
 		return n, first, nil
 	}
 	if err != nil {
-		return 0, first, fmt.Errorf("count the notices that wait: %w", err)
+		return 0, first, fmt.Errorf("count the notifications that wait: %w", err)
 	}
 	return n, first, nil
 }

@@ -145,7 +145,7 @@ func (b *Bus) refused(err error) {
 	b.distrust.last.Store(now)
 	b.distrust.why.Store(&err)
 	if said := b.distrust.said.Load(); now-said >= int64(refusedEvery) && b.distrust.said.CompareAndSwap(said, now) {
-		b.log.Error().Err(err).Msg("the members of the bus and this process don't trust each other; trying again, slowly: " + remedy)
+		b.log.Error().Err(err).Msg("the nodes and this process don't trust each other; trying again, slowly: " + remedy)
 	}
 }
 

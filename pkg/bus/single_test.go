@@ -303,7 +303,7 @@ func TestFirstStartSaysForWhom(t *testing.T) {
 	defer func() { must(t, b.Close(within(t))) }()
 	short, stop := context.WithTimeout(t.Context(), time.Second)
 	defer stop()
-	want := "no answer from " + other + " (a first start needs all 2 members, later ones more than half)"
+	want := "no answer from " + other + " (a first start needs all 2 nodes, later ones more than half)"
 	eventually(t, want, func() bool { // A member that is slow to answer its own probe names itself, too.
 		err := b.Ready(short)
 		if t.Log(err); err == nil {

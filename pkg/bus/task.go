@@ -75,7 +75,7 @@ func (t *Task) Done(ctx context.Context) error {
 	t.settled.Store(true)
 	t.turn.putBack.Store(nil)
 	if err := t.remove(ctx); err != nil {
-		return fmt.Errorf("take notice %s out of the queue: %w", t.ID, err)
+		return fmt.Errorf("take notification %s out of the queue: %w", t.ID, err)
 	}
 	return nil
 }
@@ -117,7 +117,7 @@ func (t *Task) Retry(delay time.Duration) error {
 		delay += stepBack + rand.N(stepBack)
 	}
 	if err := t.msg.NakWithDelay(delay); err != nil {
-		return fmt.Errorf("put notice %s back: %w", t.ID, err)
+		return fmt.Errorf("put notification %s back: %w", t.ID, err)
 	}
 	return nil
 }
@@ -242,7 +242,7 @@ func (b *Bus) handTask(ctx context.Context, msg jetstream.Msg, own *ownership, t
 		b.leaveToNewer(ctx, msg, meta, err)
 		return
 	case err != nil:
-		b.log.Error().Err(err).Msgf("notice on %s can't be read and is dropped", msg.Subject())
+		b.log.Error().Err(err).Msgf("notification on %s can't be read and is dropped", msg.Subject())
 		_ = msg.Term()
 		return
 	}

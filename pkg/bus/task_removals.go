@@ -111,6 +111,6 @@ func (t *Task) acknowledge(ctx context.Context) error {
 
 func (t *Task) warnIfStillQueued(err error) {
 	if err != nil {
-		t.bus.log.Warn().Err(err).Msgf("notice %s waits, but is still in the queue", t.ID)
+		t.bus.log.Warn().Err(err).Msgf("notification %s waits, but is still in the queue", t.ID)
 	}
 }

@@ -48,7 +48,7 @@ func (k TroubleKey) Remedy(role Role) string {
 	case k.Kind == TroubleLink:
 		return "dmonitor runs on these nodes: check the network and the firewalls between them, for port 2929; stop no node meanwhile"
 	case k.Kind == TroubleCopy:
-		return "if the node is new, wait; otherwise look for a slow line or a busy machine, and if there is none, restart dmonitor there"
+		return "if the node is new, wait; otherwise look for a slow network connection or a busy machine, and if there is none, restart dmonitor there"
 	case k.Kind != TroubleNode:
 		return ""
 	case role == RoleMember:

@@ -79,7 +79,7 @@ func (p *Process) openKey() error {
 		return nil
 	}
 	if p.Env.BusCreds != "" {
-		return fmt.Errorf("%sBUS_CREDS is set and %sBUS_URL isn't: credentials are for clients of members, and this process would be a member; "+
+		return fmt.Errorf("%sBUS_CREDS is set and %sBUS_URL isn't: credentials are for clients of nodes, and this process would be a node; "+
 			"set %sBUS_URL to the nodes' client ports, or remove %sBUS_CREDS", Prefix, Prefix, Prefix, Prefix)
 	}
 	ring, err := p.Env.LoadKey()

@@ -34,7 +34,7 @@ func (e *Env) reportMistakes(problems *Problems, log zerolog.Logger) {
 		report(err, "dmonitor ignores this setting")
 	}
 	for _, err := range e.proxyMistakes {
-		report(err, "until then, dmonitor's own requests fail or bypass the proxy")
+		report(err, "until that is corrected, dmonitor's own requests fail or bypass the proxy")
 	}
 }
 

@@ -305,7 +305,7 @@ func (p *Process) awaitLog(ctx context.Context, ready <-chan struct{}, begin cha
 	case <-time.After(p.patience):
 	}
 	p.Log.Warn().Msgf("starting without the log of outages, which can't be written yet: %s. This node runs its checks, but "+
-		"no outage is declared until the log can be written", p.Bus.WaitsFor(ctx))
+		"no outage is declared until it can be written", p.Bus.WaitsFor(ctx))
 }
 
 func (p *Process) runPart(ctx context.Context, part Part, begin <-chan struct{}) error {

@@ -20,7 +20,7 @@ func TestReportCopies(t *testing.T) {
 	for i, step := range []struct {
 		want int
 		text string
-	}{{1, ""}, {2, "adding copies"}, {2, "too few copies"}, {1, ""}, {2, "adding copies"}} {
+	}{{1, ""}, {2, "adding replicas"}, {2, "too few replicas"}, {1, ""}, {2, "adding replicas"}} {
 		members := []bus.Member{{Name: "a", Holders: map[string]embed.Holders{"OUTAGES": {Want: step.want, On: []string{"a"}}}}}
 		since = a.reportCopies(members, since, time.Unix(0, 0).Add(time.Duration(i)*copies.Patience))
 		if got, _, _ := strings.Cut(problems.At(problem.KindCopies).Text, ":"); got != step.text {

@@ -45,7 +45,7 @@ func (m *messages) decisions(decisions []round.Decision) {
 		case round.Lost:
 			m.about(m.log.Warn(), d).Str("outage", d.Outage.Outage).Msg(d.Reason + "; storing it again, unless the history has a newer one")
 		case round.Dismissed:
-			m.about(m.log.Info(), d).Msg("dismissed: " + d.Reason)
+			m.about(m.log.Info(), d).Msg("no outage: " + d.Reason)
 		case round.Blind, round.NotBlind:
 		}
 	}
@@ -163,7 +163,7 @@ func (m *messages) uncommittedTrouble(d trouble.Decision, err error) {
 // troubleNotWritten may be called from any goroutine.
 func (m *messages) troubleNotWritten(d trouble.Decision, err error) {
 	m.first(d.Try).Str("trouble", d.Trouble.Trouble).Int("try", d.Try).Err(err).
-		Msg(fmt.Sprintf("can't commit the trouble %q (%s); retrying while it lasts", d.Trouble.TroubleKey, d.Trouble.Event))
+		Msg(fmt.Sprintf("can't store the problem %q (%s); retrying while it lasts", d.Trouble.TroubleKey, d.Trouble.Event))
 }
 
 func (m *messages) notAsked(d round.Decision, err error) {

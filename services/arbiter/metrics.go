@@ -37,14 +37,14 @@ func newMetrics(r prometheus.Registerer) metrics {
 	}
 	m := metrics{
 		checks:      gauge("dmonitor_checks", "Checks that are configured, as this arbiter knows."),
-		open:        gauge("dmonitor_outages_open", "Checks that are down, as this arbiter reads the log."),
+		open:        gauge("dmonitor_outages_open", "Checks that are down, as this arbiter reads the history."),
 		blind:       gauge("dmonitor_checks_blind", "Checks that too few sites are able to judge, as this arbiter sees it."),
 		uncommitted: gauge("dmonitor_decisions_uncommitted", "Decisions that wait to be committed."),
 		nodes:       gauge("dmonitor_nodes_present", "Nodes that are up, as this arbiter sees them."),
 		majority:    gauge("dmonitor_majority", "1 if a decision could be committed, 0 if too many nodes are away for it."),
-		mayFail:     gauge("dmonitor_nodes_may_fail", "Nodes that may fail while the others can still store everything, by the copies that exist."),
+		mayFail:     gauge("dmonitor_nodes_may_fail", "Nodes that may fail while the others can still store everything, by the replicas that exist."),
 		troubles: auto.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "dmonitor_troubles_open", Help: "What is wrong with dmonitor itself, as this arbiter reads the log, by kind: " +
+			Name: "dmonitor_troubles_open", Help: "What is wrong with dmonitor itself, as this arbiter reads the history, by kind: " +
 				"checks are blind, a node is away, there is no majority.",
 		}, []string{"kind"}),
 		warnings: auto.NewGaugeVec(prometheus.GaugeOpts{

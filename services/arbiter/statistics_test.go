@@ -164,7 +164,7 @@ func TestStatisticsWithoutMajority(t *testing.T) {
 		l.cluster.Stop(i)
 	}
 	clock.set(hour.Add(time.Hour))
-	testkit.Eventually(t, "the log can't take it", func() bool { return stays.logged("can't write the hourly statistics to the log") })
+	testkit.Eventually(t, "the log can't take it", func() bool { return stays.logged("can't store the hourly statistics") })
 	l.cluster.Start(0)
 	testkit.Eventually(t, "the hour is written", func() bool { return stored(l.cluster.Bus(0), events.Hour, hour) })
 	s := hoursOf(t, l.cluster.Bus(0), check, events.Hour)[hour]

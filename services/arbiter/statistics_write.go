@@ -78,7 +78,7 @@ func (s *statistics) writeHours(ctx context.Context) {
 			}
 			failed := err != nil && !errors.Is(err, errNotOver)
 			if failed && !logged && ctx.Err() == nil {
-				s.log.Warn().Err(err).Msg("can't write the hourly statistics to the log; keeping them for a day and retrying")
+				s.log.Warn().Err(err).Msg("can't store the hourly statistics; keeping them for a day and retrying")
 			}
 			writing, logged = nil, failed
 		}

@@ -113,7 +113,7 @@ func (w *watcher) read(ctx context.Context) {
 		w.update((*board.Board).OutagesRead)
 		return w.bus.Outages(ctx, since, func(o bus.Committed) error { update(func(b *board.Board) { b.Outage(&o.Outage) }); return nil })
 	})
-	try("the remarks", func(ctx context.Context) error {
+	try("the acknowledgements and reminders", func(ctx context.Context) error {
 		return w.bus.Remarks(ctx, oldest, func(r events.Remark) error { update(func(b *board.Board) { b.Remark(r) }); return nil })
 	})
 	try("the deliveries", func(ctx context.Context) error {
@@ -144,7 +144,7 @@ func (w *watcher) read(ctx context.Context) {
 		})
 		return err
 	})
-	try("the troubles", func(ctx context.Context) error {
+	try("the problems of dmonitor itself", func(ctx context.Context) error {
 		last, err := w.bus.LastTroubles(ctx)
 		update(func(b *board.Board) {
 			for _, t := range last {

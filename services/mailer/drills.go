@@ -168,7 +168,7 @@ func (d *drills) advance(ctx context.Context, person string, sending *sync.WaitG
 		sending.Go(func() { d.sendEnd(ctx, r.Drill, open) })
 	}
 	for _, open := range work.GivenUp {
-		d.m.log.Error().Msgf("no node could tell %s that the drill of %s is over; close it there by hand", open.To, person)
+		d.m.log.Error().Msgf("no node could notify %s that the drill of %s is over; close it there by hand", open.To, person)
 	}
 }
 

@@ -145,7 +145,7 @@ func (d *drills) sendEnd(ctx context.Context, latest drill.Drill, open drill.Inc
 		}
 	}
 	if f != nil {
-		d.m.log.Warn().Msgf("can't tell %s that the drill of %s is over; trying again: %s", open.To, latest.Person, f.Text)
+		d.m.log.Warn().Msgf("can't notify %s that the drill of %s is over; trying again: %s", open.To, latest.Person, f.Text)
 		return
 	}
 	d.record(ctx, latest.Person, func(r drill.Record) drill.Record { return r.Closed(open) })

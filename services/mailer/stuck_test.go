@@ -29,7 +29,7 @@ func TestCommittedButNotQueued(t *testing.T) {
 		if subject := smtptest.Parse(t, in.Wait(t, 1)[0].Data).Get(t, "Subject"); !strings.Contains(subject, "not stored on disk") { // The node is the only one.
 			t.Errorf("subject %q", subject)
 		}
-		if p, ok := found.Get(outbox.QueueProblem); !ok || !p.Urgent || !strings.Contains(p.Text, "queue notice") {
+		if p, ok := found.Get(outbox.QueueProblem); !ok || !p.Urgent || !strings.Contains(p.Text, "queue notification") {
 			t.Errorf("reported %+v", p)
 		}
 		mend()

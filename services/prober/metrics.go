@@ -56,7 +56,7 @@ func (p *Prober) newMetrics(r prometheus.Registerer) metrics {
 	}, []string{"status"}), runs: auto.NewHistogramVec(prometheus.HistogramOpts{
 		Name: "dmonitor_plugin_duration_seconds", Buckets: runBuckets, Help: "How long plugins ran, by plugin.",
 	}, []string{"plugin"}), cpu: auto.NewCounterVec(prometheus.CounterOpts{
-		Name: "dmonitor_plugin_cpu_seconds_total", Help: "Processor time of plugins that run as programs, by plugin.",
+		Name: "dmonitor_plugin_cpu_seconds_total", Help: "CPU time of plugins that run as programs, by plugin.",
 	}, []string{"plugin"})}
 	if r != nil {
 		r.MustRegister(&p.last, overloadCollector{p})
@@ -81,7 +81,7 @@ func (overloadCollector) Describe(ch chan<- *prometheus.Desc) { ch <- overloadRa
 func (c overloadCollector) Collect(ch chan<- prometheus.Metric) {
 	ratio, labels := 0.0, []string{"", "", ""}
 	if o, ok := c.prober.overload(); ok {
-		ratio, labels = o.Need/o.Has, []string{o.Short.String(), o.Anonymous().Owner, o.Plugin}
+		ratio, labels = o.Need/o.Has, []string{o.Short.Label(), o.Anonymous().Owner, o.Plugin}
 	}
 	ch <- prometheus.MustNewConstMetric(overloadRatio, prometheus.GaugeValue, ratio, labels...)
 }

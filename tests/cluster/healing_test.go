@@ -113,7 +113,7 @@ func TestOldCopyOfADisk(t *testing.T) {
 		advice = out
 		return code == 0
 	})
-	if !strings.Contains(advice, "until dmonitor status counts all copies") { // /readyz doesn't wait for them.
+	if !strings.Contains(advice, "until dmonitor status counts all replicas") { // /readyz doesn't wait for them.
 		t.Errorf("the command doesn't say for how long the others must run: %s", advice)
 	}
 	rig.Until(t, "the old copy is set aside", func() bool { return strings.Contains(first.Log(), "bus-cluster.diverged-") })
@@ -121,7 +121,7 @@ func TestOldCopyOfADisk(t *testing.T) {
 		r, err := http.Get("http://" + first.Addr + ":8080/readyz") //nolint:noctx // It answers within 5 s.
 		return err == nil && r.Body.Close() == nil && r.StatusCode == http.StatusOK
 	})
-	awaitStatus(t, second, "copies of the data: 3 of 3")
+	awaitStatus(t, second, "replicas: 3 of 3")
 	awaitStatus(t, first, "dmonitor itself: OK")
 	third.Stop()
 	s.Up(t)

@@ -58,7 +58,7 @@ func TestOverloadHarmsOnlyItsCause(t *testing.T) {
 	})
 	rig.Until(t, "status names the plugin", func() bool {
 		out, _ := s.Nodes[0].Run("status")
-		return strings.Contains(out, "the OVERLOAD lines") && strings.Contains(out, "short of processor time because of check_heavy: 200 checks would need")
+		return strings.Contains(out, "the OVERLOAD lines") && strings.Contains(out, "short of CPU because of check_heavy: 200 checks would need")
 	})
 	s.Host.Down()
 	rig.Until(t, "a mail about the real outage", func() bool {

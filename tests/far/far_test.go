@@ -155,11 +155,11 @@ func wantAddingCopies(ctx context.Context, t *testing.T, n *rig.Node, had map[st
 			t.Logf("status has said %d times that copies are being added", answers)
 			return
 		}
-		if strings.Contains(out, "1 node may fail") || strings.Contains(out, "too few copies") {
+		if strings.Contains(out, "1 node may fail") || strings.Contains(out, "too few replicas") {
 			t.Errorf("%s while %s gets its copies, status says:\n%s", clock(time.Now()), n.Name, out)
 			return
 		}
-		answers += strings.Count(out, "adding copies:")
+		answers += strings.Count(out, "adding replicas:")
 	}
 }
 

@@ -98,7 +98,7 @@ type drop struct {
 // Two nodes have several connections. The server logs each that it gives up, and dmonitor logs when none is left, for whatever reason.
 var (
 	hungUp = regexp.MustCompile(`([\d.]+):\d+ - rid:\d+ .*Router connection closed: (?:Stale|Slow)`)
-	lost   = regexp.MustCompile(`lost the connection to the member ([\w-]+)`)
+	lost   = regexp.MustCompile(`lost the connection to the (?:node|member) ([\w-]+)`) // With COMMIT, an earlier release may run.
 )
 
 func (l *life) drops(since time.Time) (all []drop) {

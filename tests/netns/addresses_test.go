@@ -62,26 +62,26 @@ func TestBehindNAT(t *testing.T) {
 	a, b, c := s.nodes[one], s.nodes[two], s.nodes[three]
 	a.list(public[0])
 	a.start()
-	a.awaitStatus("no node may fail (copies of the data: 1 of 1)")
+	a.awaitStatus("no redundancy (replicas: 1 of 1)")
 	a.list(public[:2]...)
 	b.list(public[:2]...)
 	b.start()
-	a.awaitStatus("(2 of 2 nodes up", "no node may fail (copies of the data: 2 of 2)")
+	a.awaitStatus("(2 of 2 nodes up", "no redundancy (replicas: 2 of 2)")
 
 	c.list(public...)
 	c.start()
-	a.awaitStatus("COPIES", "2 of 3 copies", "nodes.txt differs", "no node may fail")
+	a.awaitStatus("COPIES", "2 of 3 replicas", "nodes.txt differs", "no redundancy")
 	a.list(public...)
 	b.list(public...)
-	c.awaitStatus("(3 of 3 nodes up", "1 node may fail (copies of the data: 3 of 3)")
-	if said := s.loggedWith("not among the members"); len(said) > 0 {
+	c.awaitStatus("(3 of 3 nodes up", "redundancy: 1 node may fail (replicas: 3 of 3)")
+	if said := s.loggedWith("not among the listed nodes"); len(said) > 0 {
 		t.Errorf("a listed node warns: %s", said[0])
 	}
 
 	a.list(public[:2]...)
 	b.list(public[:2]...)
 	rig.Until(t, "the third node is removed", func() bool { return s.countLogged(three+" is not a member any more") > 0 })
-	a.awaitStatus("no node may fail (copies of the data: 2 of 2)")
+	a.awaitStatus("no redundancy (replicas: 2 of 2)")
 }
 
 // For a while, each of two nodes finds itself under the name of the other one. They still connect again after a cut.

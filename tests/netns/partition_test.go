@@ -18,7 +18,7 @@ func others(name string) []string {
 }
 
 // losses counts the connections to other members that the node has lost, according to its log.
-func (n *node) losses() int { return strings.Count(n.logged(), "lost the connection to the member ") }
+func (n *node) losses() int { return strings.Count(n.logged(), "lost the connection to the node ") }
 
 // A node whose cable is unplugged can reach neither the others, nor the host, nor the mail server. That is no outage of the
 // host, and nobody is notified. When the host really goes down meanwhile, people are notified once, thanks to the two

@@ -260,7 +260,7 @@ func TestOwnProgram(t *testing.T) {
 		return code == 0
 	})
 
-	w.setup(0, with(one, "root@fra.test"), "WARNING: tokyo runs alone now", "neither of two nodes may fail")
+	w.setup(0, with(one, "root@fra.test"), "WARNING: tokyo runs alone now", "two nodes have no redundancy")
 	w.setup(0, with(one, "root@fra.test", "root@nyc.test"))
 	contains(t, all[2].run("dmonitor silences"), "from-the-first-day")
 	contains(t, fra.run("systemctl is-enabled dmonitor; ps -o user= -C dmonitor"), "enabled", "dmonitor")

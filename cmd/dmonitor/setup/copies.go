@@ -10,7 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view/copies"
 )
 
-var errAdding = errors.New("the nodes are still adding copies")
+var errAdding = errors.New("the nodes are still adding replicas")
 
 // copies returns an error unless the copies of the data are complete wherever they are reported. It asks each node that is up,
 // because one of an older release reports none.
@@ -38,9 +38,9 @@ func (s *Setup) copies(ctx context.Context, p *plan.Plan, up []string) error {
 		switch {
 		case c.Complete(len(up), len(p.List)):
 		case c.Adding:
-			return fmt.Errorf("%s says that %s; %w", p.Nodes[i].Name, s.mayFail, errAdding)
+			return fmt.Errorf("%s reports %q; %w", p.Nodes[i].Name, s.mayFail, errAdding)
 		default:
-			return fmt.Errorf("%s says that %s; dmonitor status there says why", p.Nodes[i].Name, s.mayFail)
+			return fmt.Errorf("%s reports %q; dmonitor status there says why", p.Nodes[i].Name, s.mayFail)
 		}
 	}
 	return errors.Join(errs...)

@@ -14,7 +14,7 @@ const heartbeatByName = "{{secret.heartbeat}}"
 
 // whyHeartbeat comes before the question.
 const whyHeartbeat = `
-No node can tell you that all nodes are down, or that an outage has reached nobody. An outside service can: each node requests its
+No node can notify you that all nodes are down, or that an outage has reached nobody. An outside service can: each node requests its
 address every minute, and the service calls you when the requests stop.`
 
 // AskForHeartbeat asks for the address of the outgoing heartbeat, if there is a terminal and the cluster has none. It returns the plan

@@ -80,7 +80,7 @@ func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
 	if err := s.awaitProbers(ctx, p); err != nil {
 		return err
 	}
-	return s.showing("Waiting until the copies of the data are complete", func() error { return s.awaitCopies(ctx, p, true) })
+	return s.showing("Waiting until the replicas of the data are complete", func() error { return s.awaitCopies(ctx, p, true) })
 }
 
 func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err error) {

@@ -277,14 +277,14 @@ func describeCopy(t events.Trouble, ended bool) sheet {
 	if ended {
 		return sheet{
 			Title:     "COPIES on the running nodes are OK again (dmonitor)",
-			Sentences: []string{fmt.Sprintf("No copy is behind on a node that is up and can store, as of %s.", stamp(t.Time))},
+			Sentences: []string{fmt.Sprintf("No replica is behind on a node that is up and can store, as of %s.", stamp(t.Time))},
 		}
 	}
 	return sheet{
 		Title:     "COPY of the data stays behind (dmonitor)",
 		Sentences: []string{fmt.Sprintf("A node has lacked some of what the other nodes have stored since %s.", stamp(t.Began))},
 		Facts: []fact{
-			{"Means", "checks and notifications go on; if another node fails, nothing may be committed until this copy has caught up"},
+			{"Means", "checks and notifications go on; if another node fails, nothing may be committed until this replica has caught up"},
 			{"Do", t.Remedy(events.RoleUnknown)},
 		},
 	}

@@ -91,21 +91,21 @@ func (c *Count) Problem(since, now time.Time) (p *events.Problem, adding bool) {
 	if len(c.short) > 3 {
 		what = events.Count(len(c.short), "stream")
 	}
-	have := fmt.Sprintf("%d of %d copies of %s are complete", c.Have, c.Want, what)
+	have := fmt.Sprintf("%d of %d replicas of %s are complete", c.Have, c.Want, what)
 	cause := have + "; " + c.cause
 	if !c.stuck && (c.grows || now.Sub(since) < Patience) {
-		return new(problem.New(problem.CopiesAdding, events.Problem{Cause: cause, Since: since, Text: "adding copies: " + cause, Remedy: c.remedy})), true
+		return new(problem.New(problem.CopiesAdding, events.Problem{Cause: cause, Since: since, Text: "adding replicas: " + cause, Remedy: c.remedy})), true
 	}
-	return new(problem.New(problem.CopiesMissing, events.Problem{Cause: cause, Since: since, Text: "too few copies: " + cause, Remedy: c.remedy})), false
+	return new(problem.New(problem.CopiesMissing, events.Problem{Cause: cause, Since: since, Text: "too few replicas: " + cause, Remedy: c.remedy})), false
 }
 
-// Sentence says how many nodes may fail.
+// Sentence says whether the cluster has redundancy.
 func (c *Count) Sentence() string {
-	who := "no node"
+	text := "no redundancy"
 	if c.MayFail > 0 {
-		who = events.Count(c.MayFail, "node")
+		text = "redundancy: " + events.Count(c.MayFail, "node") + " may fail"
 	}
-	text := fmt.Sprintf("%s may fail (copies of the data: %d of %d)", who, c.Have, c.Want)
+	text += fmt.Sprintf(" (replicas: %d of %d)", c.Have, c.Want)
 	if cut := c.links.Sentence(); cut != "" {
 		text += "; " + cut + ": open port 2929 between them"
 	}

@@ -27,8 +27,8 @@ func TestLinks(t *testing.T) {
 		hidden        []string
 		sentence      string
 	}{
-		{"all is well", "abc bac cab", nil, "1 node may fail (copies of the data: 3 of 3)"},
-		{"c is down", "ab ba", nil, "no node may fail (copies of the data: 2 of 3)"},
+		{"all is well", "abc bac cab", nil, "redundancy: 1 node may fail (replicas: 3 of 3)"},
+		{"c is down", "ab ba", nil, "no redundancy (replicas: 2 of 3)"},
 		{"c is late", "abc bac", nil, "2 of 3); no answer came in time from c"},
 		{"a cut, seen from the third node", "abc ba ca", nil, "3 of 3); " + cut + ": open port 2929 between them"},
 		{"a cut, seen from one end", "abc ba", []string{"c"}, "3 of 3); " + cut + ": open port 2929 between them"},

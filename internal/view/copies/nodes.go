@@ -111,7 +111,7 @@ func (n *nodes) why() (cause, remedy string, stuck bool) {
 		return "the disk of " + strings.Join(n.failing, ", ") + " fails", "repair that disk, or replace the node", true
 	}
 	if len(n.silent) > 0 {
-		return "copies are added when all nodes in nodes.txt are up, and there is no answer from " + strings.Join(n.silent, ", "),
+		return "replicas are added when all nodes in nodes.txt are up, and there is no answer from " + strings.Join(n.silent, ", "),
 			"start dmonitor there and open port 2929, or remove the line from nodes.txt on every node", false
 	}
 	if cut := n.links.Sentence(); cut != "" {

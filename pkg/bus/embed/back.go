@@ -29,8 +29,8 @@ func (o Options) carryBack(cluster, single string) error {
 	streams := kept(cluster)
 	o.Log.Info().Msgf("this node runs alone now and ran in a cluster before: copying its history from there (%s)", cluster)
 	if !slices.Contains(streams, events.StreamOutages) {
-		o.Log.Error().Msgf("this node had no copy of the outages while it was in the cluster (not every member has one): "+
-			"the history stays with the other members, and starts anew here; %s is set aside", cluster)
+		o.Log.Error().Msgf("this node had no copy of the outages while it was in the cluster (not every node has one): "+
+			"the history stays with the other nodes, and starts anew here; %s is set aside", cluster)
 	}
 	half := single + ".new"
 	if err := os.RemoveAll(half); err != nil {

@@ -131,7 +131,7 @@ func (s *Server) closeRoutes() {
 		err = rerr
 	}
 	if err != nil {
-		s.log.Error().Err(err).Msg("can't close the connections of members whose key is no longer accepted; restart dmonitor here")
+		s.log.Error().Err(err).Msg("can't close the connections of nodes whose key is no longer accepted; restart dmonitor here")
 	}
 }
 

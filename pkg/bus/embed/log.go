@@ -113,7 +113,7 @@ func (l *serverLog) Errorf(format string, v ...any) {
 	} else if l.explainHandshake(line) {
 		return
 	} else if strings.HasSuffix(line, "our server was removed from the cluster") {
-		l.log.Error().Msg("this node was taken out of the bus: the other members don't list it any more")
+		l.log.Error().Msg("this node was taken out of the bus: the other nodes don't list it any more")
 		if l.removed != nil {
 			l.removed()
 		}

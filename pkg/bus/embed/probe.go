@@ -204,5 +204,5 @@ func reason(err error) string {
 }
 
 func errTaken(name, where string) error {
-	return fmt.Errorf("join the bus as %q: the member at %s has this name already; every node needs its own (DMONITOR_NODE)", name, where)
+	return fmt.Errorf("join the bus as %q: the node at %s has this name already; every node needs its own (DMONITOR_NODE)", name, where)
 }

@@ -37,7 +37,7 @@ func (o Options) warnStranger(ctx context.Context, cluster listener) {
 			"tell this one which line is its own", strings.Join(o.Nodes, ", "))
 		return
 	}
-	o.Log.Warn().Msgf("this node (%s) is not among the members (%s): add it to nodes.txt on every host, "+
+	o.Log.Warn().Msgf("this node (%s) is not among the listed nodes (%s): add it to nodes.txt on every host, "+
 		"else a first start may form without it", o.Listen, strings.Join(o.Nodes, ", "))
 }
 

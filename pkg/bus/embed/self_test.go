@@ -65,7 +65,7 @@ func TestStrangerIsWarned(t *testing.T) {
 			t.Fatal(err)
 		}
 		o.warnStranger(within(t), l)
-		want := "this node (" + c.listen + ") is not among the members (" + strings.Join(o.Nodes, ", ") +
+		want := "this node (" + c.listen + ") is not among the listed nodes (" + strings.Join(o.Nodes, ", ") +
 			"): add it to nodes.txt on every host, else a first start may form without it"
 		if c.want == "info" {
 			want = "Behind NAT that is right"

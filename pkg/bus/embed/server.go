@@ -290,7 +290,7 @@ func (s *Server) fail(err error) {
 func (s *Server) Formed() { s.formed.Store(true) }
 
 func (s *Server) nameTaken(line string) {
-	err := fmt.Errorf("two members of the bus are called %q; every node needs its own name (DMONITOR_NODE): %s", s.o.Name, line)
+	err := fmt.Errorf("two nodes are called %q; every node needs its own name (DMONITOR_NODE): %s", s.o.Name, line)
 	if s.formed.Load() {
 		s.log.Error().Err(err).Msg("the other one was refused")
 		return

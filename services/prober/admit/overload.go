@@ -192,7 +192,7 @@ func (o Overload) foreign() bool {
 // Cause says what the node lacks, and who takes it.
 func (o Overload) Cause() string {
 	if o.foreign() {
-		return "short of processor time because of other processes"
+		return "short of CPU because of other processes"
 	}
 	who := "check_" + o.Plugin
 	switch o.Plugin {
@@ -258,7 +258,7 @@ func (o Overload) Remedy() string {
 	case o.Over:
 		return "wait: this line goes away within a minute"
 	case o.foreign():
-		return "look for busy processes there with top, or give the node more processor time"
+		return "look for busy processes there with top, or give the node more CPU"
 	}
 	checks := "these checks"
 	if name, editor := strings.CutPrefix(o.Owner, events.EditorOwner); editor && name != "" {
@@ -267,7 +267,7 @@ func (o Overload) Remedy() string {
 	return "give " + checks + " longer intervals, or " + [...]string{
 		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
 		Programs:  "shorter timeouts; repair or remove those that hang; or give the node more memory; a higher DMONITOR_CONCURRENCY doesn't help",
-		Processor: "a cheaper plugin; repair a plugin that never ends; or give the node more processor time; a higher DMONITOR_CONCURRENCY doesn't help",
+		Processor: "a cheaper plugin; repair a plugin that never ends; or give the node more CPU; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",
 		Worker:    "fewer nodes (sites: 3); or give the node a faster or less busy core; a higher DMONITOR_CONCURRENCY doesn't help",
 	}[o.Short]

@@ -166,19 +166,29 @@ func TestHowAnOverloadIsWorded(t *testing.T) {
 		{
 			"the worker",
 			Overload{Short: Worker, Owner: events.EditorOwner, Plugin: "https", Checks: 9, Each: 0.001234, Need: 0.5, All: 0.5, Has: 1},
-			"short of processor time because of check_https of editors: 9 checks would need 0.50 cores, " +
+			"short of CPU because of check_https of editors: 9 checks would need 0.50 cores, " +
 				"and the included plugins share 1 with all other processes; one run takes 1.23ms",
 			"give these checks longer intervals, or fewer nodes",
 		},
 		{
 			"checks that need less than half aren't the cause",
 			Overload{Short: Worker, Plugin: "https", All: 0.49, Has: 1},
-			"short of processor time because of other processes: its checks would need only 0.49 cores of 1",
+			"short of CPU because of other processes: its checks would need only 0.49 cores of 1",
 			"look for busy processes",
 		},
 	} {
 		if c.Text() != c.text || !strings.HasPrefix(c.Remedy(), c.remedy) {
 			t.Errorf("%s: %s; %s", c.rule, c.Text(), c.Remedy())
+		}
+	}
+}
+
+// People's queries and alert rules name the values of the label "short".
+func TestLabelsStay(t *testing.T) {
+	t.Parallel()
+	for short, want := range map[Short]string{Slots: "slots", Processor: "processor time", Worker: "processor time", Memory: "memory", Programs: "memory"} {
+		if got := short.Label(); got != want {
+			t.Errorf("short of %s has the label %q, want %q", short, got, want)
 		}
 	}
 }

@@ -153,7 +153,7 @@ func TestManyChecksAreAddedUpRarely(t *testing.T) {
 func TestOverloadText(t *testing.T) {
 	n := newNode(1, &kind{owner: "n1", plugin: "script", checks: 150, cpu: 200 * ms}).simulate(time.Minute)
 	o, _ := n.Overload(n.now)
-	want := "short of processor time because of check_script of the source n1: 150 checks would need 1.50 cores, and the node shares 1 with all " +
+	want := "short of CPU because of check_script of the source n1: 150 checks would need 1.50 cores, and the node shares 1 with all " +
 		"other processes; one run takes 200ms"
 	if o.Text() != want {
 		t.Error(o.Text())

@@ -85,6 +85,11 @@ const (
 )
 
 func (s Short) String() string {
+	return [...]string{"slots", "CPU", "memory", "CPU", "memory"}[s]
+}
+
+// Label returns the value for the metric's label "short", which people's queries depend on.
+func (s Short) Label() string {
 	return [...]string{"slots", "processor time", "memory", "processor time", "memory"}[s]
 }
 

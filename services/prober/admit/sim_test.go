@@ -50,9 +50,9 @@ func TestOverloadHarmsOnlyWhatCausesIt(t *testing.T) {
 		"a full queue":      {[]*kind{{owner: ann, plugin: "http", checks: 12000, interval: time.Minute, wait: forever}}, "the editor ann"},
 		"many editors":      {editors, "of the editor "},
 		"another plugin":    {[]*kind{{owner: "n1", plugin: "ssh", checks: 1000, wait: forever, confirmed: true}}, "slots because of check_ssh of the source n1"},
-		"heavy plugins":     {[]*kind{{owner: "n1", plugin: "python", checks: 150, cpu: 200 * ms}}, "processor time because of check_python of the source n1"},
-		"many heavy ones":   {plugins, "processor time because of check_p"},
-		"plugins that spin": {[]*kind{{owner: "n1", plugin: "spin", checks: 150, cpu: forever}}, "processor time because of check_spin"},
+		"heavy plugins":     {[]*kind{{owner: "n1", plugin: "python", checks: 150, cpu: 200 * ms}}, "CPU because of check_python of the source n1"},
+		"many heavy ones":   {plugins, "CPU because of check_p"},
+		"plugins that spin": {[]*kind{{owner: "n1", plugin: "spin", checks: 150, cpu: forever}}, "CPU because of check_spin"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			others := bystanders("n1", "http")
@@ -233,7 +233,7 @@ func TestWorkerIsShared(t *testing.T) {
 			t.Errorf("%v\n%v\nthe worker computed for %v; a run of the shop took %v", ann, bob, used, shop.longest)
 		}
 		o, _ := n.Overload(n.now)
-		if o.Cause() != "short of processor time because of check_https of the editor ann" || strings.Contains(o.Remedy(), "raise") || o.Need < 2 {
+		if o.Cause() != "short of CPU because of check_https of the editor ann" || strings.Contains(o.Remedy(), "raise") || o.Need < 2 {
 			t.Errorf("%s; %s", o.Text(), o.Remedy())
 		}
 	}

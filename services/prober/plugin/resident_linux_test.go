@@ -249,7 +249,7 @@ func TestFrozenProgramIsNoVote(t *testing.T) {
 		default:
 		}
 	}
-	if a := <-done; a.Status != events.Unknown || !strings.Contains(a.Output, "processor time") {
+	if a := <-done; a.Status != events.Unknown || !strings.Contains(a.Output, "CPU time") {
 		t.Errorf("%s %s", a.Status, a.Output)
 	}
 }

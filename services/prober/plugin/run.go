@@ -210,7 +210,7 @@ const leastTimeout = time.Second
 
 // errStarved is the reason for no result if an included plugin had to be killed. They all end a little before their timeout, whatever the
 // host does, unless this node has no time for them.
-var errStarved = errors.New("the plugin got too little processor time to finish before its timeout, so there is no result")
+var errStarved = errors.New("the plugin got too little CPU time to finish before its timeout, so there is no result")
 
 func notRun(err error) outcome { return outcome{Seen: Seen{NotRun: err}, ended: time.Now()} }
 

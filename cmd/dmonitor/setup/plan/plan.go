@@ -304,9 +304,9 @@ func (m *maker) remark() {
 	if m.copies == nil && len(m.before) > 1 && slices.ContainsFunc(m.Steps, func(s Step) bool {
 		return s.On.Service != ProberUnit && (s.Do == Restart || s.Do == Upgrade || s.Do == Stop)
 	}) {
-		m.note("no node says whether the copies of the data are complete. Until one does, setup only counts the nodes that are up")
+		m.note("no node says whether the replicas are complete. Until one does, setup only counts the nodes that are up")
 	}
 	if len(m.after) == 2 {
-		m.note("neither of two nodes may fail, because the history needs a majority. Add a third one")
+		m.note("two nodes have no redundancy, because the history needs a quorum. Add a third one")
 	}
 }

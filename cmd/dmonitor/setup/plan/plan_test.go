@@ -47,7 +47,7 @@ func TestMake(t *testing.T) {
 	wantPlans(t, []scene{
 		{
 			rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},
-			steps: "install:a key:a install:b key:b list:a start:a list:b start:b ping:a mail:a recipient:a", says: "neither of two",
+			steps: "install:a key:a install:b key:b list:a start:a list:b start:b ping:a mail:a recipient:a", says: "two nodes have no redundancy",
 		},
 		{rule: "a second run changes nothing", before: "a b c", line: "c b a", want: Want{Notify: []string{"You@example.com"}}},
 		{rule: "a new node starts before the others list it", before: "a b c", line: "a b c d", steps: "install:d key:d list:d start:d list:a list:b list:c"},

@@ -204,13 +204,13 @@ schemas:
             other: {type: string}
       copies:
         type: object
-        description: The copies of the stored data. It is missing if no node reports them.
+        description: The replicas of the stored data. It is missing if no node reports them.
         required: [may_fail, have, want]
         properties:
           may_fail: {type: integer, description: How many more nodes may fail while the others can still store everything.}
-          have: {type: integer, description: "Complete copies on nodes that are up, of the stream that lacks the most."}
-          want: {type: integer, description: How many copies that stream should have.}
-      adding_copies: {type: boolean, description: "Copies are missing for a short time, as after a node has joined."}
+          have: {type: integer, description: "Complete replicas on nodes that are up, of the stream that lacks the most."}
+          want: {type: integer, description: How many replicas that stream should have.}
+      adding_copies: {type: boolean, description: "Replicas are missing for a short time, as after a node has joined."}
   Delivery:
     type: object
     properties:
