@@ -45,6 +45,16 @@ var searches = map[string]string{
 	"downtime":           "guides/quiet.html#maintenance",
 	"ldap":               "guides/single-sign-on.html",
 
+	"timezone":                "reference/configuration.html#time-zones",
+	"time zone":               "reference/configuration.html#time-zones",
+	"lost login":              "guides/people.html#i-have-lost-my-login",
+	"self-signed certificate": "reference/plugins.html#how-do-i-check-a-host-with-a-self-signed-certificate",
+	"rename":                  "reference/configuration.html#how-do-i-rename-a-host-or-a-check",
+	"raspberry pi":            "operations/install.html#does-it-run-on-a-raspberry-pi",
+	"docker compose":          "guides/one-machine.html",
+	"prometheus":              "operations/monitoring-dmonitor.html#how-do-i-use-prometheus",
+	"maintenance window":      "guides/quiet.html#maintenance",
+
 	"MAIL ams The mail server puts off all notifications": "operations/runbook.html#mail",
 	"NOT SENT to ann@example.com: 550 no such user":       "operations/runbook.html#not-sent",
 }
@@ -103,6 +113,10 @@ func findsPages(t *testing.T, manual string) {
 		if at := eval[string](b, `location.href`); !strings.HasPrefix(at, manual+want) {
 			t.Errorf("%q leads to %s, want %s: %.600s", query, at, want, results)
 		}
+	}
+	b.searchManual("simulated stories")
+	if links := eval[string](b, `[...document.querySelectorAll("#results a")].join()`); strings.Contains(links, "/development/") {
+		t.Errorf("the users' search finds pages for contributors: %s", links)
 	}
 	b.searchManual("<xyzzy>(")
 	if found := b.text("#found"); !strings.HasPrefix(found, "No page") {

@@ -30,7 +30,8 @@ guides/own-plugins.html: custom check, custom script, custom plugin, shell scrip
 guides/page.html: dashboard, web UI, web interface, GUI
 guides/page.html#how-do-i-get-my-turns-into-my-calendar: iCal, ICS, on-call calendar
 guides/page.html#how-do-i-put-it-on-a-wall: wallboard, kiosk, TV, NOC screen
-guides/people.html: add user, create user, invite, user accounts, forgot password, reset password, admin password, locked out
+guides/people.html: add user, create user, invite, user accounts
+guides/people.html#i-have-lost-my-login: lost login, forgot password, reset password, admin password, locked out, lost phone
 guides/people.html#roles: permissions, RBAC, access control, read-only user
 guides/people.html#tokens: API key, create API token
 guides/people.html#when-somebody-leaves: remove user, delete user, offboarding, revoke access
@@ -63,12 +64,14 @@ guides/where-it-breaks.html: root cause, traceroute, mtr, diagnosis
 operations/backup.html: disaster recovery, snapshot
 operations/credentials.html#how-do-i-change-the-key: rotate key, rotate cluster key, key rotation, rekey
 operations/install.html: installation, download, apt, Ubuntu, RPM, RHEL, docker image
+operations/install.html#does-it-run-on-a-raspberry-pi: Raspberry Pi, ARM, arm64
 operations/install.html#how-do-i-name-the-mail-server: SMTP settings, SMTP password, SMTP server, mail relay, Gmail
 operations/monitoring-dmonitor.html: self-monitoring, meta monitoring, watchdog, health endpoint, liveness, readiness
 operations/monitoring-dmonitor.html#how-do-i-use-prometheus: Prometheus, exporter, scrape metrics, metrics endpoint
 operations/nodes.html: join cluster, scale cluster, decommission, dead node, move to new server, change IP address
 operations/operating.html: high availability, HA, failover, redundancy, fault tolerance
 operations/operating.html#how-long-is-data-kept: data retention, purge history, prune, delete old data
+operations/operating.html#mail: backoff, retry notifications, mail server down
 operations/operating.html#no-majority: quorum, split brain, network partition
 operations/runbook.html: logs, log file, troubleshooting, debug, won't start
 operations/runbook.html#disk: disk full, no space left
@@ -86,12 +89,15 @@ reference/configuration.html: settings, config file, YAML syntax, validate confi
 reference/configuration.html#alertd-whom-to-notify: contacts, contact groups
 reference/configuration.html#environment-variables: env vars, log level, listen address, change port
 reference/configuration.html#hostsd-what-to-check: add host, check interval, check frequency, check timeout
+reference/configuration.html#how-do-i-rename-a-host-or-a-check: rename, rename host, rename check, rename monitor
+reference/configuration.html#time-zones: timezone, local time, UTC, daylight saving, DST
 reference/mails.html: mail template, mail format, subject line
 reference/mails.html#how-do-i-test-whether-people-can-be-reached: test notification, test alert, test mail
 reference/performance.html: system requirements, hardware, sizing, memory usage, CPU usage, RAM, benchmark, how many checks
 reference/plugins.html#certificates: TLS certificate expiry
 reference/plugins.html#databases-and-directories: Postgres, MySQL, MariaDB, Redis, check LDAP
 reference/plugins.html#domains: domain expiry, whois
+reference/plugins.html#how-do-i-check-a-host-with-a-self-signed-certificate: self-signed, self-signed certificate, ignore TLS errors, skip verify, custom CA
 reference/plugins.html#how-do-i-use-nagios-plugins: NRPE, SNMP, check disk space, check CPU load
 reference/plugins.html#ping-ssh-and-tcp: ICMP, packet loss, TCP port
 reference/rotas.html: follow the sun, schedule layers

@@ -12,7 +12,7 @@ const stem = (word) => word.replace(/(...)ie[sd]$/, "$1y").replace(/(..[^s])s$/,
 // Other spellings of a word are replaced, in the query and in the manual. Other words for a topic belong in data/searches.yaml.
 const spellings = {
   "e-mail": "mail", email: "mail", cert: "certificate", config: "configuration", ssl: "tls", expiry: "expire", expiration: "expire",
-  "log in": "login", "roll back": "rollback",
+  "log in": "login", "roll back": "rollback", "time zone": "timezone", "web site": "website",
 };
 const anySpelling = new RegExp(`\\b(${Object.keys(spellings).join("|")})s?\\b`, "g");
 const plain = (text) => text.toLowerCase().replace(anySpelling, (_, word) => spellings[word]);
