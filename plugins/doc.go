@@ -151,4 +151,16 @@
 // asks each resolver again. Before and after that, it asks for random names that no cache can have, under the host's top-level domain and
 // under .com. The check fails if one resolver answers those, and none knows an address for the host. Runs share the random names, so with
 // the default timeout a resolver gets at most about four a second for each top-level domain.
+//
+// A lookup with a timeout below 2 s may be too short for that proof. If a resolver caches a SERVFAIL for longer than about 10 s, a check
+// can fail until that entry expires. A resolver that rejects a single word, such as the name of a stopped container, and works for other
+// names, is a FAIL. Resolvers are asked in their order, even with "options rotate".
+//
+// # Codes that mean "refused"
+//
+// These are UNKNOWN: the statuses 495 and 496 for a client certificate; for a WebSocket, the statuses 401, 403 and 429, and the close codes
+// 1008, 3000, 3003, 4401, 4403 and 4429; for gRPC, UNAUTHENTICATED, PERMISSION_DENIED, RESOURCE_EXHAUSTED, and NOT_FOUND without --service.
+// So is a registry that sends more than 1 MiB or 5 redirects.
+//
+// check_domain, check_tcp --closed and a script around an included plugin report no phases.
 package plugins

@@ -38,4 +38,7 @@
 // Suppose the clock shows a time before the node's last run. A revocation with that date would miss newer tokens. So the command revokes
 // until the last run, and exits with 1. If the clock is before 2020 and no last run is known, the command writes nothing. With a clock
 // before 2020, no command issues a token or credentials, unless a running node knows a better time.
+//
+// Revoking again never moves the date back. A token that was made with a fast clock has a date in the future. A revocation covers that date
+// if the nodes have seen the token in the last 35 days, and most of them are up.
 package access

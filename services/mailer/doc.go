@@ -53,4 +53,19 @@
 // If the file of an included channel is removed, its notifications are given up after a minute. If the file comes back, the channel hears
 // of the outages that still last, and of the end of those that it knew. STEADY is tried for a day. Mail addresses and programs need no
 // file, so they are tried for a day.
+//
+// # A mail server that fails
+//
+// After 45 s without a reply, a mail is retried, first by another node. Then the mailer waits 5 minutes for a reply, and 10 after the
+// mail's text. If a filter rejects the text, a shorter mail follows at once: without the plugins' output, and then with only host, test and
+// state. Further rejections are retried and reported.
+//
+// Mailers test the login at their start, and after 5 minutes without a mail. A refusal is urgent at once. A missing connection is reported
+// after 30 s, and is urgent after 2 minutes. A refused recipient is urgent only if nobody else can be notified. If so many notifications
+// wait that their space (about 1 GiB) is used up, none is dropped, and that is reported.
+//
+// # Edits and large storms
+//
+// Somebody whom an edit adds during an outage, and who would have been due over a day ago, gets only reminders. While over 1,000 outages
+// are open, notifications say so, instead of how far the outages reach.
 package mailer

@@ -67,7 +67,7 @@ func TestSubjects(t *testing.T) {
 // The manual's table of subjects has the same addresses as the file.
 func TestSubjectsOfTheManual(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../../docs/reference/events.md")
+	manual, err := os.ReadFile("../../docs/development/bus.md")
 	if err != nil {
 		t.Fatal(err)
 	}

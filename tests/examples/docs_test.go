@@ -16,6 +16,7 @@ var update = flag.Bool("update", false, "write the code blocks of the pages anew
 
 const (
 	page  = "../../docs/reference/events.md"
+	inner = "../../docs/development/bus.md"
 	guide = "../../docs/guides/subscribe.md"
 )
 
@@ -25,7 +26,7 @@ var block = regexp.MustCompile("(?s)<!-- (file|output): (\\S+) -->\n```\\w*\n(.*
 // The code blocks on the pages are identical to the files, and each example of a message is shown or linked. The test is not parallel,
 // because it may write the pages.
 func TestPageShowsTheFiles(t *testing.T) {
-	all := refresh(t, page) + refresh(t, guide)
+	all := refresh(t, page) + refresh(t, guide) + content(t, inner)
 	golden, err := filepath.Glob("../../pkg/events/testdata/*.json")
 	if err != nil || len(golden) == 0 {
 		t.Fatalf("golden messages: %v, %v", golden, err)
@@ -66,7 +67,7 @@ func refresh(t *testing.T, page string) string {
 // The page's tables name every subject, stream and bucket, and every value that a reader may meet.
 func TestPageNamesEverything(t *testing.T) {
 	t.Parallel()
-	text := content(t, page)
+	text := content(t, page) + content(t, inner)
 	check := events.Check{Host: "<host>", Test: "<test>"}
 	names := []string{
 		events.OutageSubject("<event>", check), events.ProposeSubject("<event>", check), events.ResultSubject("<node>", check),

@@ -34,4 +34,22 @@
 // A module of blackbox_exporter that prefers IPv4 gets -4, because the exporter reports a failure of IPv4 even if IPv6 works.
 //
 // A site of Upptime keeps Upptime's defaults. If it is both degraded and down, it is DOWN here, although Upptime may say degraded.
+// It gets three redirects, the usual statuses of 2xx and 3xx, 60 s, and the interval of workflowSchedule.uptime. A site of the type
+// globalping is run by our nodes. `check: ssl` fails seven days before the certificate expires.
+//
+// A check's `for` is the time from the tool's first failure to its notification. Nagios and Icinga: retry_interval × (max_check_attempts −
+// 1). Gatus: interval × (failure-threshold − 1) of the earliest alert, and the recipients of later alerts get `after`. Kuma: the retry
+// interval × the retries. Prometheus: the `for` of the earliest rule. Upptime: the pauses between up to three attempts. UptimeRobot: 30 s.
+//
+// An escalation of Nagios counts by its own notification_interval, and the shortest interval becomes `remind`. Hours become `when` only if
+// they are weekly, and the same for all checks of the recipient. Whoever heard of UNKNOWN for all hosts becomes an operator. If no
+// recipient at all is converted, no check gets `recipients: none`. An unknown header counts as a secret, unless its value is a plain word.
+//
+// Of Icinga's functions, those in the commands http, ssl, snmp, swap and by_ssh are known. A monitor of Kuma also notifies the recipients
+// of its groups. Kuma's upside-down port and Gatus' `[CONNECTED] == false` become check_tcp --closed. A suite of Gatus fails if a stored
+// value is empty, null, a list or an object. CEL is converted if it compares fields with values.
+//
+// Of gRPC, only the standard health check is converted. Of a WebSocket check: headers, one subprotocol, one text to send and one to expect;
+// the check is written without its other conditions. Of MQTT: the topic and the expected text. TLS, logins and files with certificates are
+// converted for all three, but OAuth is not.
 package imports

@@ -3,6 +3,11 @@
 //
 // The proof is in the address's query, and is worth nothing without the link's token. A link without it has only the rights of its token,
 // and a node that doesn't know the query still accepts the token.
+//
+// "Acknowledge all" on that page skips suppressed outages. The buttons of ntfy, and of Slack and Telegram with `answers`, open no page, so
+// they include the recipient's earlier outages that have the same recipients. An older button acknowledges its own outages. The chats then
+// say how many are left, and ntfy gets the status 409, or no reply with `answers`. If the nodes can't store the list of outages in time,
+// each button is for one outage of its own message.
 package link
 
 import (

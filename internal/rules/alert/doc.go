@@ -69,4 +69,7 @@
 //
 // An ended alert stays in the history for an hour at least. Open alerts keep about 1 KiB for each recipient. If they fill the log of
 // deliveries, they push out older records of the checks' notifications.
+//
+// In the history, alerts have 16 MiB of deliveries and 16 MiB of remarks. Notifications list an alert's first 32 labels by name, and up to
+// 64 more count for silences. Beyond 8 KiB, the longest labels and links are left out.
 package alert

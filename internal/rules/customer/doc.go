@@ -20,4 +20,7 @@
 // What may go wrong: an outage whose events are committed only after a later change of its component is in no incident. It still counts for the
 // availability. A clock that is months ahead completes planned maintenance, and once it is confirmed makes a page drop its past. An incident
 // that is open when the clock is set back by days gets that moment as its beginning.
+//
+// Maintenance on several days of the week is announced to subscribers in one mail, as daily or with its next 14 days. Later subscribers see
+// it only on the page.
 package customer

@@ -13,4 +13,6 @@
 //
 // A change damages a sender even if it affects only some alerts. Suppose the alerts go to a rota, and a new rule sends those with `team:
 // shop` only to a chat. Those alerts lose the rota. If a sender names no recipients, the patterns in alert.d count as well.
+//
+// To change from one rota to another is no damage. To lose smtp_url is, even if the nodes have DMONITOR_SMTP_URL.
 package guard

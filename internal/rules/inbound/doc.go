@@ -27,4 +27,9 @@
 //
 // Rules never apply to a resolve, so an alert that is now ignored can still end. A new `as` applies to the next report, but doesn't lower
 // an open outage. An open alert keeps its host, even if host_labels changes.
+//
+// Grafana's Opsgenie integration gives no reason when it closes a whole group.
+//
+// An alert's own label or detail wins over a vendor's field of the same name. The members of a group with several severities don't get the
+// group's priority.
 package inbound

@@ -15,4 +15,6 @@
 //
 // Limits: after a long pause, entries stay longer than their Age until the counted time has caught up. A log that fills its last tenth within
 // an hour drops its oldest entries itself, whether they are open or not. So does a log that is full of open entries.
+//
+// A clock that is a year ahead for a whole day costs the oldest week.
 package retention

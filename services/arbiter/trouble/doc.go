@@ -27,4 +27,8 @@
 // it and the caller doesn't remember it from before (Expected).
 //
 // A State is not safe for concurrent use: one goroutine owns it.
+//
+// By default the operators hear of a node that is back after 10 s, of two nodes that can't reach each other and of a failing disk after a
+// minute, and of a replica that stays behind after ten minutes. News of further blind checks can wait ten minutes.
+// The trouble about blind checks ends 30 s after the last check has stopped being blind.
 package trouble

@@ -22,6 +22,9 @@
 // may be missing from the log. All nodes judge for themselves, and need not agree to the second.
 //
 // Deliveries expire before a long outage ends. So the caller stores a record for each open outage that is heard for good.
+//
+// Copies by mail or chat still count if nobody can acknowledge the calls: with `answers: no`, or without a cluster key. They also count
+// while somebody else is due within 15 minutes.
 package unheard
 
 import "time"

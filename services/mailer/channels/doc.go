@@ -20,4 +20,8 @@
 //   - If a notification takes several requests and some fail, only this process knows which were accepted. Another node repeats them.
 //   - Changing or dismissing earlier messages is tried once, and only for some seconds.
 //   - A message about several outages isn't changed when they end.
+//
+// A wrong priority, severity, mention or answers, and an unknown key below settings, are left out, and the recipient is notified without
+// them. Once a week a node tries the logins of call, discord, matrix, pushbullet, pushover, telegram and twilio, and the tokens of ntfy and
+// slack. The line "Still down" names three outages, and counts the others. SMS, calls, webhooks, MQTT and incident managers don't have it.
 package channels

@@ -38,6 +38,23 @@
 // A reminder that is due under a cover comes when the cover ends.
 //
 // Only outages of which somebody was notified count towards flapping. If the fourth was sent without a majority, the fifth brings FLAPPING.
+//
+// # Acknowledgements
+//
+// An outage that somebody has acknowledged stays hers, but a link or a button takes over from "Remind me". Asking for a reminder again
+// moves the end, and a plain acknowledgement removes it. At that end, whoever was notified and is still due gets the reminder.
+//
+// In a crash loop, a host or a pattern selects an outage that has ended if its check has crashed at least twice, or nothing is down there.
+// After the acknowledgement, each outage counts alone. Time adds up again when the check has been up for 5 minutes, when "Remind me" ends,
+// when the acknowledgement is undone, or after a day.
+//
+// # When a cover ends
+//
+// A parent that is flapping covers an outage for 30 minutes at most. Flapping covers a check until an outage has lasted 5 minutes, until a
+// new crash loop adds up to 5 minutes, or until nothing has changed for 30 minutes. A step or a person that becomes due meanwhile doesn't
+// wait. Calls that everybody has missed aren't repeated while the check is flapping.
+//
+// To show that a host answers behind a parent that is down, one of its other checks must connect to it at least every 5 minutes.
 package quiet
 
 import "time"

@@ -34,4 +34,7 @@
 // On Linux, a run is also unknown if it times out because it has waited for a processor. The next job gets a longer timeout, up to ten
 // minutes, so a host that hangs is still DOWN. If the plugin reports FAIL after such a wait, the first FAIL is unknown, or the first ten if
 // it has waited for over a second.
+//
+// A fifth of the slots for programs is kept for quick checks and confirmations. A plugin that was seen to take over 16 MB counts several
+// times.
 package admit

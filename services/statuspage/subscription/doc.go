@@ -16,4 +16,9 @@
 //
 // What may go wrong: a probe sends nothing, so only a mail finds a quota that is used up, or a server that refuses to relay.
 // Whoever unsubscribes may still get the mail that is under way.
+//
+// The login and the sender are tried without a mail: at a start, after an edit of the account, and hourly while the page has subscribers.
+// Incidents go before maintenance. An update that the server puts off is tried for a day, and a link for twenty minutes; a visitor whose
+// link was never sent can ask again at once. If the sending node dies, up to four mails may come twice. For three days, status counts the
+// mails that were given up.
 package subscription

@@ -5,6 +5,9 @@
 //
 // It has no rule about who is notified. The runs come from the code that decides real notifications, and this package only compares them.
 // Users know all this as --since, and the manual and the JSON answers call it a trial. In the code, a trial is only a test notification.
+//
+// Silences and swaps stay as they were. Alerts that are no longer stored are missing, and so are the outages of checks that were removed or
+// renamed. A rota whose turns are all still to come is tried as if they had begun.
 package backtest
 
 import "time"

@@ -16,4 +16,15 @@
 //
 // Clocks differ, so OK may also mean a message that is dated up to a minute after it. But if the phone has had a message about another
 // outage within a day, Ann may mean that one, and she gets the code instead.
+//
+// If OK could mean several messages, she gets the codes of the newest five. We reply at most once for each of our messages.
+//
+// # What counts as reached
+//
+// A call that hasn't begun to ring after 55 s is missed. An answer is enough where nobody could acknowledge: with `answers: no`, without a
+// cluster key or a majority, for a test, and for a problem of dmonitor itself. The phone rings again only while less than half of
+// `per_hour` is used. All nodes count together, unless there is no majority. The voice names three hosts or alerts, and counts the rest.
+//
+// An SMS counts as not sent if Twilio reports undelivered or failed within an hour, or still has it queued after three minutes. If Twilio
+// refuses the number, the SMS is given up. If it refuses the login or the sender, or doesn't answer, the SMS is tried for a day.
 package phone
