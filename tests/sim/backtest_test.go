@@ -69,6 +69,7 @@ var pastsThatFailed = []uint64{
 	1103985500, 2019151025, // Only the backtest had somebody next in the rota until the first attempt had ended. The world notified him later.
 	1103984362, // An escalation was due just as the history ended.
 	2019149838, // An outage that was covered late didn't count, so only the backtest began to flap.
+	1196483217, // An outage ended together with its parent's. Only the world had it covered, so its time didn't add to the next one's.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {
@@ -141,7 +142,7 @@ func (e *examiner) examine() {
 		withA := comparison{e.a, &f, e.messages(was, name), before, tiedAt[f.check]}
 		withB := comparison{e.b, &f, e.messages(would, name), after, tiedAt[f.check]}
 		e.examineFailure(&report, withA, withB)
-		if withA.isTied() || withB.isTied() || withB.isAnsweredAtEnd() {
+		if withA.isTied() || withB.isTied() || withB.isAnsweredAtEnd() || withA.isCoveredAtEnd() || withB.isCoveredAtEnd() {
 			tiedAt[f.check] = f.until
 		}
 	}

@@ -306,6 +306,15 @@ func (c comparison) isAnsweredAtEnd() bool {
 	})
 }
 
+// isCoveredAtEnd reports whether a parent's recovery began a wait just as the failure ended. A side that hears of the failure's end first has
+// no such wait, and counts the failure's time towards the delays of the next one.
+func (c comparison) isCoveredAtEnd() bool {
+	return c.hasRemark(func(r *events.Remark) bool {
+		isWait := r.Kind == events.Suppressed && r.Cause == events.ByParent && !r.Event.Ends()
+		return isWait && isNear(r.Time, c.failure.until)
+	})
+}
+
 // isTied reports whether the failure had a close call.
 func (c comparison) isTied() bool { return !alike(c.settled(), c.arrived(), 0) }
 

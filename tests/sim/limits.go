@@ -80,6 +80,7 @@ var (
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}
 	apartReminders     = limit{"unmerged reminders", 0, 0}
+	stormAnew          = limit{"storm that begins anew", 0, 1}
 	apartInFault       = limit{"unmerged in a fault", 2, 18}
 )
 

@@ -355,6 +355,8 @@ var failedOnce = []uint64{
 	70000294,
 	// An old UP was repeated after the last correction of the current DOWN, and a mailer that had restarted missed one of those in its count.
 	76201332,
+	// A storm ended, and began anew within a minute.
+	80398488,
 }
 
 // The stories that once broke a rule break none.

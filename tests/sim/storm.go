@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
@@ -105,16 +106,25 @@ func (j *judge) stormsAreFewMessages() {
 			if m.items[0].Waited != nil && len(m.items) > 3 {
 				j.count("pauses in a storm")
 			}
-			if i < most || to == pager {
+			if to == pager || !isFlood(all[:i+1], most) {
 				continue
 			}
 			from := all[i-most].began
-			if m.began.Sub(from) < time.Minute && j.calm(from, m.began) && j.reachable(to, from, m.began) {
-				j.broken(12, to, "all checks", m.began, "%d messages in %v", most+1, m.began.Sub(from))
+			if j.calm(from, m.began) && j.reachable(to, from, m.began) {
+				if j.excused(when(!isFlood(all[:i+1], most+batch.Trickle), stormAnew)) {
+					continue
+				}
+				j.broken(12, to, "all checks", m.began, "over %d messages in a minute", most+batch.Trickle)
 				break
 			}
 		}
 	}
+}
+
+// isFlood reports whether more than so many messages began in the minute that ends with the last one.
+func isFlood(all []*message, most int) bool {
+	last := len(all) - 1
+	return last >= most && all[last].began.Sub(all[last-most].began) < time.Minute
 }
 
 // aboutChecks returns the messages about checks that somebody has got, in the order in which they began.

@@ -122,4 +122,6 @@
 //   - unmerged escalations: those of one host have a message each if their outages began over 1 s apart, or calls are slow (promise 9).
 //   - unmerged reminders: those of one host drift apart if clocks differ (promise 9).
 //   - unmerged in a fault: escalations and reminders of one host may have a message each if anything has failed (promise 9).
+//   - storm that begins anew: a pause that gathers too little ends a storm, and on a mailer whose clock is ahead it ends sooner. If more
+//     follows, the first three messages go at once again, so a minute may have three more (promise 12).
 package outbox
