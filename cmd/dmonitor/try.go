@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -12,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type tryCmd struct {
@@ -33,6 +36,27 @@ type tried struct {
 	Silent  []string        `json:"silent"`  // nodes that didn't answer in time
 }
 
+// awaitNewChecks waits for those checks of the target whose files were just written on this host.
+func (c tryCmd) awaitNewChecks(a *app, b *bus.Bus, e *proc.Env) error {
+	host := c.Target.check.Host
+	files, _ := os.ReadDir(filepath.Join(e.Config, confdir.HostsDir, host)) // The folder may be on another node.
+	var awaited []string
+	for _, file := range files {
+		test := file.Name()
+		isTarget := c.Target.all() || test == c.Target.check.Test
+		if isTarget && !file.IsDir() && isNewFile(e, confdir.HostsDir, host, test) {
+			awaited = append(awaited, host+"/"+test)
+		}
+	}
+	if len(awaited) == 0 {
+		return nil
+	}
+	_, err := a.awaitCatalog(b, func(catalog events.Catalog) bool {
+		return !slices.ContainsFunc(awaited, func(check string) bool { return len(catalog.Matching(check)) == 0 })
+	})
+	return err
+}
+
 // Run runs one check after the other on all nodes.
 func (c tryCmd) Run(a *app) error {
 	b, e, err := a.connect()
@@ -40,11 +64,8 @@ func (c tryCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	if isNewFile(&e, confdir.HostsDir, c.Target.pattern()) {
-		hasTarget := func(catalog events.Catalog) bool { return len(catalog.Matching(c.Target.pattern())) > 0 }
-		if _, err := a.awaitCatalog(b, hasTarget); err != nil {
-			return err
-		}
+	if err := c.awaitNewChecks(a, b, &e); err != nil {
+		return err
 	}
 	checks, err := c.Target.checks(a.ctx, b)
 	if err != nil {
