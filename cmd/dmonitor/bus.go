@@ -17,7 +17,7 @@ type busCmd struct {
 func (busCmd) Help() string {
 	var b strings.Builder
 	b.WriteString("Every decision needs a quorum: more than half of the nodes. With two nodes there is none when one of\n" +
-		"them is down. This command runs a third node on any small machine. It stores a copy of all decisions, but runs no\n" +
+		"them is down. This command runs a third node on any small machine. It stores a replica of the data, but runs no\n" +
 		"checks and never votes on an outage. List it in nodes.txt on every host, like the others.\n\n" +
 		"It takes no arguments. The environment variables are those of \"dmonitor run\":\n\n")
 	proc.Help(&b)

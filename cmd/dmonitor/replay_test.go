@@ -123,7 +123,7 @@ func TestReplayDiffers(t *testing.T) {
 	var out strings.Builder
 	v.print(&out)
 	for _, want := range []string{
-		"3 rounds, 1 outage opened, 1 closed, 1 down for one node only: NOT THE SAME in 2 of them\n",
+		"3 rounds, 1 outage opened, 1 closed, 1 without agreement: NOT THE SAME in 2 of them\n",
 		"1 round can't be replayed", `its event has "able":4 then, and now "able":3`, "read the tape of round r6: ",
 	} {
 		if !strings.Contains(out.String(), want) {

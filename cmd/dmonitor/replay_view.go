@@ -131,7 +131,7 @@ func (v *replayView) print(w io.Writer) {
 		fmt.Fprintf(w, "no rounds from %s to %s\n", moment(v.From), moment(v.To))
 		return
 	}
-	fmt.Fprintf(w, "%s, %s opened, %d closed, %d down for one node only: %s\n", events.Count(all, "round"), events.Count(v.Opened, "outage"), v.Closed, v.Dismissed, v.sum())
+	fmt.Fprintf(w, "%s, %s opened, %d closed, %d without agreement: %s\n", events.Count(all, "round"), events.Count(v.Opened, "outage"), v.Closed, v.Dismissed, v.sum())
 	if v.NoTape > 0 {
 		fmt.Fprintf(w, "%s can't be replayed: too many results to store, or a restart of dmonitor during the round\n", events.Count(v.NoTape, "round"))
 	}

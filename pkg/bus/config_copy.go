@@ -48,7 +48,7 @@ type configRead struct {
 // Errors of a reading that still returns all other contributions.
 var (
 	// errUnreadable says that a contribution can't be read. If it is of a newer version the error wraps events.ErrVersion, too.
-	errUnreadable = errors.New("a contribution can't be read")
+	errUnreadable = errors.New("a source of the configuration can't be read")
 	// errPieces says that a root refers to other pieces than those in the bucket: there is a newer root.
 	errPieces = errors.New("its pieces are of another edit")
 )

@@ -145,10 +145,10 @@ func TestTurn(t *testing.T) {
 		reports []memberReport
 		want    string
 	}{
-		{"two of three", []memberReport{reportFrom("a", nil), reportFrom("b", nil)}, "2 of 3 members have reported what they stored before: a, b"},
+		{"two of three", []memberReport{reportFrom("a", nil), reportFrom("b", nil)}, "2 of 3 nodes have reported what they stored before: a, b"},
 		{"mine", []memberReport{reportFrom("a", nil), reportFrom("b", nil), reportFrom("c", nil)}, ""},
-		{"another one has a history", []memberReport{reportFrom("a", nil), old, reportFrom("c", nil)}, "the member b carries over its history"},
-		{"another one's name comes first", []memberReport{reportFrom("A", nil), reportFrom("a", nil), reportFrom("b", nil)}, "the member A makes the streams"},
+		{"another one has a history", []memberReport{reportFrom("a", nil), old, reportFrom("c", nil)}, "the node b carries over its history"},
+		{"another one's name comes first", []memberReport{reportFrom("A", nil), reportFrom("a", nil), reportFrom("b", nil)}, "the node A makes the streams"},
 		{"a stranger has answered as well", []memberReport{reportFrom("a", nil), reportFrom("b", nil), reportFrom("c", nil), reportFrom("d", nil)}, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -148,7 +148,7 @@ func Open(ctx context.Context, o Options) (*Bus, error) {
 		return nil, fmt.Errorf("open the bus (DMONITOR_NODE): %w", err)
 	}
 	if o.Plain && o.embeds() {
-		return nil, errors.New("open the bus: plain, but without an address to connect to (DMONITOR_BUS_URL): a member has streams")
+		return nil, errors.New("open the bus: plain, but without an address to connect to (DMONITOR_BUS_URL): a node has streams")
 	}
 	b := &Bus{o: o, log: o.Log, process: rand.Text(), closed: make(chan struct{}), reconnect: map[int]func(missed){}, config: configCopy{turn: make(chan struct{}, 1)}}
 	b.removals.lock = make(chan struct{}, 1)

@@ -174,10 +174,10 @@ func TestLeads(t *testing.T) {
 		{"no leader", &jetstream.ClusterInfo{Replicas: []*jetstream.PeerInfo{here, here, here}}, "has no leader"},
 		{"all of three", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{here, here}}, ""},
 		{"two of three", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{here, off}}, ""},
-		{"a leader that receives nothing from the others", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{silent, off}}, "1 of 3 copies"},
-		{"one of two", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{silent}}, "1 of 2 copies"},
+		{"a leader that receives nothing from the others", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{silent, off}}, "1 of 3 replicas"},
+		{"one of two", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{silent}}, "1 of 2 replicas"},
 		{"three of five", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{here, here, off, silent}}, ""},
-		{"two of five", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{here, silent, off, silent}}, "2 of 5 copies"},
+		{"two of five", &jetstream.ClusterInfo{Leader: "a", Replicas: []*jetstream.PeerInfo{here, silent, off, silent}}, "2 of 5 replicas"},
 	} {
 		err := leads(tc.info)
 		if isLeaderless := tc.info != nil && tc.info.Leader == ""; errors.Is(err, problem.ErrNoLeader) != isLeaderless {

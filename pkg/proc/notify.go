@@ -98,7 +98,7 @@ func (s *supervisor) status(ctx context.Context, p *Process, parts []Part, ready
 	for _, part := range parts {
 		names = append(names, part.Name)
 	}
-	what := cmp.Or(strings.Join(names, ", "), "a member of the bus")
+	what := cmp.Or(strings.Join(names, ", "), "a node that stores the history")
 	select {
 	case <-ready:
 		return "STATUS=running: " + what

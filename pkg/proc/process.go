@@ -304,7 +304,7 @@ func (p *Process) awaitLog(ctx context.Context, ready <-chan struct{}, begin cha
 		return
 	case <-time.After(p.patience):
 	}
-	p.Log.Warn().Msgf("starting without the log of outages, which can't be written yet: %s. This node runs its checks, but "+
+	p.Log.Warn().Msgf("starting without the outage log, which can't be written yet: %s. This node runs its checks, but "+
 		"no outage is declared until it can be written", p.Bus.WaitsFor(ctx))
 }
 

@@ -108,7 +108,7 @@ func TestAwaitsLog(t *testing.T) {
 	nodes := []string{testkit.FreeAddr(t), testkit.FreeAddr(t)}
 	started, log := runNode(t, "one", nodes[0], nodes)
 	await(t, "the part to start alone", started)
-	warnings := log.with("starting without the log of outages")
+	warnings := log.with("starting without the outage log")
 	if len(warnings) != 1 || !strings.Contains(warnings[0], "no answer from "+nodes[1]) || !strings.Contains(warnings[0], `"level":"warn"`) {
 		t.Errorf("warned %q, want once, naming %s", warnings, nodes[1])
 	}

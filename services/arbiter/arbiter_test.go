@@ -169,7 +169,7 @@ func oneNodeAlone(t *testing.T, cl *bustest.Cluster) {
 	check, all := court(t, l, "alone.example.com", 2)
 	l.probers[2].see(check, events.Fail)
 	for _, a := range all {
-		testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("no outage: only p2 reports DOWN") })
+		testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("no agreement: only p2 reports DOWN") })
 	}
 	nothingIn(t, cl.Bus(0), check)
 }

@@ -45,7 +45,7 @@ func (m *messages) decisions(decisions []round.Decision) {
 		case round.Lost:
 			m.about(m.log.Warn(), d).Str("outage", d.Outage.Outage).Msg(d.Reason + "; storing it again, unless the history has a newer one")
 		case round.Dismissed:
-			m.about(m.log.Info(), d).Msg("no outage: " + d.Reason)
+			m.about(m.log.Info(), d).Msg("no agreement: " + d.Reason)
 		case round.Blind, round.NotBlind:
 		}
 	}

@@ -43,7 +43,7 @@ func TestLoneNode(t *testing.T) {
 			return a.logged("blind: 1 of 2 needed nodes; add a node, or set DMONITOR_AGREE=1 to trust a single node")
 		})
 		testkit.Eventually(t, "the check is blind", func() bool { return a.view(check).Blind })
-		testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("no outage: only p0 reports DOWN") })
+		testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("no agreement: only p0 reports DOWN") })
 		nothingIn(t, l.cluster.Bus(0), check)
 	})
 }

@@ -15,7 +15,7 @@ import (
 func TestOneNodeLosesTheHost(t *testing.T) {
 	s := newStage(t, settings{})
 	s.faults(cut(one, web)...)
-	rig.Until(t, "node-2 dismisses what node-1 sees", func() bool { return strings.Contains(s.nodes[two].logged(), "no outage: ") })
+	rig.Until(t, "node-2 dismisses what node-1 sees", func() bool { return strings.Contains(s.nodes[two].logged(), "no agreement: ") })
 	s.awaitResults(5, nodes...)
 	s.wantExactly(0, 0, nodes...)
 

@@ -56,10 +56,10 @@ func TestCount(t *testing.T) {
 		{"one of four is down, which has no copy", cluster("abcd", "abc", "abc", 3), 0, 3, ""},
 		{"one of five is down", cluster("abcde", "abcd", "abcde", 5), 1, 4, ""},
 		{"the third has no copy", cluster("abc", "abc", "ab", 3), 0, 2, "2 of 3 replicas of OUTAGES are complete; the nodes are copying"},
-		{"five with three copies", cluster("abcde", "abcde", "abc", 5), 1, 3, "3 of 5 copies"},
+		{"five with three copies", cluster("abcde", "abcde", "abc", 5), 1, 3, "3 of 5 replicas"},
 		{"the third has never started", cluster("abc", "ab", "ab", 3), 0, 2, "no answer from c:2929"},
 		{"a copy is on a node that was replaced", cluster("abd", "abd", "abc", 3), 0, 2, "2 of 3 replicas"},
-		{"nobody has the stream", cluster("abc", "abc", "", 3), 0, 0, "0 of 3 copies"},
+		{"nobody has the stream", cluster("abc", "abc", "", 3), 0, 0, "0 of 3 replicas"},
 		{"only the third lists the third", append(cluster("ab", "ab", "ab", 2), cluster("abc", "abc", "ab", 3)[2]), 0, 2, "nodes.txt differs between a and c"},
 		{"the third was removed, and still runs", with(append(cluster("ab", "ab", "ab", 2), cluster("abc", "abc", "ab", 3)[2]), func(m []bus.Member) {
 			m[0].Dropped = []string{"c"}
@@ -77,14 +77,14 @@ func TestCount(t *testing.T) {
 		{"a copy is being filled", filling(false), 0, 2, "the nodes are copying"},
 		{"a copy stays behind", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
 			m[0].Behind = map[string]string{"c": "OUTAGES"}
-		}), 0, 2, "the copy of OUTAGES on c is behind"},
+		}), 0, 2, "the replica of OUTAGES on c is behind"},
 		{"an emptied node has no copy yet", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
 			m[2].Holders["OUTAGES"] = embed.Holders{Want: 3}
 		}), 0, 2, "2 of 3 replicas"},
 		{"a disk fails", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[1].Disk = &events.Problem{Urgent: true} }), 0, 2, "the disk of b fails"},
 		{"a cache lacks a copy, and no node has to stay for it", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) {
 			m[0].Holders["RESULTS"] = embed.Holders{Want: 3, Cache: true, On: []string{"a"}}
-		}), 1, 1, "1 of 3 copies of RESULTS"},
+		}), 1, 1, "1 of 3 replicas of RESULTS"},
 	} {
 		got := Of(c.members)
 		p, _ := got.Problem(time.Time{}, time.Time{})

@@ -82,7 +82,7 @@ func (n *nodes) behind() string {
 	for _, leader := range n.up {
 		for name, stream := range leader.Behind {
 			if n.member(name) != nil && !slices.Contains(n.failing, name) {
-				all = append(all, "the copy of "+stream+" on "+name+" is behind")
+				all = append(all, "the replica of "+stream+" on "+name+" is behind")
 			}
 		}
 	}

@@ -42,7 +42,7 @@ func TestCut(t *testing.T) {
 // A new node has some minutes to get its copies. An election doesn't end the trouble of a copy that stays behind.
 func TestCopyStaysBehind(t *testing.T) {
 	w := newWorld(t, 2)
-	behind := trouble.Members{Behind: "the copy of OUTAGES on a is behind"}
+	behind := trouble.Members{Behind: "the replica of OUTAGES on a is behind"}
 	repeat(w, 9*time.Minute, behind)
 	w.wantLog()
 	repeat(w, 2*time.Minute, behind)

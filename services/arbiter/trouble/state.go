@@ -264,7 +264,7 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	case events.TroubleLink:
 		s.describeCondition(t, s.cut, "all nodes that are up reach each other")
 	case events.TroubleCopy:
-		s.describeCondition(t, s.behind, "no copy is behind on a node that is up and can store")
+		s.describeCondition(t, s.behind, "no replica is behind on a node that is up and can store")
 	case events.TroubleUpgrade:
 		s.describeCondition(t, s.tooOld, "no node that is up is too old")
 	case events.TroubleMajority:

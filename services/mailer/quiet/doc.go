@@ -42,7 +42,7 @@
 // # Acknowledgements
 //
 // An outage that somebody has acknowledged stays hers, but a link or a button takes over from "Remind me". Asking for a reminder again
-// moves the end, and a plain acknowledgement removes it. At that end, whoever was notified and is still due gets the reminder.
+// moves the end, and a plain acknowledgement removes it.
 //
 // In a crash loop, a host or a pattern selects an outage that has ended if its check has crashed at least twice, or nothing is down there.
 // After the acknowledgement, each outage counts alone. Time adds up again when the check has been up for 5 minutes, when "Remind me" ends,
@@ -53,8 +53,6 @@
 // A parent that is flapping covers an outage for 30 minutes at most. Flapping covers a check until an outage has lasted 5 minutes, until a
 // new crash loop adds up to 5 minutes, or until nothing has changed for 30 minutes. A step or a person that becomes due meanwhile doesn't
 // wait. Calls that everybody has missed aren't repeated while the check is flapping.
-//
-// To show that a host answers behind a parent that is down, one of its other checks must connect to it at least every 5 minutes.
 package quiet
 
 import "time"
