@@ -9,6 +9,9 @@
 //   - What New accepts for a file, it accepts on the node that runs the check.
 //   - No text that a Finding returns has a secret or a captured value, or a part of one that was cut off.
 //   - The work for an answer is limited. Beyond the limits a Finding has an error, and neither holds nor fails.
+//
+// A date more than a day in the future isn't recent, so a condition on its age fails. If an object has a key twice, the last value counts.
+// A filter compares numbers only to 15 digits. If no match of a path is a list, count counts the matches, even null; length never does.
 package webcheck
 
 import (

@@ -53,6 +53,8 @@ var searches = map[string]string{
 	"raspberry pi":            "operations/install.html#does-it-run-on-a-raspberry-pi",
 	"docker compose":          "guides/one-machine.html",
 	"prometheus":              "operations/monitoring-dmonitor.html#how-do-i-use-prometheus",
+	"disk space":              "reference/plugins.html#how-do-i-check-a-servers",
+	"gmail smtp":              "reference/configuration.html#which-mail-server-is-used",
 	"maintenance window":      "guides/quiet.html#maintenance",
 
 	"MAIL ams The mail server puts off all notifications": "operations/runbook.html#mail",

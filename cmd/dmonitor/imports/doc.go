@@ -52,4 +52,9 @@
 // Of gRPC, only the standard health check is converted. Of a WebSocket check: headers, one subprotocol, one text to send and one to expect;
 // the check is written without its other conditions. Of MQTT: the topic and the expected text. TLS, logins and files with certificates are
 // converted for all three, but OAuth is not.
+//
+// # Limits
+//
+// Any format may have 64 levels, and 5,000 keys in one place. YAML: 8 MB, and about 150,000 settings. JSON: 64 MB, and CSV: 32 MB, both
+// with 2 million values. Nagios: 12 million lines, and Icinga: 36 million, both with 1 GB.
 package imports

@@ -65,7 +65,7 @@ operations/backup.html: disaster recovery, snapshot
 operations/credentials.html#how-do-i-change-the-key: rotate key, rotate cluster key, key rotation, rekey
 operations/install.html: installation, download, apt, Ubuntu, RPM, RHEL, docker image
 operations/install.html#does-it-run-on-a-raspberry-pi: Raspberry Pi, ARM, arm64
-operations/install.html#how-do-i-name-the-mail-server: SMTP settings, SMTP password, SMTP server, mail relay, Gmail
+operations/install.html#how-do-i-name-the-mail-server: SMTP settings, SMTP password, SMTP server, mail relay
 operations/monitoring-dmonitor.html: self-monitoring, meta monitoring, watchdog, health endpoint, liveness, readiness
 operations/monitoring-dmonitor.html#how-do-i-use-prometheus: Prometheus, exporter, scrape metrics, metrics endpoint
 operations/nodes.html: join cluster, scale cluster, decommission, dead node, move to new server, change IP address
@@ -91,6 +91,7 @@ reference/configuration.html#environment-variables: env vars, log level, listen 
 reference/configuration.html#hostsd-what-to-check: add host, check interval, check frequency, check timeout
 reference/configuration.html#how-do-i-rename-a-host-or-a-check: rename, rename host, rename check, rename monitor
 reference/configuration.html#time-zones: timezone, local time, UTC, daylight saving, DST
+reference/configuration.html#which-mail-server-is-used: Gmail, Gmail SMTP, STARTTLS
 reference/mails.html: mail template, mail format, subject line
 reference/mails.html#how-do-i-test-whether-people-can-be-reached: test notification, test alert, test mail
 reference/performance.html: system requirements, hardware, sizing, memory usage, CPU usage, RAM, benchmark, how many checks
@@ -98,7 +99,7 @@ reference/plugins.html#certificates: TLS certificate expiry
 reference/plugins.html#databases-and-directories: Postgres, MySQL, MariaDB, Redis, check LDAP
 reference/plugins.html#domains: domain expiry, whois
 reference/plugins.html#how-do-i-check-a-host-with-a-self-signed-certificate: self-signed, self-signed certificate, ignore TLS errors, skip verify, custom CA
-reference/plugins.html#how-do-i-use-nagios-plugins: NRPE, SNMP, check disk space, check CPU load
+reference/plugins.html#how-do-i-check-a-servers-disk-space-cpu-or-memory: NRPE, SNMP, disk space, disk usage, CPU load
 reference/plugins.html#ping-ssh-and-tcp: ICMP, packet loss, TCP port
 reference/rotas.html: follow the sun, schedule layers
 reference/status-words.html: translate status page, translation, language, localization, i18n
