@@ -310,7 +310,7 @@ func (c comparison) isAnsweredAtEnd() bool {
 // no such wait, and counts the failure's time towards the delays of the next one.
 func (c comparison) isCoveredAtEnd() bool {
 	return c.hasRemark(func(r *events.Remark) bool {
-		isWait := r.Kind == events.Suppressed && r.Cause == events.ByParent && !r.Event.Ends()
+		isWait := r.Kind == events.Suppressed && r.Cause == events.ByParent && !r.Until.IsZero()
 		return isWait && isNear(r.Time, c.failure.until)
 	})
 }

@@ -111,10 +111,10 @@ func (j *judge) stormsAreFewMessages() {
 			}
 			from := all[i-most].began
 			if j.calm(from, m.began) && j.reachable(to, from, m.began) {
-				if j.excused(when(!isFlood(all[:i+1], most+batch.Trickle), stormAnew)) {
+				if j.excused(when(beginsAnew(all[i-most:i+1]) && !isFlood(all[:i+1], most+batch.Trickle), stormAnew)) {
 					continue
 				}
-				j.broken(12, to, "all checks", m.began, "over %d messages in a minute", most+batch.Trickle)
+				j.broken(12, to, "all checks", m.began, "%d messages in %v", most+1, m.began.Sub(from))
 				break
 			}
 		}
@@ -125,6 +125,13 @@ func (j *judge) stormsAreFewMessages() {
 func isFlood(all []*message, most int) bool {
 	last := len(all) - 1
 	return last >= most && all[last].began.Sub(all[last-most].began) < time.Minute
+}
+
+// beginsAnew reports whether a message was sent at once after one that had waited.
+func beginsAnew(all []*message) bool {
+	hasWaited := func(m *message) bool { return m.items[0].Waited != nil }
+	first := slices.IndexFunc(all, hasWaited)
+	return first >= 0 && slices.ContainsFunc(all[first:], func(m *message) bool { return !hasWaited(m) })
 }
 
 // aboutChecks returns the messages about checks that somebody has got, in the order in which they began.
