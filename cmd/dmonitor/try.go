@@ -38,13 +38,16 @@ type tried struct {
 
 // awaitNewChecks waits for those checks of the target whose files were just written on this host.
 func (c tryCmd) awaitNewChecks(a *app, b *bus.Bus, e *proc.Env) error {
+	if c.Target.group != "" {
+		return nil
+	}
 	host := c.Target.check.Host
 	files, _ := os.ReadDir(filepath.Join(e.Config, confdir.HostsDir, host)) // The folder may be on another node.
 	var awaited []string
 	for _, file := range files {
 		test := file.Name()
 		isTarget := c.Target.all() || test == c.Target.check.Test
-		if isTarget && !file.IsDir() && isNewFile(e, confdir.HostsDir, host, test) {
+		if isTarget && events.ValidateTest(test) == nil && isNewFile(e, confdir.HostsDir, host, test) {
 			awaited = append(awaited, host+"/"+test)
 		}
 	}
