@@ -72,7 +72,7 @@ func retention(t *testing.T, b *bus.Bus) {
 			t.Fatal(err)
 		}
 		c := stream.CachedInfo().Config
-		if want := ages[c.MaxAge] + sizes[c.MaxBytes]; !regexp.MustCompile("`" + name + "` .*" + want).MatchString(content(t, page)) {
+		if want := ages[c.MaxAge] + sizes[c.MaxBytes]; !regexp.MustCompile("`" + name + "` .*" + want).MatchString(content(t, inner)) {
 			t.Errorf("%s keeps messages for %v and has %d bytes; the page should say %q", name, c.MaxAge, c.MaxBytes, want)
 		}
 	}
