@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -275,10 +276,20 @@ func (l *lab) filter(f *fault) {
 	family := map[bool]string{false: "ip", true: "ip6"}[f.v6]
 	side := map[bool]string{false: "daddr", true: "saddr"}[f.back]
 	script := []string{"add table inet faults", "add chain inet faults way { type filter hook " + hook + " priority 0; }"}
-	for rule := range strings.SplitSeq(f.rule, ";") {
+	rules := strings.Split(f.rule, ";")
+	// Suppose a run has just connected when its server falls silent. It would rightly report lost packets, so let it finish.
+	if f.isSilence() {
+		rules = slices.Insert(rules, 0, "tcp flags & syn == 0 accept")
+	}
+	for _, rule := range rules {
 		script = append(script, fmt.Sprintf("add rule inet faults way %s %s %s %s", family, side, f.server(), rule))
 	}
 	l.sh(f.at, "nft '%s'", strings.Join(script, "; "))
+}
+
+// isSilence reports whether a fault drops the packets that open a connection.
+func (f *fault) isSilence() bool {
+	return strings.HasSuffix(f.rule, "drop") && !strings.HasPrefix(f.rule, request) && !f.back
 }
 
 // mend ends all faults.
