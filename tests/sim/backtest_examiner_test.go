@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -24,6 +25,7 @@ func TestTieExcusesOnlyItsOwnMessage(t *testing.T) {
 	for tie, cases := range map[string]map[string]tieCase{
 		"rival": rivalCases(), "answer": answerCases(), "parent": parentCases(), "shift": shiftCases(), "late cover": lateCoverCases(),
 		"end of the history": historyEndCases(), "earlier end": earlierEndCases(), "next": nextCases(), "flapping": flappingCases(),
+		"pause": pauseCases(),
 	} {
 		for name, c := range cases {
 			if wrongs := c.examine(); (len(wrongs) == 0) != c.excused {
@@ -74,18 +76,20 @@ func answerCases() map[string]tieCase {
 		return append(bobAt(100), notificationAt(backtest.Reminder, "bob", seconds))
 	}
 	return map[string]tieCase{
-		"Bob then needs no reminder":   {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
-		"Bob has only a reminder":      {nil, remindedAt(300), bobAt(300), false},
-		"Bob lacks a later reminder":   {withRemarks(forAWhile), remindedAt(370), bobAt(300), false},
-		"Bob is spared":                {withRemarks(acknowledged), bobAt(100), nil, true},
-		"Bob waits for its end":        {withRemarks(forAWhile), bobAt(100), bobAt(300), true},
-		"Bob waits until it is undone": {withRemarks(acknowledged, undone), bobAt(100), bobAt(300), true},
-		"Bob waits in the backtest":    {withRemarks(forAWhile), bobAt(300), bobAt(100), true},
-		"Bob waits longer":             {withRemarks(forAWhile), bobAt(100), bobAt(310), false},
-		"Bob is woken before its end":  {withRemarks(forAWhile), bobAt(100), bobAt(200), false},
-		"Bob was due before it":        {withRemarks(forAWhile), bobAt(90), bobAt(300), false},
-		"it never ends":                {withRemarks(acknowledged), bobAt(100), bobAt(300), false},
-		"another outage's is undone":   {withRemarks(acknowledged, otherUndone), bobAt(100), bobAt(300), false},
+		"Bob is reminded on one side":   {withRemarks(forAWhile), bobAt(300), remindedAt(200), true},
+		"Bob is reminded without a tie": {nil, bobAt(300), remindedAt(200), false},
+		"Bob then needs no reminder":    {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
+		"Bob has only a reminder":       {nil, remindedAt(300), bobAt(300), false},
+		"Bob lacks a later reminder":    {withRemarks(forAWhile), remindedAt(370), bobAt(300), false},
+		"Bob is spared":                 {withRemarks(acknowledged), bobAt(100), nil, true},
+		"Bob waits for its end":         {withRemarks(forAWhile), bobAt(100), bobAt(300), true},
+		"Bob waits until it is undone":  {withRemarks(acknowledged, undone), bobAt(100), bobAt(300), true},
+		"Bob waits in the backtest":     {withRemarks(forAWhile), bobAt(300), bobAt(100), true},
+		"Bob waits longer":              {withRemarks(forAWhile), bobAt(100), bobAt(310), false},
+		"Bob is woken before its end":   {withRemarks(forAWhile), bobAt(100), bobAt(200), false},
+		"Bob was due before it":         {withRemarks(forAWhile), bobAt(90), bobAt(300), false},
+		"it never ends":                 {withRemarks(acknowledged), bobAt(100), bobAt(300), false},
+		"another outage's is undone":    {withRemarks(acknowledged, otherUndone), bobAt(100), bobAt(300), false},
 	}
 }
 
@@ -141,6 +145,8 @@ func shiftCases() map[string]tieCase {
 		"Bob waits longer":                  {withMaintenance("www", within), bob, slices.Concat(onlyAnn, bobAt(410)), false},
 		"maintenance begins later":          {withMaintenance("www", later), bob, onlyAnn, false},
 		"another host has maintenance":      {withMaintenance("db", within), bob, onlyAnn, false},
+		"the parent fails":                  {withParentDown("www", within), bob, onlyAnn, true},
+		"another host's parent fails":       {withParentDown("db", within), bob, onlyAnn, false},
 		"a silence begins":                  {withSilence("www", within), bob, onlyAnn, true},
 		"another host is silenced":          {withSilence("db", within), bob, onlyAnn, false},
 		"Bob's hours end":                   {withHours("bob", ending), bob, onlyAnn, true},
@@ -235,6 +241,29 @@ func flappingCases() map[string]tieCase {
 		"the world has the reminder": {hasFailed(3, true), bobAt(200), remindedAt(300), false},
 		"it has failed too seldom":   {hasFailed(2, true), remindedAt(300), bobAt(200), false},
 		"nothing was covered":        {hasFailed(3, false), remindedAt(300), bobAt(200), false},
+	}
+}
+
+// In the world, Bob's message has waited, and names a second host.
+func pauseCases() map[string]tieCase {
+	waitsUntil := func(seconds int, host string) func(*lived) {
+		return func(l *lived) {
+			waited := events.Notice{Waited: &events.Waited{}, Outage: events.Outage{Check: events.Check{Host: host}}}
+			l.post = []*message{{to: "bob", arrived: atSecond(seconds), items: []letter.Item{{Notice: waited}}}}
+		}
+	}
+	return map[string]tieCase{
+		"Bob waits for a pause":   {waitsUntil(260, "db"), bobAt(200), bobAt(260), true},
+		"Bob waits longer":        {waitsUntil(270, "db"), bobAt(200), bobAt(270), false},
+		"it names only this host": {waitsUntil(260, "www"), bobAt(200), bobAt(260), false},
+		"Bob gets nothing":        {waitsUntil(260, "db"), bobAt(200), nil, false},
+	}
+}
+
+func withParentDown(host string, w events.Window) func(*lived) {
+	return func(l *lived) {
+		l.files.Hosts = []events.HostFile{{Host: host, Parents: []string{gateway.Host}}}
+		l.fate.failures = append(l.fate.failures, failure{span: span{w.From, w.Until}, check: gateway})
 	}
 }
 

@@ -90,6 +90,13 @@ func (c comparison) changes(n backtest.Notification) []span {
 	for _, w := range c.hostFile().Windows {
 		all = append(all, span{w.From, w.Until})
 	}
+	if len(c.hostFile().Parents) > 0 {
+		for _, f := range c.world.fate.failures {
+			if f.check == gateway {
+				all = append(all, f.span)
+			}
+		}
+	}
 	for _, duty := range c.duties(n) {
 		all = append(all, duty, span{duty.until, never})
 	}

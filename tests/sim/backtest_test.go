@@ -70,6 +70,12 @@ var pastsThatFailed = []uint64{
 	1103984362, // An escalation was due just as the history ended.
 	2019149838, // An outage that was covered late didn't count, so only the backtest began to flap.
 	1196483217, // An outage ended together with its parent's. Only the world had it covered, so its time didn't add to the next one's.
+
+	1173721439,             // A tie moved an escalation into the parent's next outage.
+	1173722079, 1173723763, // A tie reached a later outage of the same crash loop, and the end of its flapping.
+	1173722271,                         // An inherited tie moved the first notification, and the reminders with it.
+	1173722453, 1173723470, 1173723409, // Only one side had notified somebody before a reminder.
+	1173721396, // Only the world had a storm, and checks that flapped kept it going.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {
@@ -142,7 +148,7 @@ func (e *examiner) examine() {
 		withA := comparison{e.a, &f, e.messages(was, name), before, tiedAt[f.check]}
 		withB := comparison{e.b, &f, e.messages(would, name), after, tiedAt[f.check]}
 		e.examineFailure(&report, withA, withB)
-		if withA.isTied() || withB.isTied() || withB.isAnsweredAtEnd() || withA.isCoveredAtEnd() || withB.isCoveredAtEnd() {
+		if withA.handsOnTie() || withB.handsOnTie() || withB.isAnsweredAtEnd() {
 			tiedAt[f.check] = f.until
 		}
 	}

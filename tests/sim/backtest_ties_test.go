@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/series"
@@ -81,7 +82,7 @@ func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
 		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n) ||
 		c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n) || c.meetsEarlierEnd(n) || c.endsFlappingOfBacktest(n) ||
-		c.meetsEndOfHistory(n)
+		c.meetsEndOfHistory(n) || c.precedesFirstElsewhere(n)
 }
 
 // meetsEndOfHistory reports whether a message was due just as the story ended. A side that is a second later sends it afterwards.
@@ -218,13 +219,21 @@ func (c comparison) ringsTooLate(n backtest.Notification) bool {
 	return strings.HasPrefix(n.To, "call/") && c.failure.until.Sub(n.Time) <= batch.DefaultWaits.Follow && c.hasRival(n)
 }
 
-// isFirstElsewhere reports whether a reminder is its recipient's first message on the other side. Whether a tie explains that she lacks
-// the one before is judged with that one.
+// isFirstElsewhere reports whether a message is a reminder on one side, and its recipient's first message on the other. Whether a tie
+// explains that she lacks the one before is judged with that one.
 func (c comparison) isFirstElsewhere(n backtest.Notification) bool {
 	_, other := c.sidesOf(n)
-	return n.Kind == backtest.Reminder && slices.ContainsFunc(other, func(o backtest.Notification) bool {
-		return o.To == n.To && o.Kind == backtest.Down && isNear(o.Time, n.Time)
+	return slices.ContainsFunc(other, func(o backtest.Notification) bool {
+		return o.To == n.To && o.Kind != n.Kind && o.Kind != backtest.End && isNear(o.Time, n.Time)
 	})
+}
+
+// precedesFirstElsewhere reports whether a reminder comes before its recipient's first message on the other side, which an answer has put off.
+func (c comparison) precedesFirstElsewhere(n backtest.Notification) bool {
+	own, other := c.sidesOf(n)
+	isFirst := func(o backtest.Notification) bool { return o.To == n.To && o.Kind == backtest.Down }
+	early, late := slices.IndexFunc(own, isFirst), slices.IndexFunc(other, isFirst)
+	return n.Kind == backtest.Reminder && early >= 0 && late >= 0 && c.meetsAnswer(own[early]) && other[late].Time.After(n.Time)
 }
 
 // remindsOfMoved reports whether the other side leaves out a reminder, because a tie has moved its recipient's last message into the minute
@@ -315,6 +324,11 @@ func (c comparison) isCoveredAtEnd() bool {
 	})
 }
 
+// handsOnTie reports whether the delays of the check's next failure may differ: this one had a close call, or is in a series with one.
+func (c comparison) handsOnTie() bool {
+	return c.isTied() || c.isCoveredAtEnd() || c.failure.from.Sub(c.tiedAt) < upForGood
+}
+
 // isTied reports whether the failure had a close call.
 func (c comparison) isTied() bool { return !alike(c.settled(), c.arrived(), 0) }
 
@@ -329,7 +343,21 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time)) {
 		return true
 	}
+	if c.inheritsTie(a) || c.endsPause(a, b) {
+		return true
+	}
 	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a) || slices.Contains(c.said, b) && c.waitsForSecondPause(a, b.Time)
+}
+
+// endsPause reports whether a message has waited for a pause that only the world has. It then arrives with one about another host.
+func (c comparison) endsPause(said, arrived backtest.Notification) bool {
+	if !slices.Contains(c.arrived(), arrived) || arrived.Time.Sub(said.Time) > batch.DefaultPauses.Longest+leeway {
+		return false
+	}
+	return slices.ContainsFunc(c.world.post, func(m *message) bool {
+		isOtherHost := func(item letter.Item) bool { return item.Outage.Host != c.failure.check.Host }
+		return m.to == arrived.To && m.arrived.Equal(arrived.Time) && m.items[0].Waited != nil && slices.ContainsFunc(m.items, isOtherHost)
+	})
 }
 
 // waitsForSecondPause reports whether a message has waited until some moment in a storm that only the backtest has. While it waits for its
@@ -362,10 +390,14 @@ func (c comparison) endsTiedBeginning(end backtest.Notification) bool {
 		own, other = other, own
 	}
 	if i := slices.IndexFunc(other, isBeginning); i >= 0 {
-		return isNear(other[i].Time, c.failure.until) // One message has said that it was down.
+		return isNear(other[i].Time, c.failure.until) || c.endsPause(end, other[i]) // One message has said that it was down.
 	}
-	i := slices.IndexFunc(own, isBeginning)
-	return i >= 0 && c.mayBeLeftOut(own[i])
+	if i := slices.IndexFunc(own, isBeginning); i >= 0 {
+		return c.mayBeLeftOut(own[i])
+	}
+	// STEADY goes to those who got FLAPPING, which may have been about an earlier failure.
+	isSteady := isNear(end.Time, c.failure.until.Add(quiet.SteadyAfter))
+	return isSteady && c.failure.from.Sub(c.tiedAt) < quiet.SteadyAfter
 }
 
 // hasRival reports whether a message was due together with one about another failure. Either may be the one that waits: for the pause of a

@@ -3,6 +3,9 @@ package sim
 import (
 	"slices"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
 const (
@@ -17,16 +20,27 @@ func (j *judge) wrongClocksVerdict() {
 	j.nobodyIsFlooded()
 	j.lastIsTrue()
 	j.openIsClosed()
+	j.gaps = slices.DeleteFunc(j.gaps, func(g gap) bool { return j.excused(when(j.awaitsRetry(g.story, g.to), wrongRetry)) })
 	for _, promise := range []int{3, 6, 7, 10} {
 		j.report(promise)
 	}
 	for _, x := range j.stories {
 		for _, to := range everybody {
-			if x.until.Equal(never) && j.neverTold(x, to) {
+			if x.until.Equal(never) && j.neverTold(x, to) && !j.excused(when(j.awaitsRetry(x, to), wrongRetry)) {
 				j.broken(10, to, x.topic, x.from, "no notification of %s", x.id)
 			}
 		}
 	}
+}
+
+// awaitsRetry reports whether a notice that has failed is still stored at the end, and due within the longest delay of its last attempt.
+func (j *judge) awaitsRetry(x *story, to string) bool {
+	return slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool {
+		n := &r.message.Notice
+		isAbout := n.Recipient == to && n.Outage.Outage == x.id
+		isDueSoon := r.message.Due.After(j.end) && r.message.Due.Sub(r.at) <= outbox.DefaultTiming.Longest+maxSkew
+		return isAbout && r.gone.Equal(never) && n.Waited.Failure != "" && isDueSoon
+	})
 }
 
 // misreadsHours reports whether somebody has hours or is in the rota, and a story was over before all clocks were right again.

@@ -61,6 +61,7 @@ var (
 	unreadEdit     = limit{"unread edit", 0, 2}
 	missedRemoval  = limit{"missed removal", 0, 0}
 	wrongHours     = limit{"hours by a wrong clock", 0, 1}
+	wrongRetry     = limit{"retry by a wrong clock", 0, 2}
 	wrongTurn      = limit{"reminder by a wrong clock", 0, 2}
 )
 

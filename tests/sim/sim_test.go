@@ -357,6 +357,8 @@ var failedOnce = []uint64{
 	76201332,
 	// A storm ended, and began anew within a minute.
 	80398488,
+	// A notice had failed since 1970, so its next retry came after the story.
+	73430389,
 }
 
 // The stories that once broke a rule break none.
