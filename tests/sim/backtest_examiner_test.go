@@ -42,7 +42,7 @@ func (c tieCase) examine() []string {
 		c.with(world)
 	}
 	e := examiner{stats: Stats{}}
-	both := comparison{world, &tiedFailure, c.said, map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}, longAgo}
+	both := comparison{world, &tiedFailure, c.said, map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}, tied{}}
 	e.examineFailure(&backtest.Report{}, both, both)
 	return e.wrongs
 }
@@ -77,6 +77,7 @@ func answerCases() map[string]tieCase {
 	}
 	return map[string]tieCase{
 		"Bob is reminded on one side":   {withRemarks(forAWhile), bobAt(300), remindedAt(200), true},
+		"Bob gets a double":             {withRemarks(forAWhile), bobAt(300), remindedAt(110), false},
 		"Bob is reminded without a tie": {nil, bobAt(300), remindedAt(200), false},
 		"Bob then needs no reminder":    {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
 		"Bob has only a reminder":       {nil, remindedAt(300), bobAt(300), false},
@@ -132,6 +133,7 @@ func lateCoverCases() map[string]tieCase {
 func shiftCases() map[string]tieCase {
 	within := events.Window{From: atSecond(210), Until: atSecond(400)}
 	later := events.Window{From: atSecond(220), Until: atSecond(400)}
+	toTheEnd := events.Window{From: atSecond(210), Until: atSecond(600)}
 	ending := events.Window{From: start, Until: atSecond(210)}
 	bob := notifications{downAt("ann", 60), downAt("bob", 200)}
 	kim := notifications{downAt("ann", 60), downAt("kim", 200)}
@@ -145,8 +147,9 @@ func shiftCases() map[string]tieCase {
 		"Bob waits longer":                  {withMaintenance("www", within), bob, slices.Concat(onlyAnn, bobAt(410)), false},
 		"maintenance begins later":          {withMaintenance("www", later), bob, onlyAnn, false},
 		"another host has maintenance":      {withMaintenance("db", within), bob, onlyAnn, false},
-		"the parent fails":                  {withParentDown("www", within), bob, onlyAnn, true},
-		"another host's parent fails":       {withParentDown("db", within), bob, onlyAnn, false},
+		"the parent fails":                  {withParentDown("www", toTheEnd), bob, onlyAnn, true},
+		"the parent fails, and recovers":    {withParentDown("www", within), bob, onlyAnn, false},
+		"another host's parent fails":       {withParentDown("db", toTheEnd), bob, onlyAnn, false},
 		"a silence begins":                  {withSilence("www", within), bob, onlyAnn, true},
 		"another host is silenced":          {withSilence("db", within), bob, onlyAnn, false},
 		"Bob's hours end":                   {withHours("bob", ending), bob, onlyAnn, true},
@@ -253,6 +256,7 @@ func pauseCases() map[string]tieCase {
 		}
 	}
 	return map[string]tieCase{
+		"Bob gets no end":         {waitsUntil(260, "db"), append(bobAt(200), notificationAt(backtest.End, "bob", 600)), bobAt(260), false},
 		"Bob waits for a pause":   {waitsUntil(260, "db"), bobAt(200), bobAt(260), true},
 		"Bob waits longer":        {waitsUntil(270, "db"), bobAt(200), bobAt(270), false},
 		"it names only this host": {waitsUntil(260, "www"), bobAt(200), bobAt(260), false},

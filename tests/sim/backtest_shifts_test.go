@@ -92,7 +92,8 @@ func (c comparison) changes(n backtest.Notification) []span {
 	}
 	if len(c.hostFile().Parents) > 0 {
 		for _, f := range c.world.fate.failures {
-			if f.check == gateway {
+			coversTheRest := c.failure.until.Sub(f.until) <= interval+timeout+leeway
+			if f.check == gateway && coversTheRest {
 				all = append(all, f.span)
 			}
 		}

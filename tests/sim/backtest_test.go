@@ -135,7 +135,7 @@ func (e *examiner) examine() {
 	was, _ := mailer.Run(h, inForce, goOn) // Try has had the same error.
 	would, _ := mailer.Run(h, proposed, goOn)
 	before, after := e.a.inboxes(), e.b.inboxes()
-	tiedAt := map[events.Check]time.Time{}
+	ties := map[events.Check]tied{}
 	for _, f := range e.a.fate.failures {
 		name := f.name()
 		if e.isUnknowable(&f) {
@@ -145,12 +145,11 @@ func (e *examiner) examine() {
 			}
 			continue
 		}
-		withA := comparison{e.a, &f, e.messages(was, name), before, tiedAt[f.check]}
-		withB := comparison{e.b, &f, e.messages(would, name), after, tiedAt[f.check]}
+		inherited := ties[f.check].before(&f)
+		withA := comparison{e.a, &f, e.messages(was, name), before, inherited}
+		withB := comparison{e.b, &f, e.messages(would, name), after, inherited}
 		e.examineFailure(&report, withA, withB)
-		if withA.handsOnTie() || withB.handsOnTie() || withB.isAnsweredAtEnd() {
-			tiedAt[f.check] = f.until
-		}
+		ties[f.check] = inherited.after(&f, withA.handsOnTie() || withB.handsOnTie() || withB.isAnsweredAtEnd())
 	}
 	same, _ := mailer.Try(h, inForce, e.a.fate.catalog(justWritten(e.a.files)), goOn)
 	// A rota that was just written begins after the history, and the backtest is right to say so.

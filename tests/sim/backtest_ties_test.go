@@ -24,7 +24,32 @@ type comparison struct {
 	failure *failure
 	said    []backtest.Notification
 	inboxes map[string][]backtest.Notification // about all failures, by name
-	tiedAt  time.Time                          // the end of the check's last failure that had a close call
+	tied    tied
+}
+
+// tied is what the check's earlier failures hand on.
+type tied struct {
+	at   time.Time     // the end of the last one that had a close call
+	last time.Time     // the end of the last one
+	by   time.Duration // how long those of the present series lasted that had a close call; delays may differ by that much
+}
+
+// before returns what counts for a failure: nothing adds up if it begins a series.
+func (t tied) before(f *failure) tied {
+	if f.from.Sub(t.last) >= upForGood {
+		t.by = 0
+	}
+	return t
+}
+
+// after returns what a failure hands on.
+func (t tied) after(f *failure, hadTie bool) tied {
+	t.last = f.until
+	if hadTie {
+		t.at = f.until
+		t.by += f.until.Sub(f.from)
+	}
+	return t
 }
 
 func (c comparison) arrived() []backtest.Notification { return c.inboxes[c.failure.name()] }
@@ -233,7 +258,11 @@ func (c comparison) precedesFirstElsewhere(n backtest.Notification) bool {
 	own, other := c.sidesOf(n)
 	isFirst := func(o backtest.Notification) bool { return o.To == n.To && o.Kind == backtest.Down }
 	early, late := slices.IndexFunc(own, isFirst), slices.IndexFunc(other, isFirst)
-	return n.Kind == backtest.Reminder && early >= 0 && late >= 0 && c.meetsAnswer(own[early]) && other[late].Time.After(n.Time)
+	if n.Kind != backtest.Reminder || early < 0 || late < 0 {
+		return false
+	}
+	isNoDouble := n.Time.Sub(own[early].Time) >= time.Minute-leeway
+	return isNoDouble && c.meetsAnswer(own[early]) && other[late].Time.After(n.Time)
 }
 
 // remindsOfMoved reports whether the other side leaves out a reminder, because a tie has moved its recipient's last message into the minute
@@ -300,7 +329,9 @@ func (c comparison) headStart(catalog events.Catalog, at time.Time) time.Duratio
 
 // inheritsTie reports whether a message depends on a delay that began in an earlier failure, which had a close call.
 func (c comparison) inheritsTie(n backtest.Notification) bool {
-	if n.Kind != backtest.Down || c.failure.from.Sub(c.tiedAt) >= upForGood {
+	followsAtOnce := c.failure.from.Sub(c.tied.at) < upForGood
+	mayPassTheEnd := c.failure.until.Sub(n.Time) < c.tied.by
+	if n.Kind != backtest.Down || !followsAtOnce && !mayPassTheEnd {
 		return false
 	}
 	return !slices.Contains(c.dueAtOnce(n.Time), n.To)
@@ -324,10 +355,8 @@ func (c comparison) isCoveredAtEnd() bool {
 	})
 }
 
-// handsOnTie reports whether the delays of the check's next failure may differ: this one had a close call, or is in a series with one.
-func (c comparison) handsOnTie() bool {
-	return c.isTied() || c.isCoveredAtEnd() || c.failure.from.Sub(c.tiedAt) < upForGood
-}
+// handsOnTie reports whether the failure had a close call on which the delays of the next one may depend.
+func (c comparison) handsOnTie() bool { return c.isTied() || c.isCoveredAtEnd() }
 
 // isTied reports whether the failure had a close call.
 func (c comparison) isTied() bool { return !alike(c.settled(), c.arrived(), 0) }
@@ -343,7 +372,7 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time)) {
 		return true
 	}
-	if c.inheritsTie(a) || c.endsPause(a, b) {
+	if c.inheritsTie(a) && b.Time.Sub(a.Time) <= c.tied.by+leeway || c.endsPause(a, b) {
 		return true
 	}
 	return b.Time.Sub(a.Time) <= batch.DefaultWaits.Recover+leeway && c.hasRival(a) || slices.Contains(c.said, b) && c.waitsForSecondPause(a, b.Time)
@@ -390,14 +419,15 @@ func (c comparison) endsTiedBeginning(end backtest.Notification) bool {
 		own, other = other, own
 	}
 	if i := slices.IndexFunc(other, isBeginning); i >= 0 {
-		return isNear(other[i].Time, c.failure.until) || c.endsPause(end, other[i]) // One message has said that it was down.
+		return isNear(other[i].Time, c.failure.until) || other[i].Time.After(c.failure.until) && c.endsPause(end, other[i]) // One message has said that it was down.
 	}
 	if i := slices.IndexFunc(own, isBeginning); i >= 0 {
 		return c.mayBeLeftOut(own[i])
 	}
 	// STEADY goes to those who got FLAPPING, which may have been about an earlier failure.
 	isSteady := isNear(end.Time, c.failure.until.Add(quiet.SteadyAfter))
-	return isSteady && c.failure.from.Sub(c.tiedAt) < quiet.SteadyAfter
+	worldIsRight := slices.Contains(c.arrived(), end) == (c.flappingKnownBy(end.To) != nil)
+	return isSteady && worldIsRight && c.failure.from.Sub(c.tied.at) < quiet.SteadyAfter
 }
 
 // hasRival reports whether a message was due together with one about another failure. Either may be the one that waits: for the pause of a

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
 
@@ -33,14 +32,19 @@ func (j *judge) wrongClocksVerdict() {
 	}
 }
 
-// awaitsRetry reports whether a notice that has failed is still stored at the end, and due within the longest delay of its last attempt.
+// awaitsRetry reports whether a notice has failed while a clock was years behind. It is still stored at the end, and due within the longest
+// delay of its last attempt.
 func (j *judge) awaitsRetry(x *story, to string) bool {
-	return slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool {
-		n := &r.message.Notice
-		isAbout := n.Recipient == to && n.Outage.Outage == x.id
-		isDueSoon := r.message.Due.After(j.end) && r.message.Due.Sub(r.at) <= outbox.DefaultTiming.Longest+maxSkew
-		return isAbout && r.gone.Equal(never) && n.Waited.Failure != "" && isDueSoon
-	})
+	var failedLongAgo, isDueSoon bool
+	for _, r := range j.bus.records {
+		w := &r.message
+		if w.Notice.Recipient != to || w.Notice.Outage.Outage != x.id || w.Tried.IsZero() {
+			continue
+		}
+		failedLongAgo = failedLongAgo || w.Tried.Before(start.AddDate(-1, 0, 0))
+		isDueSoon = r.gone.Equal(never) && w.Due.After(j.end) && w.Due.Sub(r.at) <= outbox.DefaultTiming.Longest+maxSkew
+	}
+	return failedLongAgo && isDueSoon
 }
 
 // misreadsHours reports whether somebody has hours or is in the rota, and a story was over before all clocks were right again.
