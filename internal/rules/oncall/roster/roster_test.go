@@ -212,6 +212,9 @@ func TestRemovedFiles(t *testing.T) {
 	if l := List(s.Catalog, s.Now).Swaps; !strings.Contains(l[0].Void, `no person "dave"`) || !strings.Contains(l[1].Void, `no rota "solo"`) {
 		t.Errorf("%+v", l)
 	}
+	if v := Voids(s.Catalog, s.Now); len(v) != 2 || v[0].ID != ops.Swap.ID || v[0].Rota != "" || v[1].Rota != "solo" {
+		t.Errorf("want dave's swap without its person, and bob's without its rota; got %+v", v)
+	}
 	s.do(ann, take("bob", jan(6, 0), jan(7, 0)))
 	if out := s.do(root, undo(ops.Swap.ID)); len(out.Notified) > 0 {
 		t.Errorf("%+v", out)
