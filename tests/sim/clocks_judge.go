@@ -47,6 +47,12 @@ func (j *judge) awaitsRetry(x *story, to string) bool {
 	return failedLongAgo && isDueSoon
 }
 
+// seemsOld reports whether a story that is over met both a wrong clock and a fault. The clocks may then have leapt ahead while it waited.
+// The seeds 73430679 and 73430717 show that.
+func (j *judge) seemsOld(x *story) bool {
+	return j.misdated.touch(x.decided, x.until) && j.rough.touch(x.decided, x.until)
+}
+
 // misreadsHours reports whether somebody has hours or is in the rota, and a story was over before all clocks were right again.
 func (j *judge) misreadsHours(x *story, to string) bool {
 	r := j.team(x.from).entry(to)

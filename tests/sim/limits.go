@@ -62,6 +62,7 @@ var (
 	missedRemoval  = limit{"missed removal", 0, 0}
 	wrongHours     = limit{"hours by a wrong clock", 0, 1}
 	wrongRetry     = limit{"retry by a wrong clock", 0, 2}
+	wrongAge       = limit{"old by a wrong clock", 0, 0}
 	wrongTurn      = limit{"reminder by a wrong clock", 0, 2}
 )
 

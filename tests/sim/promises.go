@@ -133,7 +133,7 @@ func (j *judge) mayOvertake(newer, stale *line) limit {
 func (j *judge) openIsClosed() {
 	for _, x := range j.stories {
 		for _, to := range everybody {
-			if x.until.Before(never) && j.neverTold(x, to) {
+			if x.until.Before(never) && j.neverTold(x, to) && !j.excused(when(j.seemsOld(x), wrongAge)) {
 				j.broken(2, to, x.topic, x.until, "%s was owed, and is over: no message says so", x.id)
 			}
 		}

@@ -104,6 +104,7 @@
 //   - hours by a wrong clock: somebody with hours or in a rota may miss an outage that begins and ends while a clock is wrong.
 //   - reminder by a wrong clock: if it shows another turn of a rota as an outage begins, somebody who isn't on call may get no reminders.
 //   - retry by a wrong clock: if a notice has failed while all clocks were years behind, its next retry may come after the longest delay.
+//   - old by a wrong clock: if the clocks leap years ahead during a fault, a problem that is over by then may get no WAS DOWN.
 //
 // A message may be needless, early, or say too little:
 //
