@@ -139,7 +139,14 @@ test-volume: ## the tests with thousands of notifications or random stories in f
 .PHONY: test-cluster
 test-cluster: ROUNDS = 6
 test-cluster: ## real nodes on this machine, killed, frozen and restarted (6 minutes)
-	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
+	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m -skip '$(FLOOD)' $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
+
+# Beside other clusters, the flood leaves its own node too little CPU time.
+FLOOD := ^TestSubscribersCostOperatorsNothing$$
+
+.PHONY: test-flood
+test-flood: ## strangers flood a status page's form, while jobs and alerts report; needs an idle machine (1 minute)
+	$(GO) test -tags cluster -count=1 -v -timeout 9m -run '$(FLOOD)' $(TESTFLAGS) ./tests/cluster
 
 .PHONY: test-mta
 test-mta: ## mail through a real mail server (Exim), and MQTT through a real broker (Mosquitto); downloaded, not installed

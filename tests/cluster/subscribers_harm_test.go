@@ -19,7 +19,7 @@ import (
 
 // A failing account is one problem that can wait. A flood at the form keeps out no beat, no alert, and nobody who wants to leave.
 // The test isn't parallel: beside five other clusters, the flood leaves its own node too little processor time to answer within 8 s.
-// For the same reason, the long run has a stage for it alone.
+// For the same reason, only "make test-flood" runs it.
 func TestSubscribersCostOperatorsNothing(t *testing.T) {
 	const ann, alertKey = "ann" + rig.Customers, "script-0123456789"
 	s := rig.SetShop(t, "../..", 3, map[string]string{rig.KeyFile: key.New(), "hosts.d/job.example.com/backup": "expect: every 1h\n"})
