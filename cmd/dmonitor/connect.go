@@ -178,7 +178,7 @@ func logGone(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return hintError{
 			fmt.Errorf("%w: %w", errBusGone, err),
-			"the data didn't arrive in time: the network is slow, the node still gets its replicas, its disk hangs, or too few nodes are up; " +
+			"the data didn't arrive in time: the network is slow, the node is still catching up, its disk hangs, or too few nodes are up; " +
 				"try again, or run the command on another node",
 		}
 	}

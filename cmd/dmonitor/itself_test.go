@@ -88,7 +88,7 @@ func TestItself(t *testing.T) {
 		},
 		{
 			"no majority: nobody schedules then, which is not said besides", func(s *status) { s.Trouble, s.Scheduler = view.NoMajority, "" }, false,
-			"NOT OK (2 of 2 nodes up)\n  TROUBLE  there is no majority of the nodes (no quorum), or none yet: storing an outage or an acknowledgement can fail; " +
+			"NOT OK (2 of 2 nodes up)\n  TROUBLE  there is no majority of the nodes (no quorum), or no leader yet: storing an outage or an acknowledgement can fail; " +
 				"people are still notified of what two nodes agree on, after half a minute\n  hint:  more than half of the nodes in nodes.txt have to run and reach each other\n\n",
 		},
 		{

@@ -26,7 +26,7 @@ const (
 	MostBlind = 10
 
 	// NoMajority doesn't claim that nothing can be stored: with four members or more, the copies of a log may be on those that are up.
-	NoMajority = "there is no majority of the nodes (no quorum), or none yet: storing an outage or an acknowledgement can fail; " +
+	NoMajority = "there is no majority of the nodes (no quorum), or no leader yet: storing an outage or an acknowledgement can fail; " +
 		"people are still notified of what two nodes agree on, after half a minute"
 
 	// diskStoresNothing is what a single node says instead.
