@@ -10,11 +10,9 @@
 //   - Every run ends by itself a little before DMONITOR_TIMEOUT, and reports what it was waiting for.
 //   - A server's data is read up to a limit, and printed only as a short, escaped part of one line.
 //
-// A name may have several addresses, of both families. A plugin tries at most maxAddrs of them, and one that answers
-// is enough. With --each-address it runs once for each address (each.go). The line "address: …" in the details says which one it used.
-//
 // A run records its course: the time of each phase, and where it broke (course.go). Faults come from typed errors (fault.go). A wrong phase
-// is worse than none, so a run that fails only by a limit in its options has none. A prober asks for that evidence: see package frames.
+// is worse than none, so a run that fails only by a limit in its options has none. Nor have check_domain, check_tcp --closed and a script
+// around an included plugin. A prober asks for that evidence: see package frames.
 //
 // # Whose fault
 //
@@ -138,8 +136,10 @@
 //
 // # Several addresses
 //
-// A plugin begins with the first address that it learns, and tries another every quarter of a second. So a name server that ignores queries
-// for IPv6 delays nothing. With --each-address, the performance data are those of the worst address, or else of the slowest.
+// A name may have several addresses, of both families. A plugin begins with the first that it learns, and tries another every quarter of a
+// second, up to maxAddrs. So a name server that ignores queries for IPv6 delays nothing. One address that answers is enough, and the line
+// "address: …" in the details says which. With --each-address a plugin runs once for each address (each.go), and the performance data are
+// those of the worst address, or else of the slowest.
 //
 // If a check fails at one address, the node repeats it with --each-address every eight minutes, to learn whether the others work. That run
 // has no result. It must be harmless, so the node never repeats a check that logs in, uses a proxy, or sends a secret, a body or an unusual
@@ -161,6 +161,4 @@
 // These are UNKNOWN: the statuses 495 and 496 for a client certificate; for a WebSocket, the statuses 401, 403 and 429, and the close codes
 // 1008, 3000, 3003, 4401, 4403 and 4429; for gRPC, UNAUTHENTICATED, PERMISSION_DENIED, RESOURCE_EXHAUSTED, and NOT_FOUND without --service.
 // So is a registry that sends more than 1 MiB or 5 redirects.
-//
-// check_domain, check_tcp --closed and a script around an included plugin report no phases.
 package plugins

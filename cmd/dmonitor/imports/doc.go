@@ -21,33 +21,30 @@
 // # Conversions that aren't obvious
 //
 // Identical checks of a host become one check, with all their recipients, the shortest interval and the shortest `for`. A parent waits no
-// longer than the quickest check behind it, because it would suppress nothing otherwise.
-//
-// Gatus compares texts, so a condition on 5 also accepts "5". A suite becomes one web check, which notifies the recipients of all its
-// requests.
-//
-// Nagios' check_ping counts a loss that reaches a limit, and ours a loss above it. So 20% may become 19%. What is left of
-// first_notification_delay after the retries becomes the recipients' `after`.
-//
-// Kuma searches JSON without its blanks and escapes. So a keyword such as {"healthy":true} becomes a pattern that also finds indented JSON.
-//
-// A module of blackbox_exporter that prefers IPv4 gets -4, because the exporter reports a failure of IPv4 even if IPv6 works.
-//
-// A site of Upptime keeps Upptime's defaults. If it is both degraded and down, it is DOWN here, although Upptime may say degraded.
-// It gets three redirects, the usual statuses of 2xx and 3xx, 60 s, and the interval of workflowSchedule.uptime. A site of the type
-// globalping is run by our nodes. `check: ssl` fails seven days before the certificate expires.
+// longer than the quickest check behind it, because it would suppress nothing otherwise. If no recipient at all is converted, no check gets
+// `recipients: none`. An unknown header counts as a secret, unless its value is a plain word.
 //
 // A check's `for` is the time from the tool's first failure to its notification. Nagios and Icinga: retry_interval × (max_check_attempts −
 // 1). Gatus: interval × (failure-threshold − 1) of the earliest alert, and the recipients of later alerts get `after`. Kuma: the retry
 // interval × the retries. Prometheus: the `for` of the earliest rule. Upptime: the pauses between up to three attempts. UptimeRobot: 30 s.
 //
-// An escalation of Nagios counts by its own notification_interval, and the shortest interval becomes `remind`. Hours become `when` only if
-// they are weekly, and the same for all checks of the recipient. Whoever heard of UNKNOWN for all hosts becomes an operator. If no
-// recipient at all is converted, no check gets `recipients: none`. An unknown header counts as a secret, unless its value is a plain word.
+// Nagios' check_ping counts a loss that reaches a limit, and ours a loss above it. So 20% may become 19%. What is left of
+// first_notification_delay after the retries becomes the recipients' `after`. An escalation counts by its own notification_interval, and the
+// shortest interval becomes `remind`. Hours become `when` only if they are weekly, and the same for all checks of the recipient. Whoever
+// heard of UNKNOWN for all hosts becomes an operator. Of Icinga's functions, those in the commands http, ssl, snmp, swap and by_ssh are known.
 //
-// Of Icinga's functions, those in the commands http, ssl, snmp, swap and by_ssh are known. A monitor of Kuma also notifies the recipients
-// of its groups. Kuma's upside-down port and Gatus' `[CONNECTED] == false` become check_tcp --closed. A suite of Gatus fails if a stored
-// value is empty, null, a list or an object. CEL is converted if it compares fields with values.
+// Gatus compares texts, so a condition on 5 also accepts "5". `[CONNECTED] == false` becomes check_tcp --closed. A suite becomes one web
+// check, which notifies the recipients of all its requests. It fails if a stored value is empty, null, a list or an object.
+//
+// Kuma searches JSON without its blanks and escapes. So a keyword such as {"healthy":true} becomes a pattern that also finds indented JSON.
+// A monitor also notifies the recipients of its groups. An upside-down port becomes check_tcp --closed.
+//
+// A module of blackbox_exporter that prefers IPv4 gets -4, because the exporter reports a failure of IPv4 even if IPv6 works. CEL is converted
+// if it compares fields with values.
+//
+// A site of Upptime keeps Upptime's defaults. If it is both degraded and down, it is DOWN here, although Upptime may say degraded.
+// It gets three redirects, the usual statuses of 2xx and 3xx, 60 s, and the interval of workflowSchedule.uptime. A site of the type
+// globalping is run by our nodes. `check: ssl` fails seven days before the certificate expires.
 //
 // Of gRPC, only the standard health check is converted. Of a WebSocket check: headers, one subprotocol, one text to send and one to expect;
 // the check is written without its other conditions. Of MQTT: the topic and the expected text. TLS, logins and files with certificates are

@@ -7,19 +7,18 @@
 //   - People are notified of each open outage, unless somebody has acknowledged it, or something covers it: a silence, a
 //     maintenance window, parents that are all down, an earlier notification that the check is flapping, or the check's `for`.
 //     When the last cover ends and the check is still down, they are notified then.
-//   - After `for`, people get the notice that they would have got without it. An outage that was too short doesn't count towards
-//     flapping. One that outlasts the run at the end of its wait is never dropped (Missed). Quiet ignores `for`.
+//   - After `for`, people get the notice that they would have got without it. An outage that outlasts the run at the end of its wait
+//     is never dropped (Missed). Quiet ignores `for`.
 //   - The end of an outage is noted as suppressed only if nobody was notified of the outage, or the check is flapping. In doubt, for
 //     example if a mailer died between the notices and the remark, it isn't. A removal never is.
-//   - Flapping covers a check only after a notification that it flaps, and only for those who got one (Standing). All outages until
-//     the check is steady are one Episode. An outage that lasts 5 minutes ends it with a reminder, at most once in 30 minutes.
+//   - Flapping covers a check only after a notification that it flaps, and only for those who got one (Standing).
 //   - Parents cover a check only while all of them are known to be down, only if it failed together with them, and only if each
 //     of its recipients is notified of one of them. A parent that isn't checked is never down, and a host in a circle of
 //     parents has none. A parent that waits covers no check with a shorter `for`. Parents that keep failing while nobody hears
 //     of them don't keep covering a check (blips.go). Those that stand for the way to a host stop covering when it has answered for 10
 //     minutes (parents_answer.go). After their recovery a check waits its `for` again, and an alert gets 6 minutes to resolve.
-//   - While a check is down people get reminders at the interval in its definition, but not under a cover. If it keeps
-//     flapping, the reminders say so.
+//   - While a check is down people get reminders at the interval in its definition. One that is due under a cover comes when the cover
+//     ends. If the check keeps flapping, the reminders say so.
 //   - An acknowledgement with an end is undone then, by an ordinary remark. One reminder follows, also if the check has none.
 //   - Standing says whether people who become due later may be woken, and from when on their delays count. If the check keeps
 //     crashing, HeadStart shortens those delays.
@@ -35,10 +34,6 @@
 // Suppose a parent keeps failing, each time too briefly for its `for`. That delays the host's notification by at most the host's own `for`
 // and one more run, or by twice that `for`. Short outages of a silenced parent delay it by up to 30 minutes.
 //
-// A reminder that is due under a cover comes when the cover ends.
-//
-// Only outages of which somebody was notified count towards flapping. If the fourth was sent without a majority, the fifth brings FLAPPING.
-//
 // # Acknowledgements
 //
 // An outage that somebody has acknowledged stays hers, but a link or a button takes over from "Remind me". Asking for a reminder again
@@ -48,11 +43,14 @@
 // After the acknowledgement, each outage counts alone. Time adds up again when the check has been up for 5 minutes, when "Remind me" ends,
 // when the acknowledgement is undone, or after a day.
 //
-// # When a cover ends
+// # Flapping
 //
-// A parent that is flapping covers an outage for 30 minutes at most. Flapping covers a check until an outage has lasted 5 minutes, until a
-// new crash loop adds up to 5 minutes, or until nothing has changed for 30 minutes. A step or a person that becomes due meanwhile doesn't
-// wait. Calls that everybody has missed aren't repeated while the check is flapping.
+// Only outages of which somebody was notified count, so one that was too short for `for` doesn't. If the fourth was sent without a majority,
+// the fifth brings FLAPPING. All outages until the check is steady are one Episode.
+//
+// The cover ends when nothing has changed for 30 minutes, or when an outage or a new crash loop has lasted 5 minutes. Such an outage brings
+// a reminder, at most once in 30 minutes. A step or a person that becomes due under the cover doesn't wait. Calls that everybody has missed
+// aren't repeated while the check is flapping. A parent that is flapping covers an outage for 30 minutes at most.
 package quiet
 
 import "time"
