@@ -343,7 +343,7 @@ OUTAGES ?= 100
 COMMA   := ,
 
 .PHONY: bench
-bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (55 minutes)
+bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (85 minutes)
 	@.ci/need cc=gcc dig=bind9-dnsutils ss=iproute2
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
