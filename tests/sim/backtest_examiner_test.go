@@ -28,21 +28,37 @@ func TestTieExcusesOnlyItsOwnMessage(t *testing.T) {
 		"pause": pauseCases(),
 	} {
 		for name, c := range cases {
-			if wrongs := c.examine(); (len(wrongs) == 0) != c.excused {
+			if wrongs := c.examine(tied{}); (len(wrongs) == 0) != c.excused {
 				t.Errorf("%s, %s: the examiner finds %q", tie, name, wrongs)
 			}
 		}
 	}
 }
 
-func (c tieCase) examine() []string {
+// The failure before this one had a close call. It lasted a minute, and ended 15 s ago.
+func TestEarlierTieExcusesOnlyItsConsequences(t *testing.T) {
+	earlierTie := tied{at: atSecond(-15), last: atSecond(-15), by: time.Minute}
+	for _, cases := range []map[string]tieCase{inheritedCases(), steadyCases()} {
+		for name, c := range cases {
+			if wrongs := c.examine(earlierTie); (len(wrongs) == 0) != c.excused {
+				t.Errorf("%s: the examiner finds %q", name, wrongs)
+			}
+			if len(c.examine(tied{})) == 0 {
+				t.Errorf("%s: the examiner accepts that without a tie", name)
+			}
+		}
+	}
+}
+
+func (c tieCase) examine(inherited tied) []string {
 	http := failure{span: span{start, never}, check: events.Check{Host: "www", Test: "http"}}
 	world := &lived{World: &World{}, fate: fate{failures: []failure{tiedFailure, http}}}
 	if c.with != nil {
 		c.with(world)
 	}
 	e := examiner{stats: Stats{}}
-	both := comparison{world, &tiedFailure, c.said, map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}, tied{}}
+	inboxes := map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}
+	both := comparison{world, &tiedFailure, c.said, inboxes, inherited}
 	e.examineFailure(&backtest.Report{}, both, both)
 	return e.wrongs
 }
@@ -72,25 +88,31 @@ func answerCases() map[string]tieCase {
 	undone := events.Remark{Outage: tiedFailure.id(), Kind: events.Unacknowledged, Time: atSecond(300)}
 	otherUndone := undone
 	otherUndone.Outage = "another"
+	afterAMinute := func(l *lived) {
+		l.files.Recipients = []events.Recipient{{Address: "bob", After: events.Millis(time.Minute)}}
+		withRemarks(forAWhile)(l)
+	}
 	remindedAt := func(seconds int) notifications {
 		return append(bobAt(100), notificationAt(backtest.Reminder, "bob", seconds))
 	}
 	return map[string]tieCase{
-		"Bob is reminded on one side":   {withRemarks(forAWhile), bobAt(300), remindedAt(200), true},
-		"Bob gets a double":             {withRemarks(forAWhile), bobAt(300), remindedAt(110), false},
-		"Bob is reminded without a tie": {nil, bobAt(300), remindedAt(200), false},
-		"Bob then needs no reminder":    {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
-		"Bob has only a reminder":       {nil, remindedAt(300), bobAt(300), false},
-		"Bob lacks a later reminder":    {withRemarks(forAWhile), remindedAt(370), bobAt(300), false},
-		"Bob is spared":                 {withRemarks(acknowledged), bobAt(100), nil, true},
-		"Bob waits for its end":         {withRemarks(forAWhile), bobAt(100), bobAt(300), true},
-		"Bob waits until it is undone":  {withRemarks(acknowledged, undone), bobAt(100), bobAt(300), true},
-		"Bob waits in the backtest":     {withRemarks(forAWhile), bobAt(300), bobAt(100), true},
-		"Bob waits longer":              {withRemarks(forAWhile), bobAt(100), bobAt(310), false},
-		"Bob is woken before its end":   {withRemarks(forAWhile), bobAt(100), bobAt(200), false},
-		"Bob was due before it":         {withRemarks(forAWhile), bobAt(90), bobAt(300), false},
-		"it never ends":                 {withRemarks(acknowledged), bobAt(100), bobAt(300), false},
-		"another outage's is undone":    {withRemarks(acknowledged, otherUndone), bobAt(100), bobAt(300), false},
+		"Bob is reminded in spite of it": {withRemarks(forAWhile), bobAt(300), remindedAt(200), false},
+		"Bob gets a double":              {withRemarks(forAWhile), bobAt(300), remindedAt(110), false},
+		"Bob is reminded without a tie":  {nil, bobAt(300), remindedAt(200), false},
+		"Bob then needs no reminder":     {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
+		"Bob has only a reminder":        {nil, remindedAt(300), bobAt(300), false},
+		"Bob lacks a later reminder":     {withRemarks(forAWhile), remindedAt(370), bobAt(300), false},
+		"Bob is spared":                  {withRemarks(acknowledged), bobAt(100), nil, true},
+		"Bob waits for its end":          {withRemarks(forAWhile), bobAt(100), bobAt(300), true},
+		"Bob waits until it is undone":   {withRemarks(acknowledged, undone), bobAt(100), bobAt(300), true},
+		"Bob waits in the backtest":      {withRemarks(forAWhile), bobAt(300), bobAt(100), true},
+		"Bob waits longer":               {withRemarks(forAWhile), bobAt(100), bobAt(310), false},
+		"Bob's delay counts anew":        {afterAMinute, bobAt(100), bobAt(360), true},
+		"Bob waits beyond his delay":     {afterAMinute, bobAt(100), bobAt(370), false},
+		"Bob is woken before its end":    {withRemarks(forAWhile), bobAt(100), bobAt(200), false},
+		"Bob was due before it":          {withRemarks(forAWhile), bobAt(90), bobAt(300), false},
+		"it never ends":                  {withRemarks(acknowledged), bobAt(100), bobAt(300), false},
+		"another outage's is undone":     {withRemarks(acknowledged, otherUndone), bobAt(100), bobAt(300), false},
 	}
 }
 
@@ -261,6 +283,50 @@ func pauseCases() map[string]tieCase {
 		"Bob waits longer":        {waitsUntil(270, "db"), bobAt(200), bobAt(270), false},
 		"it names only this host": {waitsUntil(260, "www"), bobAt(200), bobAt(260), false},
 		"Bob gets nothing":        {waitsUntil(260, "db"), bobAt(200), nil, false},
+	}
+}
+
+func inheritedCases() map[string]tieCase {
+	flaps := events.Remark{Outage: tiedFailure.id(), Kind: events.Suppressed, Cause: events.ByFlapping, Step: 1, Time: start}
+	answeredAt := func(seconds int) func(*lived) {
+		return withRemarks(events.Remark{Outage: tiedFailure.id(), Kind: events.Acknowledged, Time: atSecond(seconds)})
+	}
+	return map[string]tieCase{
+		"Bob moves as far":           {nil, bobAt(200), bobAt(260), true},
+		"Bob moves past the end":     {nil, bobAt(570), nil, true},
+		"Bob moves past an answer":   {answeredAt(250), bobAt(200), nil, true},
+		"the answer comes later":     {answeredAt(280), bobAt(200), nil, false},
+		"Bob knows that it flaps":    {withRemarks(flaps), bobAt(0), nil, true},
+		"it doesn't flap":            {nil, bobAt(0), nil, false},
+		"it flaps, Bob is due later": {withRemarks(flaps), bobAt(200), nil, false},
+		"Bob moves further":          {nil, bobAt(200), bobAt(500), false},
+		"Bob gets nothing":           {nil, bobAt(200), nil, false},
+		"Bob gets no WAS DOWN":       {nil, bobAt(640), nil, false},
+		"Bob gets no end":            {nil, append(bobAt(200), notificationAt(backtest.End, "bob", 600)), bobAt(260), false},
+	}
+}
+
+// In the world, Bob has got some messages about the failure before. The check is steady at second 2400.
+func steadyCases() map[string]tieCase {
+	got := func(states ...string) func(*lived) {
+		return func(l *lived) {
+			f := failsEarlier(l, -75, -15)
+			for _, state := range states {
+				m := &message{to: "bob", arrived: f.from, items: []letter.Item{{Notice: events.Notice{Outage: events.Outage{Outage: f.id()}}}}}
+				m.Subjects = []events.Subject{{Outage: f.id(), State: state}}
+				l.post = append(l.post, m)
+			}
+		}
+	}
+	steadyAt := func(seconds int) notifications { return notifications{notificationAt(backtest.End, "bob", seconds)} }
+	return map[string]tieCase{
+		"only the world flapped":    {got(stateFlapping), nil, steadyAt(2400), true},
+		"only the backtest flapped": {got(), steadyAt(2400), nil, true},
+		"STEADY is lost":            {got(stateFlapping), steadyAt(2400), nil, false},
+		"lost after an answer":      {got(stateFlapping, stateAcknowledged), steadyAt(2400), nil, false},
+		"STEADY is bare":            {got(), nil, steadyAt(2400), false},
+		"STEADY is late":            {got(stateFlapping), nil, steadyAt(2500), false},
+		"STEADY comes twice":        {got(stateFlapping), nil, append(steadyAt(2400), steadyAt(2401)...), false},
 	}
 }
 

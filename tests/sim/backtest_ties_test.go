@@ -105,9 +105,9 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 // mayBeLeftOut reports whether a message was due together with something that makes it needless.
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
-		c.inheritsTie(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) || c.endsOtherFlapping(n) ||
-		c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n) || c.meetsEarlierEnd(n) || c.endsFlappingOfBacktest(n) ||
-		c.meetsEndOfHistory(n) || c.precedesFirstElsewhere(n)
+		c.inheritsPastAChange(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) ||
+		c.endsOtherFlapping(n) || c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n) || c.meetsEarlierEnd(n) ||
+		c.endsFlappingOfBacktest(n) || c.meetsEndOfHistory(n) || c.precedesFirstElsewhere(n)
 }
 
 // meetsEndOfHistory reports whether a message was due just as the story ended. A side that is a second later sends it afterwards.
@@ -142,6 +142,7 @@ func (c comparison) isDue(address string, from, at time.Time) bool {
 }
 
 // flappingKnownBy returns the last line that an address got about the check before this failure, if that says FLAPPING; otherwise nil.
+// The news of an acknowledgement doesn't count.
 func (c comparison) flappingKnownBy(address string) *line {
 	var last *line
 	for _, m := range c.world.post {
@@ -149,7 +150,8 @@ func (c comparison) flappingKnownBy(address string) *line {
 			continue
 		}
 		for _, l := range linesOf(m) {
-			if slices.ContainsFunc(c.world.fate.failures, func(f failure) bool { return f.id() == l.story && f.check == c.failure.check }) {
+			isOfCheck := slices.ContainsFunc(c.world.fate.failures, func(f failure) bool { return f.id() == l.story && f.check == c.failure.check })
+			if isOfCheck && l.state() != stateAcknowledged {
 				last = l
 			}
 		}
@@ -261,8 +263,22 @@ func (c comparison) precedesFirstElsewhere(n backtest.Notification) bool {
 	if n.Kind != backtest.Reminder || early < 0 || late < 0 {
 		return false
 	}
-	isNoDouble := n.Time.Sub(own[early].Time) >= time.Minute-leeway
-	return isNoDouble && c.meetsAnswer(own[early]) && other[late].Time.After(n.Time)
+	answerIsOver := c.hasRemark(func(r *events.Remark) bool {
+		end := r.Ends
+		if r.Kind == events.Unacknowledged {
+			end = r.Time
+		}
+		return !end.IsZero() && end.Before(n.Time.Add(leeway))
+	})
+	return !isDouble(n, own) && answerIsOver && c.meetsAnswer(own[early]) && other[late].Time.After(n.Time)
+}
+
+// isDouble reports whether the recipient of a message has another one within a minute, and either both are ends or neither is.
+func isDouble(n backtest.Notification, all []backtest.Notification) bool {
+	near := slices.DeleteFunc(slices.Clone(all), func(o backtest.Notification) bool {
+		return o.To != n.To || (o.Kind == backtest.End) != (n.Kind == backtest.End) || o.Time.Sub(n.Time).Abs() >= time.Minute-leeway
+	})
+	return len(near) > 1
 }
 
 // remindsOfMoved reports whether the other side leaves out a reminder, because a tie has moved its recipient's last message into the minute
@@ -330,11 +346,22 @@ func (c comparison) headStart(catalog events.Catalog, at time.Time) time.Duratio
 // inheritsTie reports whether a message depends on a delay that began in an earlier failure, which had a close call.
 func (c comparison) inheritsTie(n backtest.Notification) bool {
 	followsAtOnce := c.failure.from.Sub(c.tied.at) < upForGood
-	mayPassTheEnd := c.failure.until.Sub(n.Time) < c.tied.by
+	left := c.failure.until.Sub(n.Time)
+	mayPassTheEnd := left >= 0 && left < c.tied.by
 	if n.Kind != backtest.Down || !followsAtOnce && !mayPassTheEnd {
 		return false
 	}
 	return !slices.Contains(c.dueAtOnce(n.Time), n.To)
+}
+
+// inheritsPastAChange reports whether an earlier failure's close call may have moved a message to where it is needless. While
+// a check flaps, people get one message for all its failures. So if one is due as this failure begins, the other side may have had it before.
+func (c comparison) inheritsPastAChange(n backtest.Notification) bool {
+	isInReach := func(at time.Time) bool { return at.After(n.Time.Add(-leeway)) && at.Sub(n.Time) <= c.tied.by+leeway }
+	changes := slices.ContainsFunc(c.changes(n), func(change span) bool { return isInReach(change.from) })
+	isAnswered := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Acknowledged && isInReach(r.Time) })
+	wasDueBefore := isNear(n.Time, c.failure.from) && c.hasRemark(func(r *events.Remark) bool { return r.Cause == events.ByFlapping })
+	return c.inheritsTie(n) && (changes || isAnswered || wasDueBefore)
 }
 
 // isAnsweredAtEnd reports whether an answer was due just as the failure ended, so that only one side may have it.
@@ -427,7 +454,7 @@ func (c comparison) endsTiedBeginning(end backtest.Notification) bool {
 	// STEADY goes to those who got FLAPPING, which may have been about an earlier failure.
 	isSteady := isNear(end.Time, c.failure.until.Add(quiet.SteadyAfter))
 	worldIsRight := slices.Contains(c.arrived(), end) == (c.flappingKnownBy(end.To) != nil)
-	return isSteady && worldIsRight && c.failure.from.Sub(c.tied.at) < quiet.SteadyAfter
+	return isSteady && worldIsRight && !isDouble(end, own) && c.failure.from.Sub(c.tied.at) < quiet.SteadyAfter
 }
 
 // hasRival reports whether a message was due together with one about another failure. Either may be the one that waits: for the pause of a
@@ -458,7 +485,8 @@ func (c comparison) meetsAnswer(n backtest.Notification) bool {
 	})
 }
 
-// waitsForAnswer reports whether a message has met an acknowledgement that ends at about some moment. A failure has at most one.
+// waitsForAnswer reports whether a message has met an acknowledgement that ends at about some moment, or from whose end its delay
+// counts anew until then. A failure has at most one.
 func (c comparison) waitsForAnswer(n backtest.Notification, until time.Time) bool {
 	return c.meetsAnswer(n) && slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool {
 		r := &s.message
@@ -466,7 +494,10 @@ func (c comparison) waitsForAnswer(n backtest.Notification, until time.Time) boo
 		if r.Kind == events.Unacknowledged {
 			end = r.Time
 		}
-		return r.Outage == c.failure.id() && isNear(end, until)
+		if r.Outage != c.failure.id() || end.IsZero() {
+			return false
+		}
+		return isNear(end, until) || c.isDue(n.To, end, until.Add(leeway)) && !c.isDue(n.To, end, until.Add(-leeway))
 	})
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/services/mailer/outbox"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -32,25 +32,35 @@ func (j *judge) wrongClocksVerdict() {
 	}
 }
 
-// awaitsRetry reports whether a notice has failed while a clock was years behind. It is still stored at the end, and due within the longest
-// delay of its last attempt.
+// awaitsRetry reports whether a notice has failed while all clocks were years behind. It is still stored at the end, and due within the
+// longest delay of its last attempt.
 func (j *judge) awaitsRetry(x *story, to string) bool {
-	var failedLongAgo, isDueSoon bool
+	const longestDelay = 15 * time.Minute
+	failedLongAgo := map[string]bool{}
 	for _, r := range j.bus.records {
 		w := &r.message
-		if w.Notice.Recipient != to || w.Notice.Outage.Outage != x.id || w.Tried.IsZero() {
+		if w.Notice.Recipient != to || w.Notice.Outage.Outage != x.id || w.Tried.IsZero() || w.For == events.ForTime { // A claim is no failure.
 			continue
 		}
-		failedLongAgo = failedLongAgo || w.Tried.Before(start.AddDate(-1, 0, 0))
-		isDueSoon = r.gone.Equal(never) && w.Due.After(j.end) && w.Due.Sub(r.at) <= outbox.DefaultTiming.Longest+maxSkew
+		if !slices.ContainsFunc(j.nodes, func(n *node) bool { return n.wrongAt(r.at) > -year }) {
+			failedLongAgo[w.Notice.ID] = true
+		}
+		if failedLongAgo[w.Notice.ID] && r.gone.Equal(never) && w.Due.After(j.end) && w.Due.Sub(r.at) <= longestDelay+maxSkew {
+			return true
+		}
 	}
-	return failedLongAgo && isDueSoon
+	return false
 }
 
-// seemsOld reports whether a story that is over met both a wrong clock and a fault. The clocks may then have leapt ahead while it waited.
-// The seeds 73430679 and 73430717 show that.
+// seemsOld reports whether all clocks leapt years ahead during a story or just after it, and each node lacked the leaders meanwhile.
 func (j *judge) seemsOld(x *story) bool {
-	return j.misdated.touch(x.decided, x.until) && j.rough.touch(x.decided, x.until)
+	from, until := x.decided.Add(-unsure), x.until.Add(recovery)
+	return !slices.ContainsFunc(j.nodes, func(n *node) bool {
+		hasLeapt := slices.ContainsFunc(n.clockSteps, func(step clockStep) bool {
+			return step.at.After(from) && step.at.Before(until) && step.wrongBy-n.wrongAt(from) > year
+		})
+		return !hasLeapt || !n.offline.touch(from, until)
+	})
 }
 
 // misreadsHours reports whether somebody has hours or is in the rota, and a story was over before all clocks were right again.

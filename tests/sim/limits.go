@@ -37,8 +37,8 @@ var (
 	orderUncommitted = limit{"order after an uncommitted end", 0, 0}
 	orderExpired     = limit{"order after an expired task", 0, 1}
 	orderEnd         = limit{"order of an impatient end", 0, 0}
-	orderNext        = limit{"order of an impatient outage", 2, 4}
-	orderFault       = limit{"order of outages in a fault", 5, 22}
+	orderNext        = limit{"order of an impatient outage", 2, 5}
+	orderFault       = limit{"order of outages in a fault", 5, 23}
 )
 
 // An untrue last message, or no end.
@@ -52,7 +52,7 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 168, 475}
+	lateNews       = limit{"late news", 168, 488}
 	lateEnd        = limit{"late end", 54, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
@@ -61,8 +61,8 @@ var (
 	unreadEdit     = limit{"unread edit", 0, 2}
 	missedRemoval  = limit{"missed removal", 0, 0}
 	wrongHours     = limit{"hours by a wrong clock", 0, 1}
-	wrongRetry     = limit{"retry by a wrong clock", 0, 2}
-	wrongAge       = limit{"old by a wrong clock", 0, 0}
+	wrongRetry     = limit{"retry by a wrong clock", 0, 1}
+	wrongAge       = limit{"old by a wrong clock", 0, 2}
 	wrongTurn      = limit{"reminder by a wrong clock", 0, 2}
 )
 

@@ -359,6 +359,8 @@ var failedOnce = []uint64{
 	80398488,
 	// A notice had failed since 1970, so its next retry came after the story.
 	73430389,
+	// All clocks leapt ahead during a fault, and a problem that was over by then seemed years old.
+	73430679, 73430717,
 }
 
 // The stories that once broke a rule break none.

@@ -111,7 +111,7 @@ func (j *judge) stormsAreFewMessages() {
 			}
 			from := all[i-most].began
 			if j.calm(from, m.began) && j.reachable(to, from, m.began) {
-				if j.excused(when(beginsAnew(all[i-most:i+1]) && !isFlood(all[:i+1], most+batch.Trickle), stormAnew)) {
+				if j.excused(when(j.beginsAnew(all[i-most:i+1]) && !isFlood(all[:i+1], most+batch.Trickle), stormAnew)) {
 					continue
 				}
 				j.broken(12, to, "all checks", m.began, "%d messages in %v", most+1, m.began.Sub(from))
@@ -127,11 +127,12 @@ func isFlood(all []*message, most int) bool {
 	return last >= most && all[last].began.Sub(all[last-most].began) < time.Minute
 }
 
-// beginsAnew reports whether a message was sent at once after one that had waited.
-func beginsAnew(all []*message) bool {
-	hasWaited := func(m *message) bool { return m.items[0].Waited != nil }
-	first := slices.IndexFunc(all, hasWaited)
-	return first >= 0 && slices.ContainsFunc(all[first:], func(m *message) bool { return !hasWaited(m) })
+// beginsAnew reports whether a message was sent at once after one that had waited for a pause.
+func (j *judge) beginsAnew(all []*message) bool {
+	first := slices.IndexFunc(all, func(m *message) bool {
+		return slices.ContainsFunc(j.bus.records, func(r *stored[events.Waiting]) bool { return r.message.Storm && r.message.Notice.ID == m.items[0].ID })
+	})
+	return first >= 0 && slices.ContainsFunc(all[first:], func(m *message) bool { return m.items[0].Waited == nil })
 }
 
 // aboutChecks returns the messages about checks that somebody has got, in the order in which they began.

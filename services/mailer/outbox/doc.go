@@ -49,7 +49,7 @@
 //     Turns, retries and corrections have no pauses. In a large storm each mailer sends a message of its own, and one of 250 rows or more at once.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
-// times that it has written. No clock makes a mailer give up a notice.
+// times that it has written. No clock makes a mailer give up a notice about what is still down.
 //
 // # Limits
 //
@@ -104,7 +104,7 @@
 //   - hours by a wrong clock: somebody with hours or in a rota may miss an outage that begins and ends while a clock is wrong.
 //   - reminder by a wrong clock: if it shows another turn of a rota as an outage begins, somebody who isn't on call may get no reminders.
 //   - retry by a wrong clock: if a notice has failed while all clocks were years behind, its next retry may come after the longest delay.
-//   - old by a wrong clock: if the clocks leap years ahead during a fault, a problem that is over by then may get no WAS DOWN.
+//   - old by a wrong clock: if all clocks leap over a day ahead during a fault, a problem that is over by then may get no WAS DOWN.
 //
 // A message may be needless, early, or say too little:
 //
