@@ -92,7 +92,8 @@ func (f *figures) contenders(b *testing.B, nodes cluster, all []kind, loop strin
 		f.missing = append(f.missing, nagios4+": "+why)
 	} else {
 		contenders = append(contenders, nagios(b, tree, all), nodes.contender("dmonitor, C plugins", isRequest, func(k kind) ([]string, string) {
-			return append([]string{"c"}, k.nagios[1:]...), nagiosPlugin(tree, k.nagios[0])
+			name := strings.TrimPrefix(k.nagios[0], "check_") // check_tcp refuses to run under another name.
+			return append([]string{name}, k.nagios[1:]...), nagiosPlugin(tree, k.nagios[0])
 		}))
 	}
 	if path, why := installBlackbox(b); why != "" {

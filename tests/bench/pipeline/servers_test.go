@@ -3,6 +3,7 @@ package pipeline
 import (
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -32,7 +33,9 @@ func startTargets(b *testing.B) map[string]target {
 			_, _ = io.WriteString(w, "<p>All is well.</p>\n")
 		})
 	}
-	web, secureWeb := httptest.NewServer(page(&plain)), httptest.NewTLSServer(page(&secure))
+	web, secureWeb := httptest.NewServer(page(&plain)), httptest.NewUnstartedServer(page(&secure))
+	secureWeb.Config.ErrorLog = log.New(io.Discard, "", 0) // Contenders that are stopped leave thousands of handshakes unfinished.
+	secureWeb.StartTLS()
 	b.Cleanup(web.Close)
 	b.Cleanup(secureWeb.Close)
 	at := func(a net.Addr, count *atomic.Int64) target {
