@@ -16,11 +16,13 @@ import (
 // A prober that doesn't ask for probes would take an answer with one for invalid.
 func TestProbesOnlyOnRequest(t *testing.T) {
 	testrun.Long(t, "builds a program")
-	s := newStage(t)
-	if err := testkit.Build(filepath.Join(s.dir, "dmonitor-plugins"), "../../../plugins", "./cmd/dmonitor-plugins"); err != nil {
+	// The build comes before newStage makes this test parallel: a process that runs plugins kills its other children.
+	program := filepath.Join(t.TempDir(), "dmonitor-plugins")
+	if err := testkit.Build(program, "../../../plugins", "./cmd/dmonitor-plugins"); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Symlink("dmonitor-plugins", filepath.Join(s.dir, "check_tcp")); err != nil {
+	s := newStage(t)
+	if err := os.Symlink(program, filepath.Join(s.dir, "check_tcp")); err != nil {
 		t.Fatal(err)
 	}
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
