@@ -88,16 +88,21 @@ func answerCases() map[string]tieCase {
 	undone := events.Remark{Outage: tiedFailure.id(), Kind: events.Unacknowledged, Time: atSecond(300)}
 	otherUndone := undone
 	otherUndone.Outage = "another"
-	afterAMinute := func(l *lived) {
-		l.files.Recipients = []events.Recipient{{Address: "bob", After: events.Millis(time.Minute)}}
-		withRemarks(forAWhile)(l)
+	withDelay := func(remarks ...events.Remark) func(*lived) {
+		return func(l *lived) {
+			l.files.Recipients = []events.Recipient{{Address: "bob", After: events.Millis(time.Minute)}}
+			withRemarks(remarks...)(l)
+		}
 	}
+	afterAMinute := withDelay(forAWhile)
 	remindedAt := func(seconds int) notifications {
 		return append(bobAt(100), notificationAt(backtest.Reminder, "bob", seconds))
 	}
 	return map[string]tieCase{
 		"Bob is reminded in spite of it": {withRemarks(forAWhile), bobAt(300), remindedAt(200), false},
-		"Bob gets a double":              {withRemarks(forAWhile), bobAt(300), remindedAt(110), false},
+		"Bob is reminded at its end":     {afterAMinute, bobAt(360), remindedAt(300), true},
+		"Bob gets a double":              {afterAMinute, bobAt(360), append(remindedAt(300), notificationAt(backtest.Reminder, "bob", 310)), false},
+		"Bob waits anew after an undo":   {withDelay(acknowledged, undone), bobAt(100), bobAt(360), false},
 		"Bob is reminded without a tie":  {nil, bobAt(300), remindedAt(200), false},
 		"Bob then needs no reminder":     {withRemarks(forAWhile), remindedAt(345), bobAt(300), true},
 		"Bob has only a reminder":        {nil, remindedAt(300), bobAt(300), false},
@@ -291,7 +296,17 @@ func inheritedCases() map[string]tieCase {
 	answeredAt := func(seconds int) func(*lived) {
 		return withRemarks(events.Remark{Outage: tiedFailure.id(), Kind: events.Acknowledged, Time: atSecond(seconds)})
 	}
+	remindMe := withRemarks(events.Remark{Outage: tiedFailure.id(), Kind: events.Acknowledged, Time: atSecond(250), Ends: atSecond(300)})
+	silenceUntil := func(seconds int) func(*lived) {
+		return withSilence("www", events.Window{From: atSecond(230), Until: atSecond(seconds)})
+	}
 	return map[string]tieCase{
+		"Bob moves into a silence":   {silenceUntil(600), bobAt(200), nil, true},
+		"Bob waits for its end":      {silenceUntil(290), bobAt(200), bobAt(290), true},
+		"Bob waits beyond its end":   {silenceUntil(290), bobAt(200), bobAt(350), false},
+		"nothing after the silence":  {silenceUntil(290), bobAt(200), nil, false},
+		"Bob waits for an answer":    {remindMe, bobAt(200), bobAt(300), true},
+		"nothing after the answer":   {remindMe, bobAt(200), nil, false},
 		"Bob moves as far":           {nil, bobAt(200), bobAt(260), true},
 		"Bob moves past the end":     {nil, bobAt(570), nil, true},
 		"Bob moves past an answer":   {answeredAt(250), bobAt(200), nil, true},

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -263,13 +264,7 @@ func (c comparison) precedesFirstElsewhere(n backtest.Notification) bool {
 	if n.Kind != backtest.Reminder || early < 0 || late < 0 {
 		return false
 	}
-	answerIsOver := c.hasRemark(func(r *events.Remark) bool {
-		end := r.Ends
-		if r.Kind == events.Unacknowledged {
-			end = r.Time
-		}
-		return !end.IsZero() && end.Before(n.Time.Add(leeway))
-	})
+	answerIsOver := c.answered().until.Before(n.Time.Add(leeway))
 	return !isDouble(n, own) && answerIsOver && c.meetsAnswer(own[early]) && other[late].Time.After(n.Time)
 }
 
@@ -354,14 +349,27 @@ func (c comparison) inheritsTie(n backtest.Notification) bool {
 	return !slices.Contains(c.dueAtOnce(n.Time), n.To)
 }
 
+// changesInherited returns the changes and the acknowledgement into which an earlier failure's close call may have moved a message.
+func (c comparison) changesInherited(n backtest.Notification) []span {
+	return slices.DeleteFunc(append(c.changes(n), c.answered()), func(change span) bool {
+		isInReach := change.from.After(n.Time.Add(-leeway)) && change.from.Sub(n.Time) <= c.tied.by+leeway
+		return !isInReach || !c.inheritsTie(n)
+	})
+}
+
 // inheritsPastAChange reports whether an earlier failure's close call may have moved a message to where it is needless. While
 // a check flaps, people get one message for all its failures. So if one is due as this failure begins, the other side may have had it before.
 func (c comparison) inheritsPastAChange(n backtest.Notification) bool {
-	isInReach := func(at time.Time) bool { return at.After(n.Time.Add(-leeway)) && at.Sub(n.Time) <= c.tied.by+leeway }
-	changes := slices.ContainsFunc(c.changes(n), func(change span) bool { return isInReach(change.from) })
-	isAnswered := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Acknowledged && isInReach(r.Time) })
+	coversTheRest := func(change span) bool { return c.failure.until.Sub(change.until) <= interval+timeout+leeway }
 	wasDueBefore := isNear(n.Time, c.failure.from) && c.hasRemark(func(r *events.Remark) bool { return r.Cause == events.ByFlapping })
-	return c.inheritsTie(n) && (changes || isAnswered || wasDueBefore)
+	return slices.ContainsFunc(c.changesInherited(n), coversTheRest) || c.inheritsTie(n) && wasDueBefore
+}
+
+// inheritsWait reports whether an earlier failure's close call may have moved a message into a change that ends at about some moment.
+func (c comparison) inheritsWait(n backtest.Notification, until time.Time) bool {
+	return slices.ContainsFunc(c.changesInherited(n), func(change span) bool {
+		return isNear(change.until, until) || change == c.answered() && c.isDueAfterAnswer(n.To, until)
+	})
 }
 
 // isAnsweredAtEnd reports whether an answer was due just as the failure ended, so that only one side may have it.
@@ -396,7 +404,7 @@ func (c comparison) isMovedByTie(a, b backtest.Notification) bool {
 	if b.Time.Before(a.Time) {
 		a, b = b, a
 	}
-	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time)) {
+	if a.Kind != backtest.End && (c.waitsForAnswer(a, b.Time) || c.waitsForParent(a, b.Time) || c.inheritsWait(a, b.Time)) {
 		return true
 	}
 	if c.inheritsTie(a) && b.Time.Sub(a.Time) <= c.tied.by+leeway || c.endsPause(a, b) {
@@ -485,19 +493,31 @@ func (c comparison) meetsAnswer(n backtest.Notification) bool {
 	})
 }
 
-// waitsForAnswer reports whether a message has met an acknowledgement that ends at about some moment, or from whose end its delay
-// counts anew until then. A failure has at most one.
+// answered returns while the failure was acknowledged. That happens once at most.
+func (c comparison) answered() span {
+	answer := span{never, never}
+	for _, s := range c.world.bus.remarks {
+		switch r := &s.message; {
+		case r.Outage != c.failure.id():
+		case r.Kind == events.Acknowledged:
+			answer = span{r.Time, cmp.Or(r.Ends, never)}
+		case r.Kind == events.Unacknowledged:
+			answer.until = r.Time
+		}
+	}
+	return answer
+}
+
+// waitsForAnswer reports whether a message has met an acknowledgement, and is due again at about some moment.
 func (c comparison) waitsForAnswer(n backtest.Notification, until time.Time) bool {
-	return c.meetsAnswer(n) && slices.ContainsFunc(c.world.bus.remarks, func(s stored[events.Remark]) bool {
-		r := &s.message
-		end := r.Ends
-		if r.Kind == events.Unacknowledged {
-			end = r.Time
-		}
-		if r.Outage != c.failure.id() || end.IsZero() {
-			return false
-		}
-		return isNear(end, until) || c.isDue(n.To, end, until.Add(leeway)) && !c.isDue(n.To, end, until.Add(-leeway))
+	return c.meetsAnswer(n) && c.isDueAfterAnswer(n.To, until)
+}
+
+// isDueAfterAnswer reports whether the acknowledgement ends at about some moment, or the delay of an address does. Delays count anew
+// only after "Remind me".
+func (c comparison) isDueAfterAnswer(address string, at time.Time) bool {
+	return isNear(c.answered().until, at) || c.hasRemark(func(r *events.Remark) bool {
+		return !r.Ends.IsZero() && c.isDue(address, r.Ends, at.Add(leeway)) && !c.isDue(address, r.Ends, at.Add(-leeway))
 	})
 }
 

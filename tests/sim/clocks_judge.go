@@ -13,7 +13,7 @@ const (
 )
 
 // wrongClocksVerdict judges a story with wrong clocks. A mailer with such a clock may notify people early, twice, or in spite of a silence.
-// But it loses nothing, it floods nobody, and soon after the clock is set right everything is on time again.
+// But it loses nothing about what is still down, it floods nobody, and soon after the clock is set right everything is on time again.
 func (j *judge) wrongClocksVerdict() {
 	j.nothingInvented()
 	j.nobodyIsFlooded()
