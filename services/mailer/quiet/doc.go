@@ -46,9 +46,9 @@
 // # Flapping
 //
 // Only outages of which somebody was notified count, so one that was too short for `for` doesn't. If the fourth was sent without a majority,
-// the fifth brings FLAPPING. All outages until the check is steady are one Episode.
+// the fifth brings FLAPPING. The outages under that cover are one Episode.
 //
-// The cover ends when nothing has changed for 30 minutes, or when an outage or a new crash loop has lasted 5 minutes. Such an outage brings
+// The cover and the Episode end when nothing has changed for 30 minutes. An outage or a new crash loop that lasts 5 minutes ends both with
 // a reminder, at most once in 30 minutes. A step or a person that becomes due under the cover doesn't wait. Calls that everybody has missed
 // aren't repeated while the check is flapping. A parent that is flapping covers an outage for 30 minutes at most.
 package quiet

@@ -22,7 +22,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
-// included builds the program with the included plugins, once for all tests.
+// included builds the program with the included plugins, once for all tests. No plugin may start meanwhile, or the compiler could be
+// killed with it. So a test that isn't parallel asks first: TestNoWorkerIsLeft.
 var included = sync.OnceValues(func() ([]byte, error) {
 	dir, err := os.MkdirTemp("", "dmonitor-test-")
 	if err != nil {

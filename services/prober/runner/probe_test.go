@@ -16,7 +16,7 @@ import (
 // A prober that doesn't ask for probes would take an answer with one for invalid.
 func TestProbesOnlyOnRequest(t *testing.T) {
 	testrun.Long(t, "builds a program")
-	// The build comes before newStage makes this test parallel: a process that runs plugins kills its other children.
+	// The build comes before newStage makes this test parallel: a process that starts at the same moment as a plugin is killed with it.
 	program := filepath.Join(t.TempDir(), "dmonitor-plugins")
 	if err := testkit.Build(program, "../../../plugins", "./cmd/dmonitor-plugins"); err != nil {
 		t.Fatal(err)
