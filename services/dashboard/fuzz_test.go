@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/rs/zerolog"
@@ -21,6 +22,11 @@ func FuzzRequest(f *testing.F) {
 		f.Fatal(err)
 	}
 	d.watch.patience = 0 // there is no bus to wait for
+	// Without the guard, a login waits for the configuration as long as the fuzzer waits for an answer.
+	var guard sync.WaitGroup
+	ctx := f.Context()
+	guard.Go(func() { _ = d.access.Run(ctx) })
+	f.Cleanup(guard.Wait)
 	for _, s := range []struct{ method, path, query, host, cookie, body string }{
 		{"GET", "/", "find=<script>&page=-1", "localhost", "", ""},
 		{"GET", "/check/www.example.com/ssh", "", "127.0.0.1:8080", "x", ""},
