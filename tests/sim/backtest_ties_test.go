@@ -493,7 +493,7 @@ func (c comparison) meetsAnswer(n backtest.Notification) bool {
 	})
 }
 
-// answered returns while the failure was acknowledged. That happens once at most.
+// answered returns the time in which the failure was acknowledged. That happens once at most; if it didn't, the time begins never.
 func (c comparison) answered() span {
 	answer := span{never, never}
 	for _, s := range c.world.bus.remarks {

@@ -48,9 +48,10 @@
 // Only outages of which somebody was notified count, so one that was too short for `for` doesn't. If the fourth was sent without a majority,
 // the fifth brings FLAPPING. The outages under that cover are one Episode.
 //
-// The cover and the Episode end when nothing has changed for 30 minutes. An outage or a new crash loop that lasts 5 minutes ends both with
-// a reminder, at most once in 30 minutes. A step or a person that becomes due under the cover doesn't wait. Calls that everybody has missed
-// aren't repeated while the check is flapping. A parent that is flapping covers an outage for 30 minutes at most.
+// The cover and the Episode end when nothing has changed for 30 minutes. An outage that lasts 5 minutes ends both with a reminder, at most
+// once in 30 minutes. A new crash loop that adds up to 5 minutes brings FLAPPING again. A step or a person that becomes due under the cover
+// doesn't wait. Calls that everybody has missed aren't repeated while the check is flapping. A parent that is flapping covers an outage for
+// 30 minutes at most.
 package quiet
 
 import "time"
