@@ -65,6 +65,11 @@ func Judge(s *Story) Verdict {
 			}
 			about[f] = append(about[f], m)
 		}
+		for _, name := range m.saysStillDown() {
+			if f := s.faultBefore(name, m.At); f == nil || !f.bearsOut(Down, m.At) {
+				v.add(m.At, Untrue, "%s wasn't still down: %v", name, m)
+			}
+		}
 	}
 	for _, f := range s.Faults {
 		v.judgePeople(f, about[f], s.carried(f))

@@ -47,6 +47,14 @@ func with(inbox, title string, seconds ...int) func(*Story) {
 	}
 }
 
+// withStillDown lets the database fail unnoticed until some second, and ends the mail about the shop's recovery with a sentence.
+func withStillDown(until int, sentence string) func(*Story) {
+	return func(s *Story) {
+		s.Faults = append(s.Faults, &Fault{Name: "db.example.com", From: second(300), To: second(until), EndsAs: Up})
+		s.Messages[4].Text = "https on shop.example.com is UP again.\n" + sentence + "\n\nFor details:\n    dmonitor why shop.example.com/https"
+	}
+}
+
 func TestJudge(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Story)
@@ -69,6 +77,9 @@ func TestJudge(t *testing.T) {
 		"down after the end":     {with("ntfy/ann", down, 411), Untrue},
 		"up instead of removed":  {func(s *Story) { s.Faults[0].EndsAs = Removed }, Untrue},
 		"somebody else's turn":   {with("ntfy/bob", "bob is on call now (ops), because of an edit", 70), Untrue},
+		"still down":             {withStillDown(900, "Still down: db.example.com/ssh,\n    db.example.com/http"), ""},
+		"no longer down":         {withStillDown(310, "Still down: db.example.com/ssh"), Untrue},
+		"never down":             {withStillDown(900, "Still down: db.example.com/ssh,\n    www.example.com/http"), Untrue},
 		"three times":            {with("ntfy/ann", down, 111, 112), Flood},
 		"not on call":            {with("ntfy/bob", down, 110), WrongPerson},
 		"not in the rota":        {with("ntfy/eve", down, 110), WrongPerson},

@@ -34,6 +34,8 @@ var (
 	hostName  = regexp.MustCompile(`[a-z0-9-]+\.example\.com`)
 	stateWord = regexp.MustCompile(`\b(WAS DOWN|DOWN|UP|REMOVED)\b`)
 	nodeNews  = regexp.MustCompile(`^NODE (\S+) is (gone|back)`)
+	// In a mail, the later lines of that sentence are indented.
+	stillDown = regexp.MustCompile(`(?m)^Still down: .*(\n +\S.*)*`)
 )
 
 // Says returns the state of each host or node that a message is about. A host's state is in the first line of the text that has both,
@@ -47,7 +49,7 @@ func (m Message) Says() map[string]State {
 		return nil
 	}
 	said := map[string]State{}
-	for line := range strings.Lines(m.Text + "\n" + m.Title) {
+	for line := range strings.Lines(stillDown.ReplaceAllString(m.Text, "") + "\n" + m.Title) {
 		if strings.HasPrefix(line, "Also not acknowledged:") {
 			continue // It is no news.
 		}
@@ -61,6 +63,11 @@ func (m Message) Says() map[string]State {
 		}
 	}
 	return said
+}
+
+// saysStillDown returns the other hosts that a recovery names. That is no news, but it must be true.
+func (m Message) saysStillDown() []string {
+	return hostName.FindAllString(stillDown.FindString(m.Text), -1)
 }
 
 func (m Message) isDigest() bool { return strings.HasPrefix(m.Title, "Warning") }
