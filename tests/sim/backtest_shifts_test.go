@@ -92,8 +92,7 @@ func (c comparison) changes(n backtest.Notification) []span {
 	}
 	if len(c.hostFile().Parents) > 0 {
 		for _, f := range c.world.fate.failures {
-			coversTheRest := c.failure.until.Sub(f.until) <= interval+timeout+leeway
-			if f.check == gateway && coversTheRest {
+			if f.check == gateway && c.coversTheRest(f.span) {
 				all = append(all, f.span)
 			}
 		}
@@ -102,6 +101,11 @@ func (c comparison) changes(n backtest.Notification) []span {
 		all = append(all, duty, span{duty.until, never})
 	}
 	return all
+}
+
+// coversTheRest reports whether at most one run of the check fits between the end of a change and that of the failure.
+func (c comparison) coversTheRest(change span) bool {
+	return c.failure.until.Sub(change.until) <= interval+timeout+leeway
 }
 
 // duties returns the hours, swaps and absences that decide whether the recipient of a message is on duty.

@@ -360,15 +360,17 @@ func (c comparison) changesInherited(n backtest.Notification) []span {
 // inheritsPastAChange reports whether an earlier failure's close call may have moved a message to where it is needless. While
 // a check flaps, people get one message for all its failures. So if one is due as this failure begins, the other side may have had it before.
 func (c comparison) inheritsPastAChange(n backtest.Notification) bool {
-	coversTheRest := func(change span) bool { return c.failure.until.Sub(change.until) <= interval+timeout+leeway }
 	wasDueBefore := isNear(n.Time, c.failure.from) && c.hasRemark(func(r *events.Remark) bool { return r.Cause == events.ByFlapping })
-	return slices.ContainsFunc(c.changesInherited(n), coversTheRest) || c.inheritsTie(n) && wasDueBefore
+	return slices.ContainsFunc(c.changesInherited(n), c.coversTheRest) || c.inheritsTie(n) && wasDueBefore
 }
 
 // inheritsWait reports whether an earlier failure's close call may have moved a message into a change that ends at about some moment.
 func (c comparison) inheritsWait(n backtest.Notification, until time.Time) bool {
 	return slices.ContainsFunc(c.changesInherited(n), func(change span) bool {
-		return isNear(change.until, until) || change == c.answered() && c.isDueAfterAnswer(n.To, until)
+		if change == c.answered() {
+			return c.isDueAfterAnswer(n.To, until)
+		}
+		return isNear(change.until, until)
 	})
 }
 
