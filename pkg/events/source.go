@@ -7,7 +7,7 @@ import (
 
 // Format is the format of this release: what it stores, and which features it has. Each node and prober says its own. One that
 // doesn't say is of format 3 or older.
-const Format = 8
+const Format = 9
 
 // RevokedName is the name under which the revocations of dropped sources stay published. No node may have it.
 const RevokedName = "dmonitor-revoked"
