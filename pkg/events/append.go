@@ -34,6 +34,9 @@ func (j *Job) appendJSON(b []byte) []byte {
 		b = append(b, ']')
 	}
 	b = appendMillis(b, `,"timeout_ms":`, j.Timeout)
+	if j.Retries != nil {
+		b = appendInt(b, `,"retries":`, *j.Retries)
+	}
 	b = appendMillis(b, `,"interval_ms":`, j.Interval)
 	b = appendTime(b, `,"due":`, j.Due)
 	return append(appendNonEmpty(b, `,"owner":`, j.Owner), '}')
@@ -66,7 +69,11 @@ func (r *Result) appendJSON(b []byte) []byte {
 	if r.Probe != nil {
 		b = r.Probe.appendJSON(append(b, `,"probe":`...))
 	}
-	return append(appendNonEmpty(b, `,"reply":`, r.Reply), '}')
+	b = appendNonEmpty(b, `,"reply":`, r.Reply)
+	if r.FailedTries != 0 {
+		b = appendInt(b, `,"failed_tries":`, r.FailedTries)
+	}
+	return append(appendNonEmpty(b, `,"failed_output":`, r.FailedOutput), '}')
 }
 
 // appendJSON writes each field after a comma, and then makes the first comma a brace. A probe that has been tidied isn't empty.

@@ -133,7 +133,8 @@ func (g gen) number() float64 {
 func (g gen) run() events.Run {
 	return events.Run{
 		Check: g.check(), Plugin: g.test(), Timeout: g.between(events.MinTimeout, events.MaxTimeout),
-		Args: some(g, 5, func() string { return strings.ToValidUTF8(strings.ReplaceAll(g.text(200), "\x00", ""), "?") }),
+		Retries: pick(g, []*int{nil, new(0), new(events.MaxRetries)}),
+		Args:    some(g, 5, func() string { return strings.ToValidUTF8(strings.ReplaceAll(g.text(200), "\x00", ""), "?") }),
 	}
 }
 
@@ -206,6 +207,7 @@ func (g gen) messages() []sample {
 			ID: g.id(), Confirms: g.id(), Node: g.node(), Site: g.node(), Check: g.check(), Status: pick(g, events.Statuses),
 			Output: g.text(30_000), Detail: g.text(60_000), Perf: some(g, 70, g.perf), Due: g.time(), Started: g.time(),
 			Elapsed: g.between(0, time.Hour), Response: g.response(), Probe: g.probe(), Reply: g.text(300),
+			FailedTries: g.IntN(3), FailedOutput: g.text(5000),
 		}, decoder[events.Result]},
 		{"presence", &events.Presence{
 			Node: g.node(), Site: g.node(), Version: g.text(300), Instance: g.id(), Plugins: some(g, 30, func() string { return g.text(9) }),

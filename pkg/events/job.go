@@ -17,6 +17,7 @@ const (
 	MaxTimeout  = 10 * time.Minute
 	MaxArgs     = 64
 	MaxArgLen   = 4096
+	MaxRetries  = 5
 	maxID       = 512
 )
 
@@ -26,6 +27,8 @@ type Run struct {
 	Plugin  string   `json:"plugin"` // without "check_"; usually the test's name
 	Args    []string `json:"args,omitempty"`
 	Timeout Millis   `json:"timeout_ms"`
+	// Retries is how often a node repeats a failed try before it reports DOWN. If it is nil, the prober chooses the plugin's default.
+	Retries *int `json:"retries,omitempty"`
 }
 
 // At returns the run with address as the plugin's only argument. With an empty address, or if Args are set, it returns r unchanged.
@@ -53,6 +56,9 @@ func (r Run) validate() error {
 		if err := validateArg(a); err != nil {
 			return err
 		}
+	}
+	if r.Retries != nil && (*r.Retries < 0 || *r.Retries > MaxRetries) {
+		return fmt.Errorf("retries %d: want 0 to %d", *r.Retries, MaxRetries)
 	}
 	return inRange("timeout", r.Timeout, MinTimeout, MaxTimeout)
 }

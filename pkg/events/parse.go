@@ -29,6 +29,9 @@ func (j *Job) parseJSON(data []byte) bool {
 		s.skip(`]`)
 	}
 	j.Timeout = s.millis(`,"timeout_ms":`)
+	if s.has(`,"retries":`) {
+		j.Retries = new(s.integer(``))
+	}
 	j.Interval = s.millis(`,"interval_ms":`)
 	j.Due = s.time(`,"due":`)
 	if s.has(`,"owner":`) {
@@ -71,6 +74,12 @@ func (r *Result) parseJSON(data []byte) bool {
 	}
 	if s.has(`,"reply":`) {
 		r.Reply = s.text(``)
+	}
+	if s.has(`,"failed_tries":`) {
+		r.FailedTries = s.integer(``)
+	}
+	if s.has(`,"failed_output":`) {
+		r.FailedOutput = s.text(``)
 	}
 	return s.end()
 }

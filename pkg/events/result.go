@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"time"
 )
 
@@ -35,6 +36,9 @@ type Result struct {
 	// Reply is what a web server said with a failing status: up to 300 characters of its text, or a page's title. Only people who have
 	// logged in may see it, so votes don't have it.
 	Reply string `json:"reply,omitempty"`
+
+	FailedTries  int    `json:"failed_tries,omitempty"`  // how many tries of this run failed, with the last one of a run that is down
+	FailedOutput string `json:"failed_output,omitempty"` // in a run that is up, the output of the latest failed try
 }
 
 // ConfirmedID returns the id of a node's answer to a confirmation. That answer can cause the next confirmation, so ids grow. An id that
@@ -72,10 +76,14 @@ func (r *Result) Validate() error {
 	if err := r.Status.validate(); err != nil {
 		return err
 	}
+	if r.FailedTries < 0 {
+		return fmt.Errorf("failed_tries %d: want 0 or more", r.FailedTries)
+	}
 	return cmp.Or(
 		validateText("output", r.Output, maxOutput),
 		validateText("detail", r.Detail, maxDetail),
 		validateText("reply", r.Reply, maxReply),
+		validateText("failed_output", r.FailedOutput, MaxVoteOutput),
 		validatePerf(r.Perf),
 		validateTime("due", r.Due),
 		validateTime("started", r.Started),
@@ -86,6 +94,7 @@ func (r *Result) Validate() error {
 func (r *Result) tidy() {
 	r.Output, r.Detail = CleanText(r.Output, maxOutput), CleanText(r.Detail, maxDetail)
 	r.Reply = CleanText(r.Reply, maxReply)
+	r.FailedOutput = CleanText(r.FailedOutput, MaxVoteOutput)
 	r.Perf = tidyPerf(r.Perf)
 	r.Due, r.Started, r.Elapsed = stamp(r.Due), stamp(r.Started), r.Elapsed.round()
 	r.Response, r.Probe = measured(r.Response), tidyProbe(r.Probe)

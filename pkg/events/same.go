@@ -85,7 +85,7 @@ func textsOf(list reflect.Value) []string {
 	return all
 }
 
-// sameValue compares texts, numbers, switches, and lists of them. Value.Equal would put every compared definition on the heap.
+// sameValue compares texts, numbers, switches, and lists of them or pointers to them. Value.Equal would put every compared definition on the heap.
 func sameValue(a, b reflect.Value) bool {
 	switch {
 	case a.CanInt():
@@ -96,6 +96,11 @@ func sameValue(a, b reflect.Value) bool {
 		return a.Bool() == b.Bool()
 	case a.Kind() == reflect.String:
 		return a.String() == b.String()
+	case a.Kind() == reflect.Pointer:
+		if a.IsNil() || b.IsNil() {
+			return a.IsNil() == b.IsNil()
+		}
+		return sameValue(a.Elem(), b.Elem())
 	}
 	same := a.Len() == b.Len()
 	for i := 0; same && i < a.Len(); i++ {

@@ -13,6 +13,7 @@ func TestLaterFieldsAreCompared(t *testing.T) {
 		Share float64
 		On    bool
 		Tags  []string
+		Count *int
 	}
 	compare := func(a, b later, exact bool) bool {
 		return sameFields(reflect.ValueOf(a), reflect.ValueOf(b), fieldsBut[later]("Host"), exact)
@@ -24,7 +25,10 @@ func TestLaterFieldsAreCompared(t *testing.T) {
 	if !same(later{}, later{Check: Check{Host: "named"}, Tags: []string{}}) || same(later{Tags: []string{"a"}}, later{Tags: []string{"b"}}) {
 		t.Error("a named field or an empty list counts, or an entry of a list doesn't")
 	}
-	for _, l := range []later{{Check: Check{Test: "a"}}, {Wait: 1}, {Share: 1}, {On: true}, {Tags: []string{""}}} {
+	if !same(later{Count: new(1)}, later{Count: new(1)}) || same(later{Count: new(1)}, later{Count: new(2)}) {
+		t.Error("pointers must be compared by their values")
+	}
+	for _, l := range []later{{Check: Check{Test: "a"}}, {Wait: 1}, {Share: 1}, {On: true}, {Count: new(0)}, {Tags: []string{""}}} {
 		if same(l, later{}) || !same(l, l) {
 			t.Errorf("%#v is compared wrongly", l)
 		}
