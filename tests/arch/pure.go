@@ -31,6 +31,7 @@ var purePackages = []string{
 	"services/scheduler/plan",
 	"services/prober/admit",
 	"services/prober/others",
+	"services/prober/retry",
 	"services/prober/trace/when",
 	"services/arbiter/findings",
 	"services/arbiter/round",

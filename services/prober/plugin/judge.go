@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 
 // Limits of a plugin's stored output, in bytes. The rest is read and discarded.
@@ -48,6 +49,8 @@ type Verdict struct {
 
 	// Repeatable is set if the plugin has failed, and says that running it for the other addresses of the name is harmless.
 	Repeatable bool
+	// Retry says whether a run that has failed may be tried again.
+	Retry retry.Advice
 }
 
 // Judge returns the result of a run. The first matching row decides:
