@@ -55,6 +55,9 @@ type call struct {
 	aside     bool          // the run says nothing about the way to its host, so it has no evidence
 	course    course
 
+	writes  bool        // a request may change something on the server, as a POST does
+	noRetry atomic.Bool // another try would do harm, whatever the check asks for
+
 	stalled atomic.Int64 // see resolverWait
 
 	limits *limits // nil: the check is from a file, and may do everything

@@ -105,6 +105,7 @@ func registered(name string) (string, error) {
 
 func (d *domainCheck) run(ctx context.Context) outcome {
 	d.call.aside = true
+	d.call.noRetry.Store(true) // Registries limit the rate of requests.
 	r, err := d.registry.lookUp(ctx, d.name)
 	if err != nil {
 		return unknown("can't tell when %s expires: %v", d.name, err)

@@ -114,6 +114,9 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		defer one.end()
 		v := verdictAt{outcome: check(ctx), addr: addr, took: one.responseTime()}
 		v.evidence = one.course.evidence(v.outcome)
+		if one.noRetry.Load() {
+			c.noRetry.Store(true)
+		}
 		if _, answered := one.course.reach(); !answered {
 			if v.exit == exitFail && lacksIPv6(addr) {
 				v.outcome = unknown(noIPv6)

@@ -217,7 +217,7 @@ func TestStatusAsEvidence(t *testing.T) {
 			t.Fatalf("%s: no evidence: %s", line, o)
 		}
 		var got struct{ Status int }
-		if err := json.Unmarshal(o.evidence.appendLine(nil)[1:], &got); err != nil || got.Status != want {
+		if err := json.Unmarshal(o.evidence.appendJSON(nil), &got); err != nil || got.Status != want {
 			t.Errorf("%s: status %d, want %d (%v): %s", line, got.Status, want, err, o)
 		}
 	}

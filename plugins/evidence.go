@@ -70,9 +70,8 @@ func (k *course) recorded(o outcome) *evidence {
 	return e
 }
 
-// appendLine appends the line for the prober: see frames.EvidenceMark. Its only texts of a server are a valid host name and the explanation.
-func (e *evidence) appendLine(b []byte) []byte {
-	b = append(b, frames.EvidenceMark)
+// appendJSON appends the evidence, unless it is empty: see frames.EvidenceMark. Its only texts of a server are a valid host name and the explanation.
+func (e *evidence) appendJSON(b []byte) []byte {
 	start, took := len(b), e.took
 	took[phaseAnswer] += took[phaseBody]
 	for p, key := range [...]string{`,"name_ms":`, `,"connect_ms":`, `,"tls_ms":`, `,"answer_ms":`} {
@@ -105,14 +104,14 @@ func (e *evidence) appendLine(b []byte) []byte {
 	}
 	b = appendNamed(appendOthers(b, e.others), e.named)
 	if len(b) == start {
-		return b[:start-1]
+		return b
 	}
 	b[start] = '{'
 	b = frames.AddExplanation(append(b, '}'), e.explanation)
 	if e.repeatable {
 		b = frames.MarkRepeatable(b)
 	}
-	return append(b, '\n')
+	return b
 }
 
 func (e expiry) appendFields(b []byte) []byte {

@@ -37,6 +37,7 @@ type probe struct {
 func readEvidence(t *testing.T, exit int, output string) (p probe, short string) {
 	t.Helper()
 	line, rest := frames.CutEvidence([]byte(output))
+	line, _ = frames.CutAdvice(line)
 	checkForm(t, exit, string(rest))
 	short = [...]string{"ok", "warning", "fail", "unknown"}[exit]
 	if line == nil {

@@ -110,9 +110,13 @@ func (w *httpCheck) checkRequest() error {
 	if w.bareAuth != "" {
 		return fmt.Errorf("-a: %w with --auth-file, or use --login-secret", errBareSecret)
 	}
-	var err error
-	w.first, err = w.request(context.Background())
-	return err
+	first, err := w.request(context.Background())
+	if err != nil {
+		return err
+	}
+	w.first = first
+	w.call.writes = methodWrites(first.Method)
+	return nil
 }
 
 // rewriteHTTP converts -f follow and -S1.2, the forms of getopt, to -f=follow and -S=1.2.
@@ -187,7 +191,7 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response,
 		}
 	}
 	if o.exit != exitOK { // An error page also explains why a text is missing. A run that doesn't fail reports no status.
-		w.call.course.noteStatus(resp.StatusCode)
+		x.noteBadStatus(resp)
 	}
 	if w.inHeader != "" {
 		if !headerHas(resp.Header, w.inHeader) {

@@ -55,6 +55,9 @@ func (x *exchange) attempt(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if resp.StatusCode == http.StatusTooManyRequests { // Only RoundTrip repeats it.
+		x.web.call.noRetry.Store(true)
+	}
 	x.recordReply(req, resp)
 	x.cookies.Store(req.URL, resp.Header)
 	if to := resp.Header.Get("Location"); to != "" {

@@ -3,9 +3,11 @@ package plugins
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/plugins/internal/printable"
 )
 
@@ -34,6 +36,7 @@ type outcome struct {
 
 	overLimit bool      // it fails only because of a limit in the options, such as that of the response time
 	evidence  *evidence // may be nil
+	advice    frames.Advice
 }
 
 func good(format string, a ...any) outcome {
@@ -74,7 +77,11 @@ func (o outcome) String() string {
 func (o outcome) print(w io.Writer) int {
 	b := make([]byte, 0, 512)
 	if o.evidence != nil {
-		b = o.evidence.appendLine(b)
+		b = o.evidence.appendJSON(b)
+	}
+	b = frames.AddAdvice(b, o.advice)
+	if len(b) > 0 {
+		b = append(slices.Insert(b, 0, frames.EvidenceMark), '\n')
 	}
 	if _, err := w.Write(append(b, o.String()...)); err != nil {
 		return exitUnknown

@@ -115,8 +115,12 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 			o.evidence.repeatable = c.repeatable(o.evidence, args)
 		}
 	}
-	if c.aside || env(frames.EvidenceVariable) == "" {
+	forProber := env(frames.EvidenceVariable) != ""
+	if c.aside || !forProber {
 		o.evidence = nil
+	}
+	if forProber && o.exit == exitFail {
+		o.advice = c.advice()
 	}
 	return o
 }

@@ -83,8 +83,8 @@ func valuesOf(f *pflag.Flag) []string {
 func isHarmless(option webcheck.Entry) bool {
 	switch option.Key {
 	case "method", "step":
-		method, _, _ := strings.Cut(strings.ToUpper(option.Value), " ")
-		return method == "GET" || method == "HEAD"
+		method, _, _ := strings.Cut(option.Value, " ")
+		return !methodWrites(method)
 	case "header":
 		name, _, _ := strings.Cut(strings.ToLower(option.Value), ":")
 		return hasWord(harmlessHeaders, name)

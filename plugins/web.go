@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,6 +55,7 @@ func newWebRun(c *call) *webRun {
 // prepare settles whom to ask for, and where to connect.
 func (r *webRun) prepare() error {
 	c, check := r.call, r.check
+	c.writes = slices.ContainsFunc(check.Steps, func(s *webcheck.Step) bool { return methodWrites(s.Method) })
 	name := c.env("DMONITOR_HOST")
 	if host, _, err := net.SplitHostPort(name); err == nil {
 		name = host

@@ -92,7 +92,7 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	s.answer.Took = r.call.responseTime() - tookBefore
 	r.judge(ctx, s)
 	if s.failsByStatus() {
-		r.call.course.noteStatus(resp.StatusCode)
+		r.x.noteBadStatus(resp)
 	}
 	refused := resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden
 	if refused && req.Secret && !s.wantsStatus() {

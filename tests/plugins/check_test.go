@@ -66,6 +66,7 @@ func checkUnder(t *testing.T, starter, env []string, name string, args ...string
 		t.Fatal(err)
 	}
 	evidence, out := frames.CutEvidence(out)
+	evidence, _ = frames.CutAdvice(evidence)
 	code, line := cmd.ProcessState.ExitCode(), string(out)
 	if line == "" || strings.HasPrefix(line, "OK\n") || strings.HasPrefix(line, "FAIL ") != (code == 2) {
 		t.Errorf("%s %v: exit code %d and output %q don't agree", name, args, code, line)

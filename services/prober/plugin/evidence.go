@@ -8,7 +8,22 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/plugins/frames"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
+
+// adviceWords has the word in the evidence for each advice.
+var adviceWords = []frames.Advice{retry.IfAsked: frames.RetryIfAsked, retry.Harmless: frames.RetryHarmless, retry.Never: frames.RetryNever}
+
+// CutAdvice returns the evidence without the advice about retries, and that advice. An older program gives none, which is retry.IfAsked.
+func CutAdvice(evidence []byte) ([]byte, retry.Advice) {
+	rest, word := frames.CutAdvice(evidence)
+	return rest, retry.Advice(max(slices.Index(adviceWords, word), 0))
+}
+
+// AddAdvice undoes CutAdvice.
+func AddAdvice(evidence []byte, a retry.Advice) []byte {
+	return frames.AddAdvice(evidence, adviceWords[a])
+}
 
 // readProbe returns the evidence of an included plugin, or nil if there is none. It leaves out addresses and names that are part of a secret.
 func readProbe(evidence []byte, secrets []Secret) *events.Probe {

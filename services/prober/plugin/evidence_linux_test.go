@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/plugins/frames"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 
 func TestIncludedPluginsHaveProbes(t *testing.T) {
@@ -51,6 +52,11 @@ func TestIncludedPluginsHaveProbes(t *testing.T) {
 		a = r.Run(t.Context(), tcp, Secret{Name: "where", Value: events.NewSecretValue("127.0.0.1")})
 		if a.Probe == nil || a.Probe.Address != (netip.Addr{}) {
 			t.Errorf("a secret address: %+v", a.Probe)
+		}
+		for name, want := range map[string]retry.Advice{"tcp": retry.Harmless, "wrapper": retry.IfAsked} {
+			if a := r.Run(t.Context(), order(name, long, "127.0.0.1", "-p", port, "--closed")); a.Status != events.Fail || a.Retry != want || a.Probe != nil {
+				t.Errorf("the advice of %s: %+v", name, a)
+			}
 		}
 		if err := r.Close(); err != nil {
 			t.Error(err)

@@ -160,6 +160,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	}
 	secrets = append(sent(run), secrets...)
 	a.Verdict = judgeMasked(o.Seen, secrets)
+	evidence, a.Retry = CutAdvice(evidence)
 	evidence, a.Repeatable = frames.CutRepeatable(evidence)
 	a.Probe = readProbe(evidence, secrets)
 	a.Output += r.proxies.hint(run, a.Probe)

@@ -93,17 +93,17 @@ func appendAnswer(b []byte, a *plugin.Answer) []byte {
 	for i := range a.Perf {
 		b = appendPerf(b, &a.Perf[i])
 	}
+	var probe []byte
 	if a.Probe != nil {
-		probe, _ := json.Marshal(a.Probe) // It is within its limits. Without it the answer is still valid.
+		probe, _ = json.Marshal(a.Probe) // It is within its limits. Without it the answer is still valid.
 		if len(probe) > 0 {
 			probe = frames.AddExplanation(probe, a.Reply)
 		}
 		if a.Repeatable && len(probe) > 0 {
 			probe = frames.MarkRepeatable(probe)
 		}
-		b = append(b, probe...)
 	}
-	return b
+	return append(b, plugin.AddAdvice(probe, a.Retry)...)
 }
 
 func appendPerf(b []byte, p *events.Perf) []byte {
@@ -139,6 +139,7 @@ func parseAnswer(body []byte) (a plugin.Answer, ok bool) {
 			a.Perf[i] = f.perf()
 		}
 	}
+	f.rest, a.Retry = plugin.CutAdvice(f.rest)
 	if len(f.rest) > 0 && f.rest[0] == '{' {
 		a.Probe = new(events.Probe)
 		probe, repeatable := frames.CutRepeatable(f.next(uint64(len(f.rest))))

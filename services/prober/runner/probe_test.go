@@ -4,6 +4,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 
 // A prober that doesn't ask for probes would take an answer with one for invalid.
@@ -79,6 +81,18 @@ func TestAnAnswerHasTheReply(t *testing.T) {
 		got, ok := parseAnswer(appendAnswer(nil, &sent))
 		if !ok || got.Reply != reply || got.Repeatable != repeatable || got.Probe.Port != 80 {
 			t.Errorf("%+v, want %+v", got, sent)
+		}
+	}
+}
+
+func TestAnAnswerHasTheAdvice(t *testing.T) {
+	for _, v := range []plugin.Verdict{{}, {Probe: &events.Probe{Port: 80}, Reply: "full", Repeatable: true}} {
+		for _, advice := range []retry.Advice{retry.IfAsked, retry.Harmless, retry.Never} {
+			v.Status = events.Fail
+			v.Retry = advice
+			if got, ok := parseAnswer(appendAnswer(nil, &plugin.Answer{Verdict: v})); !ok || !reflect.DeepEqual(got.Verdict, v) {
+				t.Errorf("%+v, want %+v", got, v)
+			}
 		}
 	}
 }

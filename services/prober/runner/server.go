@@ -15,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 
 // Server runs plugins for one prober.
@@ -114,6 +115,7 @@ func (w *work) receive(ctx context.Context, alive func()) error {
 				a := w.run(ctx, id, run, secrets)
 				if !w.probes {
 					a.Probe = nil
+					a.Retry = retry.IfAsked
 				}
 				_ = w.to.send(kindAnswer, id, func(b []byte) []byte { return appendAnswer(b, &a) })
 			})
