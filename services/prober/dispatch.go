@@ -68,54 +68,6 @@ func (p *Prober) dispatch(ctx context.Context, change func(now time.Time)) {
 	p.abstain(dropped)
 }
 
-// runCheck runs one request until own ends, and publishes the result. If the run is stopped for others, the request waits again.
-func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
-	a := p.answer(ctx, own, o)
-	var outcome admit.Outcome
-	if why := stallReason(a.Elapsed, o.Limit); why != "" && !a.Stopped {
-		p.sampled.stalled.Warn().Str("check", o.Check.String()).Msg(why)
-		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: why, Detail: a.Output}
-	} else if a.Path != "" || o.Plugin == events.BeatPlugin {
-		outcome = admit.Outcome{
-			Status: a.Status, Elapsed: a.Elapsed, CPU: a.Usage.CPU, Waited: a.Usage.Waited, Memory: a.Usage.Memory, Worker: admit.Load(a.Usage.Worker),
-		}
-	}
-	var starved bool
-	var surveyed *events.Probe // the run's probe, with what is known of the other addresses
-	p.dispatch(ctx, func(now time.Time) {
-		delete(p.stops, o)
-		p.queue.Measured(o, a.Usage.Memory, a.Elapsed)
-		if a.Stopped {
-			p.queue.Stopped(o, a.Usage.CPU)
-		} else {
-			starved = p.queue.Done(o, outcome, now)
-			surveyed = p.others.Result(o.Run, a.Probe, now)
-			if a.Status.Vote() == events.Up {
-				p.others.Worked(o.Check)
-			}
-		}
-	})
-	if a.Stopped {
-		return
-	}
-	if outcome.Status != "" && a.Path != "" { // Only plugins that exist are counted, so that made-up names can't add metrics without end.
-		p.metrics.observe(admit.Program(o.Run), &a)
-	}
-	if starved {
-		why := "waited " + a.Usage.Waited.Round(100*time.Millisecond).String() + " for a core"
-		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: p.droppedOutput(o, why), Detail: a.Output}
-	} else if a.Status == events.Timeout && o.Limit > o.Timeout.Duration() {
-		a.Output += " (more than the timeout of " + o.Timeout.Duration().String() + ", because this node is busy)"
-	}
-	r := p.result(o, &a)
-	if !starved {
-		r.Probe = surveyed
-	}
-	p.publish(r)
-	p.traces.Result(ctx, o.Run, a.Probe)
-	p.survey(ctx, o.Run, a.Verdict)
-}
-
 // answer runs a request's plugin.
 func (p *Prober) answer(ctx, own context.Context, o *admit.Request) plugin.Answer {
 	if why := p.withheldReason(admit.Program(o.Run)); why != "" {

@@ -4,9 +4,11 @@
 //
 //   - A job or confirmation whose id arrived in the last ten minutes is not run again. A node that runs more than 50 checks a
 //     second remembers the last 32,768 ids, which are those of the last eleven seconds at 3,000 checks a second.
-//   - At most Options.Concurrency plugins run at once, and a quarter more, which is reserved for confirmations, quick checks, and
-//     whoever has less than a fair share. Of plugins that run as programs, about two for each core compute at once. Fewer included
-//     plugins begin at once while their worker is short of processor time (on Linux); there, owners get equal numbers of runs.
+//   - At most 64 plugins run as programs at once, and a quarter more, which is reserved for confirmations, quick checks, and
+//     whoever has less than a fair share. About two for each core compute at once. Options.Concurrency sets another limit, for all plugins.
+//   - Otherwise included plugins wait only while memory or open files are short, or their worker's processor time (on Linux); there, owners
+//     get equal numbers of runs.
+//   - A check that fails is tried again before the node votes DOWN, as package retry decides. All tries of a run make one result.
 //   - Slots and processor time are shared equally between owners (sources and editors), and then between an owner's plugins. Among
 //     those, confirmations and quick checks get the most slots, and hanging checks the fewest. Package admit decides all that.
 //   - However many hosts hang, 99 % of the checks that take less than a second start within a tenth of their interval. For that, a
@@ -21,7 +23,7 @@
 //     begun while requests wait, and only adds evidence to later results. Package others has the limits.
 //   - A job names secrets, and never has their values. They go to the plugin alone, and are masked in its result. Without them
 //     the plugin doesn't run, and the result is unknown.
-//   - If a run ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.
+//   - If a try ends more than a second after its timeout, its result is unknown: this node was suspended or frozen meanwhile.
 //   - The node publishes its presence each second, and once more when it leaves. The presence lists the plugins that exist, as
 //     of the last three seconds.
 //   - When Run returns, no plugin that it started is running (except those that SIGKILL can't end), and no goroutine is left.

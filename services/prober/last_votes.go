@@ -25,9 +25,10 @@ type lastVotes struct {
 }
 
 type lastVote struct {
-	status   events.Status // empty: no result yet
-	interval time.Duration // of its jobs
-	until    time.Time     // the next job arrives before that
+	status      events.Status // empty: no result yet
+	interval    time.Duration // of its jobs
+	until       time.Time     // the next job arrives before that
+	failedTries int           // since the first job
 }
 
 var (
@@ -36,6 +37,8 @@ var (
 			"This is one node's view; an outage needs the agreement of several.", []string{"host", "test"}, nil)
 	checkAbstained = prometheus.NewDesc("dmonitor_check_abstained",
 		"1 if this node's latest result doesn't say whether the check is up or down. Missing otherwise.", []string{"host", "test"}, nil)
+	checkFailedTries = prometheus.NewDesc("dmonitor_check_failed_tries_total",
+		"Tries of the check that failed on this node, also if a retry worked. Missing until the first one.", []string{"host", "test"}, nil)
 )
 
 // recordRequest records that this node runs a check at this interval. Two jobs in a row may be missing, because a
@@ -80,6 +83,19 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 	return repeated
 }
 
+// countFailedTries adds the failed tries of a run.
+func (l *lastVotes) countFailedTries(c events.Check, n int) {
+	if n == 0 {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if last, known := l.checks[c]; known {
+		last.failedTries += n
+		l.checks[c] = last
+	}
+}
+
 // removeStale removes the checks that are no longer scheduled.
 func (l *lastVotes) removeStale(now time.Time) {
 	l.mu.Lock()
@@ -95,6 +111,7 @@ func (l *lastVotes) removeStale(now time.Time) {
 func (l *lastVotes) Describe(ch chan<- *prometheus.Desc) {
 	ch <- checkUp
 	ch <- checkAbstained
+	ch <- checkFailedTries
 }
 
 // Collect implements prometheus.Collector.
@@ -115,5 +132,8 @@ func (l *lastVotes) Collect(ch chan<- prometheus.Metric) {
 			desc = checkAbstained
 		}
 		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, c.Host, c.Test)
+		if last.failedTries > 0 {
+			ch <- prometheus.MustNewConstMetric(checkFailedTries, prometheus.CounterValue, float64(last.failedTries), c.Host, c.Test)
+		}
 	}
 }

@@ -42,7 +42,7 @@ func (p *Prober) newMetrics(r prometheus.Registerer) metrics {
 		Help: "Jobs and confirmations that were not run, because they waited too long or found no room to wait.",
 	}, read(func(q *admit.Queue) float64 { return float64(q.Late()) }))
 	auto.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "dmonitor_jobs_waiting", Help: "Jobs and confirmations that wait for a slot.",
+		Name: "dmonitor_jobs_waiting", Help: "Jobs and confirmations that wait for a slot, CPU or memory.",
 	}, read(func(q *admit.Queue) float64 { return float64(q.Waiting()) }))
 	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "dmonitor_plugins_running", Help: "Plugins that run now.",

@@ -24,14 +24,14 @@ import (
 	"github.com/dmonitor/dmonitor/services/prober/others"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
 	"github.com/dmonitor/dmonitor/services/prober/trace"
 )
 
 const (
-	// DefaultConcurrency is how many plugins run at once if Options doesn't set it. Timeouts fill the slots: with the default
-	// timeout of 10 s, 64 slots carry 6.4 timeouts a second, which is 384 checks of the default interval that all hang at the
-	// same time. A plugin takes 2 to 15 MB (C to Python), so 64 of them stay below 1 GB. A smaller machine runs fewer programs.
+	// DefaultConcurrency is how many plugins run as programs at once if Options doesn't set it. A program takes 2 to 15 MB (C to Python),
+	// so 64 of them stay below 1 GB. A smaller machine runs fewer.
 	DefaultConcurrency = 64
 	// maxConcurrency bounds the setting: each run needs a thread, and Go gives up at 10,000 of them.
 	maxConcurrency = 4096
@@ -67,7 +67,7 @@ type Options struct {
 	Site        string                   // the node's name if empty
 	SiteProof   func() string            // returns the proof for it (key.Ring.SiteProof); nil: there is none
 	PluginDirs  []string                 // see child.Dirs
-	Concurrency int                      // plugins that run at once, DefaultConcurrency if 0; confirmations may use a quarter more
+	Concurrency int                      // plugins that run at once, and a quarter more in reserve; 0: DefaultConcurrency, for programs only
 	Limits      *child.Limits            // of each plugin; nil: the defaults
 	Socket      string                   // of the process that runs the plugins; empty: this one does
 	Secrets     Secrets                  // nil: there are none
@@ -108,6 +108,7 @@ type Prober struct {
 	queue        *admit.Queue
 	recent       recentIDs
 	others       others.State
+	tries        retry.History
 	stops        map[*admit.Request]context.CancelFunc // of the runs
 	looking      bool                                  // a timer will call dispatch
 	closed       bool                                  // no more requests are accepted
@@ -129,9 +130,6 @@ func New(o Options) (*Prober, error) {
 	if o.Site == "" {
 		o.Site = o.Node
 	}
-	if o.Concurrency == 0 {
-		o.Concurrency = DefaultConcurrency
-	}
 	if o.Limits == nil {
 		limits := defaultLimits(o.Concurrency, child.MachineMemory())
 		o.Limits = &limits
@@ -139,7 +137,7 @@ func New(o Options) (*Prober, error) {
 	switch {
 	case o.Bus == nil:
 		return nil, errors.New("prober: no bus")
-	case o.Concurrency < 1 || o.Concurrency > maxConcurrency:
+	case o.Concurrency < 0 || o.Concurrency > maxConcurrency:
 		return nil, fmt.Errorf("prober: concurrency %d: want 1 to %d", o.Concurrency, maxConcurrency)
 	case len(o.PluginDirs) == 0:
 		return nil, errors.New("prober: no plugin folders")
@@ -156,7 +154,10 @@ func New(o Options) (*Prober, error) {
 		recent: newRecentIDs(), stops: map[*admit.Request]context.CancelFunc{},
 	}
 	cores, memory := machine.Share(os.DirFS("/"), float64(runtime.NumCPU()), child.MachineMemory())
-	p.queue = admit.New(limitsOfQueue(o.Concurrency, cores, memory))
+	p.queue = admit.New(limitsOfQueue(o.Concurrency, cores, memory, openFiles()))
+	for _, name := range (plugin.Finder{Dirs: o.PluginDirs}).Included() {
+		p.queue.Included(name)
+	}
 	p.outbox.send = p.send
 	p.metrics = p.newMetrics(o.Metrics)
 	if o.Traces {
@@ -250,6 +251,7 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 // publish publishes a result. It may wait a moment if it only repeats that a check is up.
 func (p *Prober) publish(r events.Result) {
 	u := p.last.recordStatus(r.Check, r.Status)
+	p.last.countFailedTries(r.Check, r.FailedTries)
 	if r.Confirms != "" || r.Status.Vote() != events.Up {
 		u = news
 	}

@@ -1,9 +1,11 @@
 package prober
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
+	"syscall"
 
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -65,12 +67,25 @@ func defaultLimits(concurrency int, memory uint64) child.Limits {
 	return child.DefaultLimits(memory, concurrency+reserve(concurrency))
 }
 
-// limitsOfQueue returns the limits of a prober that may use so many cores and bytes. Plugins get half of the memory.
-func limitsOfQueue(concurrency int, cores float64, memory uint64) admit.Limits {
-	return admit.Limits{
-		Slots: concurrency, Reserve: reserve(concurrency), Cores: cores,
+// limitsOfQueue returns the limits of a prober that may use so many cores, bytes and open files. Plugins get half of the memory. Only a
+// concurrency that somebody has set limits the included plugins.
+func limitsOfQueue(concurrency int, cores float64, memory, files uint64) admit.Limits {
+	slots := cmp.Or(concurrency, DefaultConcurrency)
+	l := admit.Limits{
+		Slots: slots, Reserve: reserve(slots), Cores: cores,
 		Memory: memory / 2, Programs: admit.ProgramsFor(memory / 2), Room: maxWaiting << 10,
 	}
+	if runs, short := admit.RunsFor(l.Memory, files); concurrency == 0 || runs < l.Slots {
+		l.Runs, l.RunsShort = runs, short
+	}
+	return l
+}
+
+// openFiles returns how many files this process may open, and with it the worker; 0 if that is unknown.
+func openFiles() uint64 {
+	var limit syscall.Rlimit
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // After an error it is 0.
+	return limit.Cur
 }
 
 // reserve returns how many plugins may run in addition, to confirm suspicions.

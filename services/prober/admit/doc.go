@@ -1,17 +1,18 @@
 // Package admit decides which checks a node runs now, which it stops or drops, and whether it starved a plugin. It is pure: time is an
 // argument, and the prober has the lock.
 //
-// Requests wait in lines. A line has one owner (a source or an editor), one plugin and one pace. Four things can be short:
+// Requests wait in lines. A line has one owner (a source or an editor), one plugin and one pace. These things can be short:
 //
-//   - Slots (slots.go). The owner that holds the fewest goes first, and then its line that holds the fewest for its weight. If all slots are
-//     taken, the youngest run of whoever holds the most is stopped, and waits again.
+//   - Slots for programs (slots.go). The owner that holds the fewest goes first, and then its line that holds the fewest for its weight. If all
+//     slots are taken, the youngest run of whoever holds the most is stopped, and waits again.
+//   - Room to wait for hosts (pool.go). An included plugin takes no program's slot, but some memory and open files. That allows thousands of
+//     runs at once. If they are too few, or people have set a lower limit, they are shared and taken away like slots.
 //   - The processor (processor.go). Two plugins for each core may compute at once. A plugin that sleeps doesn't count, nor does an included
 //     one. Nothing estimates the machine's speed: if a quota or other processes slow the plugins, they compute for longer, and fewer start.
 //   - The worker's core (worker.go). While the process that runs the included plugins is short of processor time, fewer of them may begin
 //     at once, and the owner that has had the fewest runs goes first.
 //   - Memory. Plugins that are known to need much get half of the machine's. Most can't be measured, so that half also caps the slots of
 //     plugins that run as programs, at 16 MB each, or more if they were seen to take more.
-//     These slots have their own reserve, and are shared and taken away like the others.
 //
 // # Decisions
 //

@@ -62,15 +62,20 @@ type Outcome struct {
 	Worker  Load          // zero after most runs
 }
 
-// Done ends a run, and learns from it. It reports whether the node starved the plugin, so that its result must not count.
-func (q *Queue) Done(r *Request, o Outcome, now time.Time) (starved bool) {
-	q.end(r, o.CPU)
+// Tried learns from a try of a run. It reports whether the node starved the plugin, so that the try must not count.
+// The run keeps its slot until End, so a retry waits for nothing.
+func (q *Queue) Tried(r *Request, o Outcome, now time.Time) (starved bool) {
 	q.adjustWindow(o.Worker)
+	if r.need.included { // It leaves the window.
+		r.awake = false
+		q.countComputing(r, false)
+	}
 	if o.Status == "" || o.Status == events.Unknown && o.CPU == 0 { // A plugin that couldn't start isn't cheap.
 		return false
 	}
 	h, timeout := r.history, r.Timeout.Duration()
 	h.elapsed, starved = o.own(), h.judge(r, o, q.ranInBusyWorker(r, o), now)
+	r.fails = h.fails
 	if starved {
 		short := Processor
 		if o.CPU == 0 {

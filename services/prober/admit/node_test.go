@@ -16,6 +16,12 @@ const (
 
 var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 
+// Done ends a run with its only try.
+func (q *Queue) Done(r *Request, o Outcome, now time.Time) (starved bool) {
+	defer q.End(r, o.CPU)
+	return q.Tried(r, o, now)
+}
+
 // kind is a number of checks that behave alike, and what became of their runs.
 type kind struct {
 	owner, plugin     string

@@ -18,7 +18,7 @@ const (
 
 // overload is the state behind Queue.Overload.
 type overload struct {
-	lost  [Programs + 1]float64 // runs, by what they lacked; the latest count most
+	lost  [Files + 1]float64 // runs, by what they lacked; the latest count most
 	last  time.Time
 	found Overload
 	at    time.Time // when found was computed
@@ -76,9 +76,9 @@ func (q *Queue) greediest(short Short, now time.Time) Overload {
 		perRun := d.perRunSum / float64(max(d.known, 1))
 		// Checks that haven't ended a run count like the others of their group. If none has, the group needs at least what it holds.
 		need := d.knownNeed + d.unknownRate*perRun
-		holdingCounts := d.known == 0 || short == Slots || short == Programs
+		holdingCounts := d.known == 0 || short.isPool()
 		if group := q.groups[key]; group != nil && holdingCounts {
-			need = max(need, group.holds(short))
+			need = max(need, q.heldBy(group, short))
 		}
 		most.All += need
 
@@ -135,10 +135,8 @@ func (q *Queue) takenByRun(h *history, short Short) (amount, overTime float64) {
 	switch short {
 	case Memory:
 		return float64(h.memory), float64(h.memory) * h.elapsed.Seconds()
-	case Slots:
-		held = h.elapsed
-	case Programs:
-		if h.cpu > 0 {
+	case Slots, Programs, RunMemory, Files:
+		if h.cpu > 0 || !q.limits.poolBy(short).ofPrograms {
 			held = h.elapsed
 		}
 	case Processor:
@@ -152,13 +150,25 @@ func (q *Queue) takenByRun(h *history, short Short) (amount, overTime float64) {
 	return held.Seconds(), held.Seconds()
 }
 
+// isPool reports whether what is short is counted in slots.
+func (s Short) isPool() bool { return s == Slots || s >= Programs }
+
+// poolBy returns the pool that is too small.
+func (l Limits) poolBy(short Short) pool {
+	switch {
+	case short == Programs:
+		return poolOf(l.Programs, Programs)
+	case short == Slots:
+		return pool{slots: l.Slots, ofPrograms: l.Runs > 0}
+	}
+	return l.everyRun()
+}
+
 // of returns how much the node has of something: slots, cores or bytes.
 func (l Limits) of(short Short) float64 {
 	switch short {
-	case Slots:
-		return float64(l.Slots)
-	case Programs:
-		return float64(poolOfPrograms(l.Programs).slots)
+	case Slots, Programs, RunMemory, Files:
+		return float64(l.poolBy(short).slots)
 	case Processor:
 		return l.Cores
 	case Memory:
@@ -168,13 +178,11 @@ func (l Limits) of(short Short) float64 {
 	}
 }
 
-// holds returns how much the runs of a share hold of something: slots, cores or bytes.
-func (s *share) holds(short Short) float64 {
+// heldBy returns how much the runs of a share hold of something: slots, cores or bytes.
+func (q *Queue) heldBy(s *share, short Short) float64 {
 	switch short {
-	case Slots:
-		return float64(s.slots)
-	case Programs:
-		return float64(s.programs)
+	case Slots, Programs, RunMemory, Files:
+		return float64(q.limits.poolBy(short).held(s))
 	case Processor:
 		return float64(s.tickets) / ticketsPerCore
 	case Memory:
@@ -235,6 +243,8 @@ func (o Overload) Text() string {
 		figures = fmt.Sprintf("%.0f slots, and the node has %.0f", o.Need, o.Has)
 	case Programs:
 		figures = fmt.Sprintf("%.0f slots for programs, and the node's memory allows at most %.0f", o.Need, o.Has)
+	case RunMemory, Files:
+		figures = fmt.Sprintf("%.0f runs at once, and the node has room for %.0f", o.Need, o.Has)
 	case Processor:
 		figures = fmt.Sprintf("%.2f cores, and the node shares %.3g with all other processes", o.Need, o.Has)
 	case Worker:
@@ -267,6 +277,8 @@ func (o Overload) Remedy() string {
 	return "give " + checks + " longer intervals, or " + [...]string{
 		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
 		Programs:  "shorter timeouts; repair or remove those that hang; or give the node more memory; a higher DMONITOR_CONCURRENCY doesn't help",
+		RunMemory: "shorter timeouts; repair or remove those that hang; or give the node more memory",
+		Files:     "shorter timeouts; repair or remove those that hang; or raise the limit on open files there (LimitNOFILE, ulimit -n)",
 		Processor: "a cheaper plugin; repair a plugin that never ends; or give the node more CPU; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",
 		Worker:    "fewer nodes (sites: 3); or give the node a faster or less busy core; a higher DMONITOR_CONCURRENCY doesn't help",

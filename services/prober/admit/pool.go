@@ -2,10 +2,12 @@ package admit
 
 import "time"
 
-// A pool is a number of slots. Each run takes one of the node's. Where memory is short, a program also takes one of a smaller pool.
+// A pool is a number of slots. A program takes one of the pool of programs. Every run also takes one of a second pool, which is as large as
+// memory and open files allow: some thousands, unless people have set a limit.
 type pool struct {
 	slots, reserve int
 	ofPrograms     bool
+	short          Short // why it isn't larger
 }
 
 const (
@@ -13,7 +15,25 @@ const (
 	programMemory = 16 << 20
 	// leastPrograms leaves a reserve.
 	leastPrograms = 2
+
+	// While an included plugin waits for its host, it holds about this much. It may try several addresses at once.
+	runMemory = 64 << 10
+	runFiles  = 4
+	// mostRuns keeps the queue quick, which looks at every run many times a second.
+	mostRuns = 20_000
 )
+
+// RunsFor returns Limits.Runs and Limits.RunsShort for so many bytes and open files. Zero means unknown.
+func RunsFor(memory, files uint64) (int, Short) {
+	runs, short := uint64(mostRuns), Worker
+	if memory > 0 && memory/runMemory < runs {
+		runs, short = memory/runMemory, RunMemory
+	}
+	if files > 0 && files/runFiles < runs {
+		runs, short = files/runFiles, Files
+	}
+	return int(runs), short //nolint:gosec // at most mostRuns
+}
 
 // ProgramsFor returns Limits.Programs for so many bytes.
 func ProgramsFor(memory uint64) int {
@@ -24,37 +44,40 @@ func ProgramsFor(memory uint64) int {
 }
 
 // everyRun returns the pool of all runs.
-func (l Limits) everyRun() pool { return pool{slots: l.Slots, reserve: l.Reserve} }
-
-// poolOfPrograms returns a pool of so many slots. As in the other pool, a fifth of it is the reserve.
-func poolOfPrograms(all int) pool {
-	reserve := max(1, all/5)
-	return pool{slots: all - reserve, reserve: reserve, ofPrograms: true}
+func (l Limits) everyRun() pool {
+	if l.Runs == 0 {
+		return pool{slots: l.Slots, reserve: l.Reserve, short: Slots}
+	}
+	return poolOf(l.Runs, l.RunsShort)
 }
 
-// programsFor returns the pool of programs for the first request of a line; the zero pool if that limits nothing.
+// poolOf returns a pool of so many slots. A fifth of it is the reserve.
+func poolOf(all int, short Short) pool {
+	reserve := max(1, all/5)
+	return pool{slots: all - reserve, reserve: reserve, ofPrograms: short == Programs, short: short}
+}
+
+// programsFor returns the pool of programs for the first request of a line; the zero pool if it is no program.
 //
 // Suppose a plugin was seen to take 64 MB. Then each of its runs counts four times, and the pool has fewer slots. That holds up no plugin's
 // only run, however large it is.
 func (q *Queue) programsFor(l *line, n need) pool {
-	all := q.limits.Programs
-	if all == 0 || !n.isProgram() {
+	if !n.isProgram() {
 		return pool{}
 	}
-	if l.ofGroup.programs > 0 {
+	all := q.limits.Programs
+	if all > 0 && l.ofGroup.programs > 0 {
 		bytes := max(l.ofGroup.size, programMemory)
-		for _, r := range q.running {
-			if r.need.isProgram() {
-				bytes += max(r.line.ofGroup.size, programMemory)
-			}
+		for _, group := range q.groups {
+			bytes += uint64(group.programs) * max(group.size, programMemory) //nolint:gosec // a count
 		}
 		average := bytes / uint64(q.all.programs+1)                      //nolint:gosec // a count
 		all = max(int(uint64(all)*programMemory/average), leastPrograms) //nolint:gosec // no more than before
 	}
-	if all >= q.limits.Slots+q.limits.Reserve {
-		return pool{}
+	if all == 0 || all >= q.limits.Slots+q.limits.Reserve {
+		return pool{slots: q.limits.Slots, reserve: q.limits.Reserve, ofPrograms: true, short: Slots}
 	}
-	return poolOfPrograms(all)
+	return poolOf(all, Programs)
 }
 
 // held returns how many of the pool's slots a share holds.

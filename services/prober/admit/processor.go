@@ -36,7 +36,7 @@ func (q *Queue) needOf(r *Request) need {
 		n.cost = q.plugins[r.history.plugin]
 	}
 	switch {
-	case events.IsReserved(r.history.plugin), n.known && n.cpu == 0:
+	case n.cpu == 0 && (n.known || events.IsReserved(r.history.plugin)):
 		n.included = r.history.plugin != events.BeatPlugin
 	case n.known && n.cpu <= lightRun:
 		n.light = true
@@ -97,7 +97,7 @@ func (q *Queue) Computes(r *Request, awake bool, now time.Time) {
 	for _, running := range q.running {
 		if running == r {
 			r.awake = awake
-			q.countComputing(r, r.computes(now))
+			q.countComputing(r, q.computes(r, now))
 		}
 	}
 }
@@ -107,9 +107,9 @@ func (r *Request) Watched() bool { return r.need.isProgram() }
 
 // computes reports whether a run counts as computing. One that sleeps still counts for as long as its work usually takes: it may
 // sleep first and compute later, and many of those would wake together.
-func (r *Request) computes(now time.Time) bool {
+func (q *Queue) computes(r *Request, now time.Time) bool {
 	if r.need.included {
-		return now.Sub(r.started) < quickRun
+		return r.awake && now.Sub(r.started) < q.stayInWindow()
 	}
 	return r.awake || r.need.tickets > 0 && now.Sub(r.started) < r.need.cpu*ticketsPerCore/time.Duration(r.need.tickets)
 }

@@ -62,7 +62,7 @@ func TestLargeProgramsTakeSeveralSlots(t *testing.T) {
 			for _, m := range memory {
 				r := of("large", 1, hanging).run(q)[0]
 				q.Measured(r, m, elapsed)
-				q.end(r, 0)
+				q.End(r, 0)
 			}
 		}
 	}

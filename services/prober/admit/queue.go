@@ -12,12 +12,15 @@ import (
 
 // Limits are what a node has.
 type Limits struct {
-	Slots    int     // plugins that may run at once
+	Slots    int     // plugins that may run as programs at once
 	Reserve  int     // additional ones, for confirmations, quick checks, and whoever has less than a fair share
 	Cores    float64 // that the node may use; a quota may allow a part of one
 	Memory   uint64  // bytes for all plugins; 0: unknown
-	Programs int     // plugins that may run as programs at once, including their reserve; 0: as many as there are slots
+	Programs int     // programs that fit into that memory, including their reserve; 0: unknown
 	Room     int     // bytes of requests that may wait; each counts for 1 KiB at least
+
+	Runs      int   // of all kinds at once, see RunsFor; 0: people have set Slots, which then limits included plugins, too
+	RunsShort Short // why there may be no more
 }
 
 // Queue has the requests that wait or run, and what the node has learned about their checks.
@@ -37,7 +40,7 @@ type Queue struct {
 	checks  map[events.Check]*history
 	plugins map[string]cost // of each one's latest run
 
-	window    int       // how many included plugins may be in their first second
+	window    int       // how many included plugins may begin at once
 	load      Load      // the latest one
 	computing int       // groups that have tickets
 	stopping  time.Time // since when the latest run that was stopped is ending; zero: it has ended
@@ -90,9 +93,13 @@ type line struct {
 func New(l Limits) *Queue {
 	return &Queue{
 		limits: l, owners: map[string]*share{}, groups: map[groupKey]*share{}, lines: map[lineKey]*line{},
-		checks: map[events.Check]*history{}, plugins: map[string]cost{}, window: max(l.Slots+l.Reserve, leastWindow),
+		checks: map[events.Check]*history{}, plugins: map[string]cost{}, window: l.widestWindow(),
 	}
 }
+
+// Included records that a plugin is an included one. Otherwise it counts as a program until one of its runs has ended, which takes a timeout
+// if its hosts are dark.
+func (q *Queue) Included(plugin string) { q.plugins[plugin] = cost{known: true} }
 
 // Running returns how many requests run.
 func (q *Queue) Running() int { return len(q.running) }
@@ -224,7 +231,7 @@ func (q *Queue) Expire(now time.Time) {
 }
 
 // Next returns a request to start or a run to stop, or neither. The caller calls it until it returns neither: after every other call, and
-// every LookEvery while requests wait. Each start is followed by Done or Stopped.
+// every LookEvery while requests wait. Each start is followed by End or Stopped.
 func (q *Queue) Next(now time.Time) (start, stop *Request) {
 	for len(q.active) > 0 {
 		q.age(now)
@@ -246,19 +253,20 @@ func (q *Queue) Next(now time.Time) (start, stop *Request) {
 
 // choose returns the line whose turn it is, and the run that must end first, if all slots are taken.
 //
-// The first request of each line needs a slot. Some need more: a heavy plugin needs tickets for the processor, and an included one needs a
-// place in the worker's window, if that is narrowed. For each of these two, the lines compete among themselves first. Only the winner
+// The first request of each line needs room in its pools. Some need more: a heavy plugin needs tickets for the processor, and an included one needs a
+// place in the worker's window. For each of these two, the lines compete among themselves first. Only the winner
 // competes for the slot, if it can get what it needs: see hasTickets. A quick check behind long runs competes for it at once: see mayPass.
 func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	var nextForTickets, nextForWindow *line
+	windowHasRoom := q.all.included < q.window
 	for _, l := range q.active {
 		n := q.needOf(l.requests[0])
 		l.pool = q.programsFor(l, n)
 		switch {
 		case l.isCapped() && !q.hasSlot(l.pool, l, now):
-			l.short = Programs
+			l.short = l.pool.short
 		case !q.hasSlot(q.limits.everyRun(), l, now):
-			l.short = q.whySlotsAreTaken(n)
+			l.short = q.limits.everyRun().short
 		case q.lacksMemory(l, n):
 			l.short = Memory
 		case n.tickets > 0:
@@ -269,7 +277,7 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 			} else {
 				nextForTickets = winner(byProcessor, nextForTickets, l)
 			}
-		case n.included && q.narrowed():
+		case n.included && (q.narrowed() || !windowHasRoom):
 			l.short = Worker
 			nextForWindow = winner(byWorker, nextForWindow, l)
 		case n.light && q.hasEnoughLightRuns(l):
@@ -281,7 +289,6 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	if nextForTickets != nil && q.hasTickets(nextForTickets) {
 		best = winner(bySlots, best, nextForTickets)
 	}
-	windowHasRoom := q.all.included < q.window
 	if nextForWindow != nil && windowHasRoom {
 		best = winner(bySlots, best, nextForWindow)
 	}
@@ -301,14 +308,6 @@ func winner(order func(a, b *line) int, leader, challenger *line) *line {
 		return challenger
 	}
 	return leader
-}
-
-// whySlotsAreTaken returns what a request lacks that finds no slot. If it would run in a busy worker, more slots wouldn't help.
-func (q *Queue) whySlotsAreTaken(n need) Short {
-	if n.included && q.load.Busy > fullLoad {
-		return Worker
-	}
-	return Slots
 }
 
 // lacksMemory reports whether the first request of a line must wait for memory. Each group may have one run, however much that needs.
@@ -334,8 +333,8 @@ func (q *Queue) start(r *Request, now time.Time) *Request {
 	return r
 }
 
-// end frees what a run holds.
-func (q *Queue) end(r *Request, cpu time.Duration) {
+// End frees what a run holds. All of its tries together have taken this much processor time.
+func (q *Queue) End(r *Request, cpu time.Duration) {
 	q.countComputing(r, false)
 	i := slices.Index(q.running, r)
 	q.running = slices.Delete(q.running, i, i+1)
@@ -350,7 +349,7 @@ func (q *Queue) end(r *Request, cpu time.Duration) {
 
 // Stopped ends a run that was stopped, and queues it again.
 func (q *Queue) Stopped(r *Request, cpu time.Duration) {
-	q.end(r, cpu)
+	q.End(r, cpu)
 	if r.line.pace == overdue {
 		r.history.pace = overdue
 	}
@@ -367,7 +366,7 @@ func (q *Queue) age(now time.Time) {
 	}
 	q.aged = now
 	for _, r := range q.running {
-		q.countComputing(r, r.computes(now))
+		q.countComputing(r, q.computes(r, now))
 		if old := r.line; old.pace.expectsEnd() && now.Sub(r.started) >= max(quickRun, 2*r.history.elapsed) {
 			counted := r.counted
 			q.countComputing(r, false)

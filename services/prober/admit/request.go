@@ -28,7 +28,7 @@ type Request struct {
 	awake   bool // its plugin computes, or hasn't been seen to sleep yet
 	counted bool // it counts as computing
 	stopped bool
-	fails   int  // of its check, when it started
+	fails   int  // of its check, when its latest try started
 	wide    bool // the window could have been narrower then
 }
 
@@ -80,17 +80,19 @@ const (
 	Slots Short = iota
 	Processor
 	Memory
-	Worker   // processor time for the included plugins
-	Programs // slots for programs, because of the memory that they might take
+	Worker    // processor time for the included plugins
+	Programs  // slots for programs, because of the memory that they might take
+	RunMemory // memory for more included plugins that wait for their hosts
+	Files     // open files for those
 )
 
 func (s Short) String() string {
-	return [...]string{"slots", "CPU", "memory", "CPU", "memory"}[s]
+	return [...]string{"slots", "CPU", "memory", "CPU", "memory", "memory", "open files"}[s]
 }
 
 // Label returns the value for the metric's label "short", which people's queries depend on.
 func (s Short) Label() string {
-	return [...]string{"slots", "processor time", "memory", "processor time", "memory"}[s]
+	return [...]string{"slots", "processor time", "memory", "processor time", "memory", "memory", "open files"}[s]
 }
 
 // Drop is a request that is not run.

@@ -2,7 +2,6 @@ package admit
 
 import (
 	"cmp"
-	"slices"
 	"time"
 )
 
@@ -58,18 +57,27 @@ func (q *Queue) hasSlot(p pool, l *line, now time.Time) bool {
 	if running < room {
 		return true
 	}
-	if running < all {
-		return slices.ContainsFunc(q.running, func(r *Request) bool { return p.mayClaim(l, r) })
+	if !q.mayClaimAny(p, l) {
+		return false
 	}
-	return now.Sub(q.stopping) >= stopPatience && q.victimOf(p, l) != nil
+	return running < all || now.Sub(q.stopping) >= stopPatience && q.victimOf(p, l) != nil
 }
 
-// mayClaim reports whether the line of a run would still hold no less than another line if it lost a slot to it. So two lines never take
+// mayClaimAny reports whether a line has less than its share of a pool. It looks at the lines, because there may be thousands of runs.
+func (q *Queue) mayClaimAny(p pool, l *line) bool {
+	for _, other := range q.lines {
+		if p.mayClaim(l, other) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayClaim reports whether the other line would still hold no less than l if it lost a slot to l. So two lines never take
 // a slot back and forth.
-func (p pool) mayClaim(l *line, r *Request) bool {
-	other := r.line
+func (p pool) mayClaim(l, other *line) bool {
 	switch {
-	case p.ofPrograms && !r.need.isProgram():
+	case p.held(&other.share) == 0:
 		return false
 	case other.ofOwner != l.ofOwner:
 		return p.held(other.ofOwner) >= p.held(l.ofOwner)+2
@@ -81,7 +89,9 @@ func (p pool) mayClaim(l *line, r *Request) bool {
 // victimOf returns the run to stop for a line: the youngest one of whoever holds the most. Runs that will end within a second are left alone.
 func (q *Queue) victimOf(p pool, l *line) (victim *Request) {
 	for _, r := range q.running { // the oldest first
-		if of := r.line; !r.stopped && of.pace > quick && p.mayClaim(l, r) && (victim == nil || p.order(of, victim.line) >= 0) {
+		inPool := !p.ofPrograms || r.need.isProgram()
+		mayStop := inPool && !r.stopped && r.line.pace > quick && p.mayClaim(l, r.line)
+		if mayStop && (victim == nil || p.order(r.line, victim.line) >= 0) {
 			victim = r
 		}
 	}

@@ -10,6 +10,10 @@ import (
 const (
 	// leastWindow is how many included plugins may always begin at once. With fewer, the processes would wake for each run.
 	leastWindow = 16
+	// mostWindow is how many may begin at once in a worker that has time. Its pipe holds their calls.
+	mostWindow = 128
+	// briefStay is how long a run stays in a window that isn't narrowed. By then it waits for its host.
+	briefStay = 50 * time.Millisecond
 	// fullLoad is the Load.Busy from which the worker is short of processor time.
 	fullLoad = 0.9
 )
@@ -28,13 +32,28 @@ func (q *Queue) adjustWindow(l Load) {
 	case l.Busy > fullLoad:
 		q.window = max(q.window*3/4, leastWindow)
 	default:
-		q.window = min(int(float64(q.window)*min(fullLoad/l.Busy, 2))+1, q.limits.Slots+q.limits.Reserve)
+		q.window = min(int(float64(q.window)*min(fullLoad/l.Busy, 2))+1, q.limits.widestWindow())
 	}
 	q.load = l
 }
 
-// narrowed reports whether the window limits anything. A run leaves it after quickRun, because it then waits for its host.
-func (q *Queue) narrowed() bool { return q.window < q.limits.Slots+q.limits.Reserve }
+func (l Limits) widestWindow() int {
+	if l.Runs > 0 {
+		return mostWindow
+	}
+	return max(l.Slots+l.Reserve, leastWindow)
+}
+
+// narrowed reports whether the worker has lately been short of processor time.
+func (q *Queue) narrowed() bool { return q.window < q.limits.widestWindow() }
+
+// stayInWindow returns how long a run counts as beginning. In a busy worker, it may wait for its turn for a while.
+func (q *Queue) stayInWindow() time.Duration {
+	if q.narrowed() {
+		return quickRun
+	}
+	return briefStay
+}
 
 // byWorker orders lines: the first gets the next place in a narrowed window. The worker can't say what each run costs, so runs are counted.
 func byWorker(a, b *line) int {

@@ -31,7 +31,6 @@ func TestTheWindowFollowsTheWorkersLoad(t *testing.T) {
 
 func TestWhoEntersANarrowedWindow(t *testing.T) {
 	narrow := func(q *Queue) { q.window = leastWindow }
-	busy := func(load float64) func(*Queue) { return func(q *Queue) { q.load.Busy = load } }
 	web := batch{name: "web", n: 40}
 	full, nearlyFull := []batch{web.times(leastWindow)}, []batch{{owner: "cid", n: leastWindow - 1}}
 	http := batch{name: "http", plugin: "http", cost: cost{known: true}}
@@ -58,18 +57,6 @@ func TestWhoEntersANarrowedWindow(t *testing.T) {
 		{
 			rule: "it limits the reserve, too", limits: Limits{Slots: leastWindow, Reserve: 4}, prepare: narrow,
 			waiting: []batch{{name: "quick", n: 40, pace: quick}}, want: "16*quick",
-		},
-		{
-			rule: "more slots don't help a busy worker", limits: Limits{Slots: 2}, prepare: busy(0.95), waiting: []batch{web},
-			want: "2*web", lacks: new(Worker),
-		},
-		{
-			rule: "they help one that is just full", limits: Limits{Slots: 2}, prepare: busy(fullLoad), waiting: []batch{web},
-			want: "2*web", lacks: new(Slots),
-		},
-		{
-			rule: "and they help programs", limits: Limits{Slots: 1}, prepare: busy(0.95),
-			waiting: []batch{{name: "py", plugin: "py", n: 3}}, want: "py", lacks: new(Slots),
 		},
 	})
 }

@@ -54,6 +54,15 @@ func isSelf(path string) bool {
 	return err == nil && file == self
 }
 
+// Included lists the included plugins that no plugin of people's own replaces.
+func (f Finder) Included() []string {
+	var known programs
+	return slices.DeleteFunc(f.Plugins(), func(name string) bool {
+		path, err := f.Find(name)
+		return err != nil || known.at(path).program == ""
+	})
+}
+
 // find returns the file to run for a plugin.
 func (r *Runner) find(name string) (string, error) {
 	if name == events.WebPlugin || name == events.RestrictedPlugin || name == frames.Trace {

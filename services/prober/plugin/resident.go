@@ -20,12 +20,57 @@ const (
 	maxPause = time.Second
 	// minPause is a pause that explains no FAIL.
 	minPause = 100 * time.Millisecond
+	// maxStandIns is how many included plugins run as programs at once while no worker is ready. They have no slots that would limit them.
+	maxStandIns = 8
+	// askEvery is how often the others ask for a worker meanwhile.
+	askEvery = 50 * time.Millisecond
 )
 
-// resident runs the included plugins in a worker. All other plugins, and these while no worker is ready, run as programs.
+// resident runs the included plugins in a worker. All other plugins, and a few of these while no worker is ready, run as programs.
 type resident struct {
-	workers *worker.Supervisor
-	meter   meter
+	workers  *worker.Supervisor
+	meter    meter
+	standIns chan struct{} // has an entry for each included plugin that runs as a program in place of the worker
+}
+
+// runCommand runs a command in the worker, or else as a program. It sets started to when the attempt that counts began.
+func (r *Runner) runCommand(ctx context.Context, c *command, file knownFile, started *time.Time) outcome {
+	giveUp := started.Add(againWithin)
+	for {
+		o, done := r.resident.run(ctx, c, file)
+		if done {
+			return o
+		}
+		*started = time.Now()
+		switch {
+		case o.NotRun == nil:
+			return r.runProgram(ctx, c)
+		case errors.Is(o.NotRun, frames.ErrUnfit): // No worker will ever take it, so the check's next runs get slots.
+			return r.runIncluded(ctx, c)
+		case started.After(giveUp):
+			return notRun(errNoStandIn)
+		}
+		select {
+		case r.resident.standIns <- struct{}{}:
+			*started = time.Now()
+			o = r.runIncluded(ctx, c)
+			<-r.resident.standIns
+			return o
+		case <-time.After(askEvery):
+			*started = time.Now()
+		}
+	}
+}
+
+var errNoStandIn = errors.New("the process that runs the included plugins isn't ready, so there is no result")
+
+// runIncluded runs an included plugin as a program.
+func (r *Runner) runIncluded(ctx context.Context, c *command) outcome {
+	o := r.runProgram(ctx, c)
+	if o.TimedOut >= leastTimeout {
+		o.Seen = Seen{NotRun: errStarved}
+	}
+	return o
 }
 
 // WorkerState returns how often the process that runs the included plugins was started, and how often it failed.
@@ -45,7 +90,7 @@ func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outco
 	case file.program == "":
 		return outcome{}, false
 	case hasZone(c.argv):
-		return notRun(worker.ErrNone), false
+		return notRun(frames.ErrUnfit), false
 	}
 	defer unobserved(ctx)()
 	started := time.Now()

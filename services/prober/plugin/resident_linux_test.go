@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -182,6 +183,37 @@ func TestKilledWorkerCostsNoResult(t *testing.T) {
 	untilStarts(t, r, port, 2)
 	if s := r.WorkerState(); s.Faults != 1 || !strings.Contains(s.Last, "killed") {
 		t.Errorf("%+v", s)
+	}
+}
+
+// While no worker is ready, a few checks of a silent host run as programs. The others abstain.
+func TestFewProgramsStandInForTheWorker(t *testing.T) {
+	t.Parallel()
+	r, _, port := newResident(t)
+	r.resident.workers.Close()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	answers := make(chan Answer, 3*maxStandIns)
+	for range cap(answers) {
+		go func() { answers <- r.Run(ctx, order("ssh", time.Minute, "127.0.0.1", "-p", port)) }()
+	}
+	for left := cap(answers); left > 0; left-- {
+		if left == maxStandIns {
+			stop()
+		}
+		if a := <-answers; left > maxStandIns && a.Output != errNoStandIn.Error() {
+			t.Errorf("%s %s", a.Status, a.Output)
+		}
+	}
+}
+
+func TestOwnPluginIsNotListedAsIncluded(t *testing.T) {
+	t.Parallel()
+	_, dir, _ := newResident(t)
+	own := t.TempDir()
+	put(t, own, "ssh", "#!/bin/sh\necho OK\n", 0o755)
+	if got := (Finder{Dirs: []string{own, dir}}).Included(); len(got) != 1 || got[0] != "tcp" {
+		t.Errorf("%q are included, want tcp", got)
 	}
 }
 

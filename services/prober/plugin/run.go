@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -40,7 +41,7 @@ type Options struct {
 	Resident bool
 }
 
-// Runner runs plugins. It is safe for concurrent use; each Run needs one operating system thread.
+// Runner runs plugins. It is safe for concurrent use; each program needs one operating system thread.
 type Runner struct {
 	Finder
 	node    string
@@ -95,7 +96,7 @@ func NewRunner(o Options) (*Runner, error) {
 	r.kills.count = countOOMKills()
 	r.portable.Store(!fastPath())
 	if o.Resident {
-		r.resident = &resident{workers: worker.New(r.startWorker)}
+		r.resident = &resident{workers: worker.New(r.startWorker), standIns: make(chan struct{}, maxStandIns)}
 	}
 	return r, nil
 }
@@ -127,7 +128,6 @@ func (r *Runner) Run(ctx context.Context, run events.Run, secrets ...Secret) Ans
 // runFile runs a file as the plugin.
 func (r *Runner) runFile(ctx context.Context, started time.Time, path string, run events.Run, secrets ...Secret) Answer {
 	a := Answer{Started: started}
-	buf, _ := r.buffers.Get().(*buffers)
 	var o outcome
 	file := r.programs.at(path)
 	if r.Stuck() >= MaxStuck {
@@ -142,18 +142,10 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 		if file.program != "" { // A script must not pass it on to an included plugin that it calls.
 			c.env = append(c.env, frames.EvidenceVariable+"=1")
 		}
-		var done bool
-		if o, done = r.resident.run(ctx, &c, file); !done {
-			started = time.Now() // without the time in a worker that failed
-			a.Started = started
-			included := o.NotRun != nil
-			if o = r.run(ctx, c, buf); included && o.TimedOut >= leastTimeout {
-				o.Seen = Seen{NotRun: errStarved}
-			}
-		}
+		o = r.runCommand(ctx, &c, file, &a.Started)
 	}
 	o.ChildKilled = shows(o.Stderr, signsOfKill) && r.kills.lately(countOOMKills(), o.ended)
-	a.Elapsed, a.Stopped, a.Usage = o.ended.Sub(started), o.stopped, o.usage
+	a.Elapsed, a.Stopped, a.Usage = o.ended.Sub(a.Started), o.stopped, o.usage
 	var evidence []byte
 	if file.program != "" {
 		evidence, o.Stdout = frames.CutEvidence(o.Stdout)
@@ -165,7 +157,6 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	a.Probe = readProbe(evidence, secrets)
 	a.Output += r.proxies.hint(run, a.Probe)
 	a.Reply = readReply(evidence, run, secrets)
-	r.buffers.Put(buf) // Judge has copied what it needs
 	return a
 }
 
@@ -214,6 +205,16 @@ const leastTimeout = time.Second
 var errStarved = errors.New("the plugin got too little CPU time to finish before its timeout, so there is no result")
 
 func notRun(err error) outcome { return outcome{Seen: Seen{NotRun: err}, ended: time.Now()} }
+
+// runProgram runs a command as a program. Only programs get buffers, because thousands of runs may wait in the worker.
+func (r *Runner) runProgram(ctx context.Context, c *command) outcome {
+	buf, _ := r.buffers.Get().(*buffers)
+	defer r.buffers.Put(buf)
+	o := r.run(ctx, *c, buf)
+	o.Stdout = bytes.Clone(o.Stdout)
+	o.Stderr = bytes.Clone(o.Stderr)
+	return o
+}
 
 // run runs a command in the fastest way that this machine supports.
 func (r *Runner) run(ctx context.Context, c command, buf *buffers) outcome {

@@ -98,7 +98,7 @@ func (s *Supervisor) Run(ctx context.Context, program Program, c frames.Call) (r
 	}
 	run, err := p.send(c)
 	if err != nil {
-		return frames.Reply{}, false, ErrNone
+		return frames.Reply{}, false, fmt.Errorf("%w: %w", ErrNone, err)
 	}
 	select {
 	case a := <-run.done:

@@ -1,0 +1,68 @@
+package admit
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// smallNode returns a node of 512 MB on which nobody has set the concurrency.
+func smallNode(files uint64, kinds ...*kind) *node {
+	n := newNode(1, kinds...)
+	limits := n.limits
+	limits.Runs, limits.RunsShort = RunsFor(256<<20, files)
+	n.Queue = New(limits)
+	n.Included("http")
+	return n
+}
+
+func TestDarkHostsHoldUpNothing(t *testing.T) {
+	testrun.Long(t, "computes for long")
+	dark := &kind{plugin: "http", checks: 2000, interval: time.Minute, timeout: 48 * time.Second, wait: forever, givesUp: true, confirmed: true}
+	others := bystanders("", "http")
+	smallNode(1<<19, append(others, dark)...).simulate(110 * time.Second)
+	if dark.lost > 0 || dark.down < 2*dark.checks || dark.within(step) < 100 {
+		t.Error(dark)
+	}
+	wantUnharmed(t, others)
+}
+
+func TestWhatHangingChecksLack(t *testing.T) {
+	testrun.Long(t, "computes for long")
+	for _, c := range []struct {
+		hanging *kind
+		files   uint64
+		most    int
+		want    string
+	}{
+		{&kind{plugin: "http", checks: 1000, hangsFrom: 30 * time.Second}, 1024, 256, "short of open files because of check_http: 1103 checks would need 501 runs at once"},
+		{&kind{plugin: "own", checks: 400, cpu: 2 * ms, wait: forever}, 1 << 19, 90, "short of slots because of check_own: 400 checks would need 200 slots"},
+	} {
+		others := bystanders("", "http")
+		others[2].plugin = events.WebPlugin // Otherwise it takes turns with those that hang.
+		n := smallNode(c.files, append(others, c.hanging)...).simulate(2 * time.Minute)
+		if o, _ := n.Overload(n.now); !strings.HasPrefix(o.Text(), c.want) || n.Running() > c.most {
+			t.Errorf("%d run, and the node is %q; want %q", n.Running(), o.Text(), c.want)
+		}
+		wantUnharmed(t, others)
+	}
+}
+
+func TestRunsLeaveTheWindow(t *testing.T) {
+	limits := Limits{Slots: 64, Reserve: 16, Runs: 4096}
+	web := batch{name: "web", n: 2 * mostWindow}
+	wantTurns(t, []turn{
+		{rule: "a burst begins in parts", limits: limits, waiting: []batch{web}, want: "128*web", lacks: new(Worker)},
+		{rule: "which follow quickly", limits: limits, running: []batch{web.times(mostWindow)}, waiting: []batch{web}, after: briefStay, want: "128*web"},
+	})
+
+	q := newQueue(64, 16, 10)
+	q.window = leastWindow
+	q.Tried(batch{}.run(q)[0], Outcome{Status: events.Fail}, noon)
+	if q.age(noon.Add(LookEvery)); q.all.included > 0 {
+		t.Error("a run that waits for its retry is still in the window")
+	}
+}

@@ -1,0 +1,108 @@
+package prober
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
+)
+
+// scripted stands for an included plugin, and takes a word for each try. Its output is the number of the try.
+type scripted struct {
+	Runner
+	script []string
+	tries  int
+}
+
+func (s *scripted) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) plugin.Answer {
+	word := s.script[s.tries]
+	s.tries++
+	a := plugin.Answer{Started: time.Now(), Verdict: plugin.Verdict{Status: events.Fail, Output: strconv.Itoa(s.tries), Retry: retry.Harmless}}
+	switch word {
+	case "ok", "unknown":
+		a.Status = events.Status(word)
+	case "frozen":
+		time.Sleep(time.Hour)
+	case "hang":
+		select {
+		case <-time.After(run.Timeout.Duration() - time.Second):
+		case <-ctx.Done():
+			a.Stopped = true
+		}
+	}
+	a.Elapsed = time.Since(a.Started)
+	return a
+}
+
+func failedTriesIn(metrics *prometheus.Registry) int {
+	families, _ := metrics.Gather()
+	for _, f := range families {
+		if f.GetName() == "dmonitor_check_failed_tries_total" {
+			return int(f.GetMetric()[0].GetCounter().GetValue())
+		}
+	}
+	return 0
+}
+
+func TestWhichTryCounts(t *testing.T) {
+	const s = time.Second
+	for _, c := range []struct {
+		script   string
+		confirms bool
+		timeout  time.Duration
+		status   events.Status
+		output   string
+		failed   int
+		after    time.Duration
+	}{
+		{"ok", false, 10 * s, events.OK, "1", 0, 0},
+		{"fail fail fail", false, 10 * s, events.Fail, "3", 3, s},
+		{"fail fail ok", true, 10 * s, events.OK, "3", 2, s},
+		{"fail unknown", false, 10 * s, events.Fail, "1", 1, s / 2},
+		{"hang hang", false, 10 * s, events.Fail, "2", 2, 18*s + s/2},
+		{"hang hang", false, 48 * s, events.Fail, "1", 1, 57 * s},
+		{"hang hang", true, 48 * s, events.Fail, "1", 1, 48 * s},
+		{"fail frozen", false, 10 * s, events.Unknown, "this node stood still", 1, time.Hour + s/2},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			metrics := prometheus.NewRegistry()
+			p, err := New(Options{Metrics: metrics, Bus: &bus.Bus{}, Node: "tokyo", PluginDirs: []string{t.TempDir()}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var results []events.Result
+			p.outbox.send = func(r events.Result) { results = append(results, r) }
+			p.runner = &scripted{script: strings.Fields(c.script)}
+			check, began := run("http"), time.Now()
+			check.Timeout = events.Millis(c.timeout)
+			if c.confirms {
+				p.handleConfirmation(t.Context(), events.Confirmation{ID: "1", Nodes: []string{"tokyo"}, Run: check})
+			} else {
+				p.handleJob(t.Context(), events.Job{ID: "1", Run: check, Interval: events.Millis(time.Minute)})
+			}
+			p.runs.Wait()
+			if len(results) != 1 || p.queue.Running() > 0 {
+				t.Fatalf("%s: %d results, and %d still run", c.script, len(results), p.queue.Running())
+			}
+			r, after := results[0], time.Since(began)
+			if r.Status != c.status || !strings.HasPrefix(r.Output, c.output) || r.FailedTries != c.failed || after != c.after {
+				t.Errorf("%+v: %s %q after %v, with %d failed tries", c, r.Status, r.Output, after, r.FailedTries)
+			}
+			if recovered := r.Status == events.OK && c.failed > 0; recovered != (r.FailedOutput == strconv.Itoa(c.failed)) {
+				t.Errorf("%+v: the failed try has said %q", c, r.FailedOutput)
+			}
+			if counted := failedTriesIn(metrics); !c.confirms && counted != c.failed {
+				t.Errorf("%+v: the metric is %d", c, counted)
+			}
+		})
+	}
+}
