@@ -93,7 +93,7 @@ func (e *Evidence) dismissed(outages []*incident) (all []*incident) {
 }
 
 // suspicion returns the nearest down vote that isn't part of another incident; nil: there is none. Either its round isn't stored yet, or
-// there was no round: a node that repeatedly was the only one to report DOWN starts rounds less often.
+// there was no round: a node that remains the only one to report DOWN starts few rounds or none.
 func (e *Evidence) suspicion(others []*incident) *incident {
 	known := map[string]bool{}
 	for _, m := range others {

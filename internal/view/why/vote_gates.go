@@ -219,13 +219,13 @@ func (m *incident) apart() string {
 	return why
 }
 
-// whyNoRound explains a missing round: after a round in which only one node reported DOWN, the others are asked less often.
+// whyNoRound explains a missing round: after a round in which only one node reported DOWN, that node starts few rounds or none.
 func (m *incident) whyNoRound() string {
 	for _, r := range slices.Backward(m.Rounds) {
 		if r.Closing || r.Verdict != events.Dismissed || r.Started.After(m.began) {
 			continue
 		}
-		return fmt.Sprintf("; it was the only one at %s as well, and after that the other nodes are asked less often", m.clock(r.Started))
+		return fmt.Sprintf("; it was the only one at %s as well, so the other nodes weren't asked again", m.clock(r.Started))
 	}
 	return ""
 }

@@ -156,7 +156,7 @@ var stopped = []scenario{
 			e.Now, e.At = at(200), at(200)
 			e.Results = []events.NodeVote{vote("nyc", events.OK, 170), vote("fra", events.Fail, 180)}
 		},
-		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc had reported OK 10 s before; it was the only one at 03:00:07 as well, and after that the other nodes are asked less often",
+		why.Agreed, "not notified: only fra reported DOWN (1 node, 2 needed); nyc had reported OK 10 s before; it was the only one at 03:00:07 as well, so the other nodes weren't asked again",
 	},
 	{
 		"failed alone just now, and not for the first time", calm(), func(e *why.Evidence) {

@@ -11,6 +11,8 @@
 //     another result that has decided the last committed event.
 //   - A node that abstains, doesn't answer or is down has no vote. Nodes that stop neither open nor close an outage: a site
 //     whose last vote was DOWN counts as possibly down until it has not voted for ForgetAfter, or is gone for good (Forgotten).
+//   - A node whose vote turns DOWN starts a round. If that is dismissed, its regular runs start no more while all other sites
+//     pass theirs. Otherwise it backs off. It always starts one if the latest votes of Agree sites are DOWN.
 //   - Opened and closed events alternate. While a proposal is being written, there is no second one for the same check.
 //   - If a decision can't be committed for events.UncommittedAfter and at least two nodes have voted, it is published as
 //     uncommitted (Uncommitted). That is repeated every 5 s until an event of the check is committed or the check is removed.

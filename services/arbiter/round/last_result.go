@@ -26,6 +26,7 @@ type lastResult struct {
 	measured   measured
 	arrived    time.Time // when the result arrived, by this arbiter's clock
 	live       bool      // it arrived since this arbiter started
+	passedJob  bool      // it is up, and no answer to a confirmation
 
 	vote        events.Vote // the last that was up or down; empty: none so far
 	voted       time.Time   // when that arrived
@@ -92,6 +93,7 @@ func (w *lastResult) update(r *events.Result, now time.Time, open bool) {
 	w.set(r, now)
 	w.live = true
 	vote := r.Status.Vote()
+	w.passedJob = vote == events.Up && r.Confirms == ""
 	if vote == events.None {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 const (
 	// Grace is how much longer than the check's timeout a round waits for answers: for the way to the nodes and back.
 	Grace = 2 * time.Second
-	// maxQuiet is the longest time, in intervals, in which a node that no other agrees with starts no round.
+	// maxQuiet is the longest backoff, in intervals, of a node that no other agrees with.
 	maxQuiet = 32
 	// maxEnded is how many outages of a check may begin and end while a result is on its way.
 	maxEnded = 16
@@ -43,16 +43,42 @@ func (r *round) now(now time.Time) time.Time {
 }
 
 // startOpeningRound handles a DOWN vote about a check that is up. It starts a round, unless no other node has agreed with this
-// one lately. Other nodes' DOWN votes start rounds at once, in which this node's votes count. If the latest results of enough
-// sites are DOWN, this node's vote starts a round, too.
+// one lately, or it is blocked. Other nodes' DOWN votes start rounds at once, in which this node's votes count. If the latest results
+// of enough sites are DOWN, this node's vote starts a round, too.
 func (s *State) startOpeningRound(c *check, w *lastResult, r *events.Result, now time.Time) {
-	if now.Before(w.quietUntil) && len(s.downSites(c)) < c.def.Agree {
+	// If a mailer has all nodes run a parent's check, a blocked node may answer first. Without a round, its vote would be lost.
+	unasked := r.Confirms == ""
+	blocked := unasked && s.isBlocked(c, w, now)
+	quiet := blocked || now.Before(w.quietUntil)
+	if quiet && len(s.downSites(c)) < c.def.Agree {
 		return
 	}
 	if slices.Contains(c.ended, events.OutageID(c.Check, r.ID)) {
 		return // It opened an outage that has ended. A second one would have the same id, and nobody would be notified of it.
 	}
 	s.startRound(c, r, false, now)
+}
+
+// isBlocked reports whether a node goes on failing after its round was dismissed, while all other sites pass their regular runs. Those sites
+// will notice an outage by themselves. Asking them again would only be one more chance for a lost request to open a false outage.
+func (s *State) isBlocked(c *check, w *lastResult, now time.Time) bool {
+	if w.misses == 0 {
+		return false
+	}
+	others := slices.DeleteFunc(s.able(c), func(site string) bool { return site == w.site })
+	for _, site := range others {
+		if !c.passesRegularly(site, now) {
+			return false
+		}
+	}
+	return len(others) > 0
+}
+
+// passesRegularly reports whether a node of a site has lately passed a run that nobody had asked for.
+func (c *check) passesRegularly(site string, now time.Time) bool {
+	return slices.ContainsFunc(c.results, func(w *lastResult) bool {
+		return w.site == site && w.passedJob && !c.def.Stale(now.Sub(w.arrived))
+	})
 }
 
 // downSites returns the sites whose latest vote is DOWN. Nodes that can't run the check don't count.

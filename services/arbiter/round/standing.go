@@ -39,6 +39,9 @@ func (t Standing) Definition() *events.Definition { return t.check.def }
 // Outage returns the event that opened the present outage; nil: there is none. It never changes.
 func (t Standing) Outage() *events.Outage { return t.check.outage }
 
+// InRound reports whether the nodes are voting, or their decision isn't committed yet.
+func (t Standing) InRound() bool { return t.check.round != nil }
+
 // Votes returns the latest result of each node.
 func (t Standing) Votes() []events.NodeVote { return t.check.latestVotes() }
 
