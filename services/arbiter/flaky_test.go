@@ -74,6 +74,40 @@ func TestFlakyCheck(t *testing.T) {
 	})
 }
 
+// TestRetriesAreFlaky: all results are OK, and no round starts. The arbiter must still look for the warning.
+func TestRetriesAreFlaky(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		c := faketime.Member(t)
+		b, l := c.Bus(0), newLab(t, c, 1)
+		shop := events.Check{Host: "shop", Test: "ssh"}
+		l.all(shop, events.OK)
+		config := events.Contribution{Node: "p0", Time: time.Now(), Checks: []events.Definition{{
+			Run:      events.Run{Check: shop, Plugin: "ssh", Timeout: events.Millis(2 * time.Second)},
+			Interval: events.Millis(events.MinInterval), Agree: 1, Edited: time.Now(),
+		}}}
+		if err := b.PutContribution(t.Context(), config); err != nil {
+			t.Fatal(err)
+		}
+		a := startArbiter(t, b, "first")
+		ready(t, a, shop, 1)
+		l.probers[0].routine.Store(false)
+		testkit.Eventually(t, "the arbiter has found nothing unusual", func() (calm bool) {
+			_ = a.do(t.Context(), func() { calm = a.findings.calm })
+			return calm
+		})
+		testkit.Eventually(t, "the arbiter counts one warning", func() bool {
+			retried := events.Result{
+				ID: events.JobID(shop, "p0", time.Now()), Node: "p0", Site: "p0", Check: shop, Started: time.Now(),
+				Status: events.OK, FailedTries: 1, FailedOutput: "connection refused",
+			}
+			if err := b.Publish(&retried); err != nil {
+				t.Fatal(err)
+			}
+			return testutil.ToFloat64(a.metrics.warnings.WithLabelValues("warning")) == 1
+		})
+	})
+}
+
 // failOnce lets a node fail until that has caused a round, and then recover.
 func failOnce(a *runningArbiter, p *standIn, c events.Check) {
 	a.t.Helper()

@@ -49,7 +49,9 @@ func (w *findingWatch) published(f events.Finding) {
 func (a *Arbiter) countFailures(in round.Input, decisions []round.Decision) {
 	planned := func(c events.Check) bool { return a.statistics.planned.now.Load().covers(c, a.statistics.now()) }
 	a.findings.book.Watch(a.state, in, decisions, planned, a.now)
-	if len(decisions) > 0 {
+	arrived, isResult := in.(round.Arrived)
+	hasFailedTries := isResult && arrived.Result.FailedTries > 0
+	if hasFailedTries || len(decisions) > 0 {
 		a.findings.calm = false
 	}
 }

@@ -17,6 +17,10 @@ const (
 	runsPerFailure  = 20 // at most
 )
 
+// minWithRetries returns how many failures are needed if some of them have caused no round. Among the many runs of twelve nodes, six lost
+// requests are often close together by chance. Rounds need no such rule, because each of them adds a good run for every other node.
+func minWithRetries(nodes int) int { return max(minFailures, nodes+3) }
+
 // recountAfter is how old the numbers in a record may become while the check goes on failing.
 const recountAfter = time.Hour
 
@@ -30,6 +34,7 @@ func burst(interval time.Duration) time.Duration { return min(time.Minute, 20*in
 type streak struct {
 	since        time.Time
 	failed, runs int
+	retried      int // those of the failed runs in which a retry has worked
 	latest       events.NodeVote
 }
 
@@ -46,7 +51,8 @@ func (t *tally) streak(r Reports, now time.Time) (longest *streak) {
 	if t.current != nil { // Nobody knows yet whether its runs count.
 		counted = t.current.runsBefore
 	}
-	var failed, witnesses int
+	needed := minWithRetries(len(r.fresh(now)))
+	var failed, retried, rounds, witnesses int
 	seenBy := map[string]int{}
 	for i, f := range slices.Backward(t.failures) {
 		if now.Sub(f.began) > window(r.Interval) {
@@ -59,11 +65,16 @@ func (t *tally) streak(r Reports, now time.Time) (longest *streak) {
 			}
 		}
 		failed += f.failedRuns
+		retried += f.retried
+		if f.failedRuns > f.retried {
+			rounds++
+		}
 		runs := counted - f.runsBefore
-		repeated := len(t.failures)-i >= minFailures && t.latest.Time.Sub(f.began) >= burst(r.Interval)
+		enough := rounds >= minFailures || len(t.failures)-i >= needed
+		repeated := enough && t.latest.Time.Sub(f.began) >= burst(r.Interval)
 		frequent := failed*runsPerFailure >= runs
 		if repeated && frequent && witnesses >= r.Agree {
-			longest = &streak{since: f.began, failed: failed, runs: runs, latest: t.latest}
+			longest = &streak{since: f.began, failed: failed, runs: runs, retried: retried, latest: t.latest}
 		}
 	}
 	return longest
@@ -72,6 +83,9 @@ func (t *tally) streak(r Reports, now time.Time) (longest *streak) {
 // describe returns the finding with the streak's numbers.
 func (s *streak) describe(f events.Finding) events.Finding {
 	f.Output = fmt.Sprintf("failed %d of its last %d runs", s.failed, s.runs)
+	if s.retried > 0 {
+		f.Output += fmt.Sprintf(" (a retry worked in %d)", s.retried)
+	}
 	if s.latest.Output != "" {
 		f.Output += "; last: " + fold.Reason(s.latest.Output)
 	}

@@ -42,6 +42,7 @@ func every(d time.Duration) func(*world) { return func(w *world) { w.def.Interva
 func waiting(d time.Duration) func(*world) { return func(w *world) { w.def.For = events.Millis(d) } }
 func agreeing(n int) func(*world)          { return func(w *world) { w.def.Agree = n } }
 func silenced(w *world)                    { w.planned = true }
+func retrying(w *world)                    { w.retries = true }
 func twoAtOneSite(w *world)                { w.sites["nyc"] = "fra" }
 
 func TestOneInFiveIsFlaky(t *testing.T) {
@@ -84,6 +85,8 @@ func TestWhatIsFlaky(t *testing.T) {
 	aroundAnOutage := func(node string, at time.Duration) bool {
 		return early(node, at) || at > 2*m && at < 50*m || at > 52*m && late(node, at)
 	}
+	elsewhere := deadBackend()
+	downForFra := func(node string, at time.Duration) bool { return node == "fra" || elsewhere(node, at) }
 	for name, c := range map[string]struct {
 		world *world
 		fails service
@@ -107,6 +110,13 @@ func TestWhatIsFlaky(t *testing.T) {
 		"short outages, too far apart":        {newWorld(waiting(5 * m)), crashes(4*m, 13*m), false},
 		"outages without for":                 {newWorld(), crashes(40*s, 3*m), false},
 		"outages, because one decides":        {newWorld(agreeing(1)), oneIn(5, 1, nodes...), false},
+		"six retries":                         {newWorld(retrying), blips(6, 20*s), true},
+		"five retries":                        {newWorld(retrying), blips(5, 20*s), false},
+		"too small a share of retries":        {newWorld(retrying), blips(99, 10*m+20*s), false},
+		"retries on one node":                 {newWorld(retrying), oneIn(5, 1, "fra"), false},
+		"retries in a rolling deploy":         {newWorld(retrying, every(3*s)), blips(50, s), false},
+		"retries during an outage":            {newWorld(retrying, agreeing(1)), downForFra, false},
+		"silenced retries":                    {newWorld(retrying, silenced), deadBackend(), false},
 		"silenced rounds":                     {newWorld(silenced), deadBackend(), false},
 		"silenced outages":                    {newWorld(silenced, waiting(2*m)), crashes(40*s, 3*m), false},
 	} {
@@ -151,6 +161,16 @@ func TestLifeOfAFlakyCheck(t *testing.T) {
 	}
 	if len(w.books[0].tallies) > 0 {
 		t.Error("it remembers a removed check")
+	}
+}
+
+// All runs are up, so the warning must say what has failed.
+func TestWarningAboutRetries(t *testing.T) {
+	t.Parallel()
+	got := newWorld(retrying).pass(time.Hour, blips(6, 40*time.Second))
+	const want = "failed 6 of its last 11 runs (a retry worked in 6); last: status 500"
+	if len(got) != 1 || got[0].Output != want || got[0].Validate() != nil {
+		t.Errorf("got %+v, want %q", got, want)
 	}
 }
 

@@ -15,11 +15,12 @@ const (
 	maxOutput   = 200 // bytes
 )
 
-// failure is a round without an outage, or an outage that was too short for its `for`.
+// failure is a run that needed a retry, a round without an outage, or an outage that was too short for its `for`.
 type failure struct {
 	began      time.Time
 	runsBefore int      // tally.runs when it began
 	failedRuns int      // an outage has several
+	retried    int      // those of the failed runs in which a retry has worked
 	sites      []string // that have seen it
 }
 
@@ -32,13 +33,13 @@ type candidate struct {
 
 // tally counts the runs and the failures of a check that has failed lately.
 type tally struct {
-	runs     int             // without those of other outages, silences and maintenance
-	failures []failure       // the oldest first
-	latest   events.NodeVote // the result with which the last of them began
-	current  *candidate      // nil: there is none
-	failing  []string        // the nodes whose latest vote is DOWN
-	lastDown time.Time       // when a node last voted DOWN
-	downtime cover.Down      // the outages whose time adds up for `for`, as if they had been one
+	runs       int             // without those of other outages, silences and maintenance
+	failures   []failure       // the oldest first
+	latest     events.NodeVote // the result with which the last of them began
+	current    *candidate      // nil: there is none
+	failing    []string        // the nodes whose latest vote is DOWN
+	lastFailed time.Time       // when a try last failed
+	downtime   cover.Down      // the outages whose time adds up for `for`, as if they had been one
 }
 
 // Watch counts what an input has led to. The caller passes each input after round.Apply, with its decisions. planned reports whether a
@@ -68,7 +69,8 @@ func (b *Book) Watch(s *round.State, in round.Input, decisions []round.Decision,
 func (b *Book) countResult(s *round.State, r *events.Result, planned func(events.Check) bool, now time.Time) {
 	t := b.tallies[r.Check]
 	vote := r.Status.Vote()
-	healthy := t == nil && vote == events.Up
+	retried := vote == events.Up && r.FailedTries > 0
+	healthy := t == nil && vote == events.Up && !retried
 	if healthy || vote == events.None || !round.Runs(s, r.Check, r.Node) {
 		return
 	}
@@ -82,31 +84,44 @@ func (b *Book) countResult(s *round.State, r *events.Result, planned func(events
 	} else {
 		t.failing = slices.DeleteFunc(t.failing, func(node string) bool { return node == r.Node })
 	}
+	if retried {
+		t.addFailedRun(r, events.Fail, r.FailedOutput, now)
+		t.current.retried++
+	}
 	if !planned(r.Check) {
 		t.runs++
 	} else if t.current != nil {
 		t.current.planned = true
 	}
-	if now.Sub(t.lastDown) > window(c.Definition().Interval.Duration()) {
+	if retried && !c.InRound() && c.Outage() == nil {
+		t.finish(true)
+	}
+	if now.Sub(t.lastFailed) > window(c.Definition().Interval.Duration()) {
 		delete(b.tallies, r.Check)
 	}
 }
 
-// fail counts a DOWN vote. A node that goes on failing starts more rounds, but it sees no separate failure until it has voted UP.
+// fail counts a DOWN vote. A node that goes on failing may start more rounds, but it sees no separate failure until it has voted UP.
 func (t *tally) fail(r *events.Result, inOutage bool, now time.Time) {
-	t.lastDown = now
 	if slices.Contains(t.failing, r.Node) {
+		t.lastFailed = now
 		if inOutage && t.current != nil {
 			t.current.failedRuns++
 		}
 		return
 	}
 	t.failing = append(t.failing, r.Node)
+	t.addFailedRun(r, r.Status, r.Output, now)
+}
+
+// addFailedRun adds a run to the current candidate, or begins one. The status and the output are those of the try that has failed.
+func (t *tally) addFailedRun(r *events.Result, status events.Status, output string, now time.Time) {
+	t.lastFailed = now
 	if t.current == nil {
 		t.current = &candidate{
 			failure: failure{began: now, runsBefore: t.runs},
 			first: events.NodeVote{
-				Node: r.Node, Site: r.Site, Vote: events.Down, Status: r.Status, Output: events.Cut(r.Output, maxOutput), Time: now, Result: r.ID,
+				Node: r.Node, Site: r.Site, Vote: events.Down, Status: status, Output: events.Cut(output, maxOutput), Time: now, Result: r.ID,
 			},
 		}
 	}
@@ -116,7 +131,7 @@ func (t *tally) fail(r *events.Result, inOutage bool, now time.Time) {
 	}
 }
 
-// finish ends the current round or outage. If that is no failure, its runs don't count either.
+// finish ends the current candidate. If that is no failure, its runs don't count either.
 func (t *tally) finish(isFailure bool) {
 	ended := t.current
 	t.current = nil

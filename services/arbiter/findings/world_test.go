@@ -19,6 +19,7 @@ type world struct {
 	sites   map[string]string // by node
 	up      events.Status     // of a run that doesn't fail
 	planned bool
+	retries bool // a run that fails is tried once more
 	books   []*Book
 
 	state  *round.State
@@ -67,6 +68,12 @@ func (w *world) run(node, confirms string, fails service) {
 	if fails(node, w.now.Sub(noon)) {
 		r.Status = events.Fail
 		r.Output = "status 500"
+	}
+	if w.retries && r.Status == events.Fail && !fails(node, w.now.Sub(noon)) {
+		r.Status = w.up
+		r.FailedTries = 1
+		r.FailedOutput = r.Output
+		r.Output = "status 200"
 	}
 	w.apply(round.Arrived{Result: r}, fails)
 }
