@@ -68,9 +68,13 @@ const (
 )
 
 // ParentTimeout is how long the notification of a child's outage waits at most for a check of its parents. A check that is down
-// ends with its timeout, usually 10 s; then the parent's outage has to be committed. With longer timeouts people are notified
+// ends with its timeout, usually 10 s, retries included; then the parent's outage has to be committed. With longer timeouts people are notified
 // in doubt.
 const ParentTimeout = 20 * time.Second
+
+// ChildLag is how much later than an interval and a timeout after its parents a check may be found down, and still have failed with them.
+// If the check hangs, its retries take up to 10 s, and then the other nodes have to confirm it.
+const ChildLag = 30 * time.Second
 
 // KeepFor is how long the book keeps ended outages. It is also how far back to read the logs at the start; the remarks, back to
 // the beginning of the oldest open outage.

@@ -37,14 +37,13 @@ func (b *Book) byParents(c events.Check, x *outage, at time.Time, withheld bool)
 }
 
 func (b *Book) whileParentsAreDown(c events.Check, x *outage, parents []events.Check, at time.Time) (Cover, bool) {
-	noticedWithin := b.nextRun(c) + ParentTimeout
-	wasUpWithoutThem := x.opened.After(b.downSince(parents).Add(noticedWithin))
+	wasUpWithoutThem := x.opened.After(b.downSince(parents).Add(b.nextRun(c) + ChildLag))
 	if wasUpWithoutThem || b.waitsLonger(parents, c, at) {
 		return Cover{}, false
 	}
 	var until time.Time
 	if slices.ContainsFunc(parents, func(p events.Check) bool { return b.stillWaits(p, at) }) { // Nobody may ever hear of it.
-		until = b.excusedUntil(c, x).Add(max(noticedWithin, b.forOf(c)))
+		until = b.excusedUntil(c, x).Add(max(b.nextRun(c)+ParentTimeout, b.forOf(c)))
 	}
 	are := "is"
 	if len(parents) > 1 {

@@ -214,6 +214,11 @@ func TestRules(t *testing.T) {
 		{"a parent that nobody checks is never down", reachedBy(checks("gw/ping", "www/ssh"), "www", "gw", "gw2"), func(w *world) {
 			w.down("gw/ping", "www/ssh")
 		}, []string{"12:00 OPENED gw/ping", "12:00 OPENED www/ssh"}},
+		{"a child that hangs has the time for its next run, its retries and a round", family, func(w *world) {
+			w.down("gw/ping")
+			w.wait(95 * time.Second)
+			w.down("www/ssh")
+		}, []string{"12:00 OPENED gw/ping", "12:01 (opened www/ssh: parent)"}},
 		{"what goes down when its parent is down for long isn't the parent's fault", family, func(w *world) {
 			w.silence("gw/ping", 90*24*time.Hour)
 			w.down("gw/ping")
