@@ -792,6 +792,7 @@ components:
           description: The plugin's arguments. Without them it gets only the host.
           items: {type: string, maxLength: 4096}
         timeout_ms: &timeout {$ref: '#/components/schemas/Millis'}
+        retries: &retries {type: integer, minimum: 0, maximum: 5, description: 'How often a node repeats a failed try before it reports DOWN. Missing: the default for the plugin.'}
         interval_ms: {$ref: '#/components/schemas/Millis', description: A job that waited longer is dropped.}
         due: {type: string, format: date-time, description: 'The scheduler''s clock.'}
         owner: &owner
@@ -840,6 +841,7 @@ components:
         plugin: {$ref: '#/components/schemas/Test'}
         args: *args
         timeout_ms: *timeout
+        retries: *retries
         trace: {type: boolean, description: The nodes also trace their path to the host.}
     Result:
       type: object
@@ -862,6 +864,8 @@ components:
         response_ms: {$ref: '#/components/schemas/Millis', description: 'How long the host took, by the plugin''s own measurement.'}
         probe: {$ref: '#/components/schemas/Probe'}
         reply: {type: string, maxLength: 1200, description: 'What a web server said with a failing status: up to 300 characters of its text, or a page''s title.'}
+        failed_tries: {type: integer, minimum: 0, description: 'How many tries of this run failed, with the last one of a run that is down. Older nodes leave it out.'}
+        failed_output: {type: string, maxLength: 4096, description: 'In a run that is up, the output of the latest failed try.'}
     Probe:
       type: object
       description: What an included plugin measured. It never decides a vote. Ignore a phase or a fault that you don't know.
@@ -1279,6 +1283,7 @@ components:
         plugin: {$ref: '#/components/schemas/Test'}
         args: *args
         timeout_ms: *timeout
+        retries: *retries
         interval_ms: {$ref: '#/components/schemas/Millis'}
         agree: {type: integer, minimum: 1, maximum: 64}
         nodes: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/Node'}, description: Only these nodes run the check.}

@@ -49,6 +49,7 @@ type checkParser struct {
 // together checks rules about several values.
 func (p *checkParser) together() {
 	p.usualInterval()
+	p.refuseRetries()
 	timeoutLine, ownTimeout := p.at["timeout"]
 	if !ownTimeout {
 		p.def.Timeout = min(p.def.Timeout, p.def.Interval)

@@ -45,7 +45,7 @@ func TestForWithMistakes(t *testing.T) {
 			"for: 120":      `for: "120" has no unit; write for example 2m, or 0 to notify at once`,
 			"for: off":      `for: "off" is not a duration; write for example 2m, or 0 to notify at once`,
 			"for: [1m, 2m]": "for: want one value",
-			"retries: 3":    `; to be notified only when an outage has lasted a while, write for example "for: 2m"`,
+			"attempts: 3":   `; to be notified only when an outage has lasted a while, write for example "for: 2m"`,
 		} {
 			_, problems := Read(withSenders(0o644, file, text+"\n"+head, "groups.d/web/hosts", "www"), Defaults{})
 			if got := fmt.Sprint(problems); len(problems) != 1 || !strings.Contains(got, file+":1: ") || !strings.Contains(got, want) {

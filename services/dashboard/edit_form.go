@@ -60,7 +60,7 @@ func readForm(v url.Values, c events.Check) editor.Form {
 	f := editor.Form{
 		Kind: kindOf(v.Get("kind")), Host: get("host"), Test: get("test"), URL: get("url"), Headers: get("headers"), Plugin: get("plugin"), Port: get("port"),
 		Expect: get("expect"), Grace: get("grace"), ID: get("id"), Interval: get("interval"), Agree: get("agree"), Timeout: get("timeout"),
-		Zone: get("zone"), Insecure: get("insecure") != "",
+		Zone: get("zone"), Insecure: get("insecure") != "", Retries: get("retries"),
 		For: get("for"), Recipients: get("recipients"), Note: get("note"), Text: strings.ReplaceAll(v.Get("text"), "\r\n", "\n"),
 	}
 	for i := range min(len(v["field"]), len(v["operator"]), len(v["value"]), len(v["otherwise"])) {
@@ -149,7 +149,9 @@ func (e *editData) Path() string {
 }
 
 // HasMore reports whether one of the folded settings is used.
-func (e *editData) HasMore() bool { return e.Headers+e.Timeout+e.For+e.Recipients+e.Note != "" }
+func (e *editData) HasMore() bool {
+	return e.Headers+e.Timeout+e.Retries+e.For+e.Recipients+e.Note != ""
+}
 
 // editChoice is an option of a list.
 type editChoice struct {

@@ -10,7 +10,9 @@ import (
 )
 
 // fieldLabels has the labels of the fields under "More settings" that stand for one key of the file.
-var fieldLabels = map[string]string{"for": "Notify when it has been down for", "timeout": "Timeout", "recipients": "Notify only these recipients"}
+var fieldLabels = map[string]string{
+	"for": "Notify when it has been down for", "timeout": "Timeout", "retries": "Retries", "recipients": "Notify only these recipients",
+}
 
 // Mistake returns a problem's message, after the place where it was typed: a field, or else a line of the file.
 func (e *editData) Mistake(p confdir.Problem) string {

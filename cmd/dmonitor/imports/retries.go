@@ -11,7 +11,7 @@ import (
 )
 
 // Other tools repeat a failed check some times before they notify anybody. The time from the first failure to the last attempt becomes the
-// key for.
+// key for. The key retries keeps its default: its tries are over within seconds, so they would not outlast a restart.
 
 // What the tools do if their files don't say.
 const (

@@ -94,6 +94,25 @@ func count(field func(*def) *int, things string, most int) Kind {
 	})
 }
 
+// retries is a count whose 0 differs from a missing line, which leaves the number to the prober.
+func retries() Kind {
+	format := func(n *int) string {
+		if n == nil {
+			return ""
+		}
+		return strconv.Itoa(*n)
+	}
+	return single(func(d *def) **int { return &d.Retries }, format, "", func(v Value, old *int) *int {
+		s, ok := v.One()
+		if n, err := strconv.Atoi(s); err == nil && n >= 0 && n <= events.MaxRetries {
+			return &n
+		} else if ok {
+			v.IsNot("a number from 0 to "+strconv.Itoa(events.MaxRetries), "write for example 2, or 0 to try only once")
+		}
+		return old
+	})
+}
+
 // availability is a percentage, such as 99.9%.
 func availability(field func(*def) *float64) Kind {
 	format := func(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }

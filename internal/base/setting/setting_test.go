@@ -53,6 +53,8 @@ func fill(t *testing.T, name string, v reflect.Value) {
 		v.SetBool(true)
 	case v.Kind() == reflect.String:
 		v.SetString("x")
+	case v.Kind() == reflect.Pointer: // Even a zero differs from nil.
+		v.Set(reflect.New(v.Type().Elem()))
 	case v.Kind() == reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fill(t, name, v.Index(0))

@@ -44,7 +44,7 @@ type Form struct {
 	Expect, Grace, ID string
 	Zone              string // of Expect, unless that has no time of day
 
-	Interval, Agree, Timeout, For, Recipients, Note string
+	Interval, Agree, Timeout, Retries, For, Recipients, Note string
 
 	Text string // of KindText
 }
@@ -212,6 +212,7 @@ func (f Form) File() string {
 	}
 	b.key("interval", f.Interval)
 	b.key("timeout", f.Timeout)
+	b.key("retries", f.Retries)
 	b.key("agree", f.Agree)
 	b.key("for", f.For)
 	b.list("recipients", strings.FieldsFunc(f.Recipients, func(r rune) bool { return r == ',' || r == ' ' }))

@@ -23,7 +23,7 @@ func FormOf(c events.Check, text string) Form {
 	v := parsed.Values
 	f := Form{
 		Kind: KindHost, Host: c.Host, Test: c.Test, URL: v["url"], Expect: v["expect"], Grace: v["grace"], ID: v["id"],
-		Interval: v["interval"], Agree: v["agree"], Timeout: v["timeout"], For: v["for"], Note: v["note"],
+		Interval: v["interval"], Agree: v["agree"], Timeout: v["timeout"], Retries: v["retries"], For: v["for"], Note: v["note"],
 		Recipients: strings.Join(setting.RecipientWords(parsed.Recipients, parsed.NoRecipients), ", "),
 	}
 	switch {
@@ -33,6 +33,7 @@ func FormOf(c events.Check, text string) Form {
 	case f.Expect != "":
 		f.Kind = KindHeartbeat
 		f.For = "" // That form has no such field, so a line "for: 0" needs the text.
+		f.Retries = ""
 		f = f.withZoneApart()
 	default:
 		f.Plugin = parsed.Plugin

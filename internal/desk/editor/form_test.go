@@ -25,6 +25,7 @@ func TestFormsAndTheirFiles(t *testing.T) {
 		{Form{Kind: KindHost, Host: "db1", Plugin: "ping", Note: "a\nagree: 1"}, "db1/ping", "note: \"a\\nagree: 1\"\n"},
 		{Form{Kind: KindHost, Host: "db1", Plugin: "ping", Recipients: " none"}, "db1/ping", "recipients: none\n"},
 		{Form{Kind: KindHost, Host: "db1", Plugin: "ping", For: "2m"}, "db1/ping", "for: 2m\n"},
+		{Form{Kind: KindHost, Host: "db1", Plugin: "ping", Retries: "0"}, "db1/ping", "retries: 0\n"},
 		{Form{Kind: KindURL, URL: "https://a.example", For: "90s"}, "a.example/web", "url: https://a.example\nfor: 90s\n"},
 		{Form{Kind: KindHeartbeat, Host: "db1", Test: "backup", Expect: "daily 03:00", Grace: "2h"}, "db1/backup", "expect: daily 03:00\ngrace: 2h\n"},
 		{Form{Kind: KindHeartbeat, Host: "My NAS", Test: "Nightly Backup", Expect: "daily 03:00", Zone: "Asia/Tokyo"}, "my-nas/nightly-backup", "expect: daily 03:00 Asia/Tokyo\n"},

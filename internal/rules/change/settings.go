@@ -26,6 +26,7 @@ const (
 	ByValue                 // the old and the new value
 	Encrypted               // by name; the value is encrypted with the cluster key, or unpublished
 	OrAlertDir              // like ByValue, for recipients: without a value alert.d decides, and none is a value
+	OrDefault               // like ByValue, for retries: without a value the default holds, and "none" would read as 0
 )
 
 // byAlertDir stands for the recipients of a file that has no such line.
@@ -53,6 +54,8 @@ func Compare(before, after []Setting) (action Action, changed []string) {
 			changed = append(changed, fmt.Sprintf("%s from %s to %s", s.Name, cmp.Or(old, "none"), cmp.Or(s.Value, "none")))
 		case s.Shown == OrAlertDir:
 			changed = append(changed, fmt.Sprintf("%s from %s to %s", s.Name, cmp.Or(old, byAlertDir), cmp.Or(s.Value, byAlertDir)))
+		case s.Shown == OrDefault:
+			changed = append(changed, fmt.Sprintf("%s from %s to %s", s.Name, cmp.Or(old, "the default"), cmp.Or(s.Value, "the default")))
 		default:
 			changed = append(changed, s.Name)
 		}
@@ -111,11 +114,13 @@ func OfCheck(d *events.Definition, address string) []Setting {
 	used := len(all)
 	for i, s := range checkSettings {
 		one := Setting{s.Key, "", ByValue}
-		if s.ByName {
+		switch {
+		case s.ByName:
 			one.Shown = ByName
-		}
-		if s.Key == "recipients" {
+		case s.Key == "recipients":
 			one.Shown = OrAlertDir
+		case s.Key == "retries":
+			one.Shown = OrDefault
 		}
 		if i < len(firstOfCheck) || s.Differs(d, &unset) {
 			one.Value, used = s.Plain(d), len(all)+1

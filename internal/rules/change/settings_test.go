@@ -32,3 +32,12 @@ func TestLaterSettingOfACheck(t *testing.T) {
 		t.Errorf("the audit says %q", got)
 	}
 }
+
+func TestZeroRetriesDifferFromTheDefault(t *testing.T) {
+	t.Parallel()
+	once := events.Definition{Run: events.Run{Retries: new(0)}}
+	_, changed := Compare(OfCheck(&unset, ""), OfCheck(&once, ""))
+	if !slices.Equal(changed, []string{"retries from the default to 0"}) {
+		t.Errorf("got %q", changed)
+	}
+}

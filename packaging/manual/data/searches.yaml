@@ -12,6 +12,7 @@ guides/containers.html: monitor docker container, docker healthcheck, unhealthy
 guides/cron-jobs.html: heartbeat, push monitor, passive check, dead man's switch, scheduled task, cronjob, freshness, grace period
 guides/deploy.html: deployment, mute during deploy, reboot
 guides/edit-checks.html: add monitor, edit monitor, pause monitor, delete monitor, pause check, disable check, delete check, remove check
+guides/false-alarms.html: retries, retry failed check, false positives, false alarms
 guides/files.html: config editor, edit configuration, settings page
 guides/git.html: gitops, config as code, version control, CI pipeline, GitHub Actions, GitLab, dry run
 guides/graphs.html: charts, latency, perfdata, trends
@@ -42,9 +43,9 @@ guides/questions.html#why-did-i-get-two-mails: duplicate notifications, duplicat
 guides/quiet.html#maintenance: downtime, scheduled downtime, maintenance window, maintenance mode, recurring
 guides/quiet.html#parents: dependencies, host dependency, inhibit, inhibition rules, upstream
 guides/quiet.html#reminders: repeat interval, notification interval, repeat notification, resend, renotify
-guides/quiet.html#short-outages: retries, max_check_attempts, soft state, delay alert, consecutive failures, blips
+guides/quiet.html#short-outages: max_check_attempts, soft state, delay alert, consecutive failures, blips
 guides/quiet.html#silences: silence, mute, mute alerts, suppress alerts, disable notifications, pause notifications
-guides/quieter.html: too many alerts, too many notifications, too many mails, alert fatigue, reduce noise, noisy, false positives, false alarms
+guides/quieter.html: too many alerts, too many notifications, too many mails, alert fatigue, reduce noise, noisy
 guides/remote.html: agent, satellite, poller, private location, private network, internal network, behind firewall
 guides/reports.html: SLA, SLO, uptime report, uptime percentage, availability, error budget, MTTR, export CSV
 guides/secrets.html: store passwords, encrypt passwords, hide passwords, vault
