@@ -80,11 +80,10 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 	var rows [][]string
 	for _, a := range answers {
 		rows = append(rows, []string{nameFor(a.Check, a.Report), a.Answer})
-		if where := whereLine(a); where != "" {
-			rows = append(rows, []string{"", where})
-		}
-		if reply := replyLine(a); reply != "" {
-			rows = append(rows, []string{"", reply})
+		for _, line := range []string{whereLine(a), replyLine(a), triesLine(a)} {
+			if line != "" {
+				rows = append(rows, []string{"", line})
+			}
 		}
 	}
 	columns(w, rows)
@@ -128,6 +127,9 @@ func printWhy(w io.Writer, a why.Answer) {
 		fmt.Fprintln(w)
 		table(w, []string{"NODE", "RESULT", "TIME", "DURATION"}, voteRows(a.Votes, why.MissingResult(a.Decided())))
 	}
+	if tries := triesLine(a); tries != "" {
+		fmt.Fprintf(w, "\n%s\n", tries)
+	}
 	if hint := a.AddressHint(); hint != "" {
 		fmt.Fprintf(w, "\n%s\n", hint)
 	}
@@ -162,6 +164,19 @@ func replyLine(a why.Answer) string {
 		return ""
 	}
 	return fmt.Sprintf("the server's reply to %s at %s: %s", sentenceLine(r.Node), moment(r.Time), sentenceLine(r.Text))
+}
+
+// triesLine says how many tries have failed, and why the latest did; empty if none has.
+func triesLine(a why.Answer) string {
+	f := a.FailedTries
+	if f == nil {
+		return ""
+	}
+	latest := sentenceLine(f.Node) + " at " + moment(f.Time)
+	if f.RetryWorked {
+		latest += ", and its retry worked"
+	}
+	return fmt.Sprintf("%s since %s; the latest was on %s: %s", f.Share(), moment(f.Since), latest, sentenceLine(f.Output))
 }
 
 // whereLine says where the check breaks; empty if the evidence allows no conclusion.

@@ -47,6 +47,8 @@ type apiCheck struct {
 	Paused    *events.Pause  `json:"paused,omitempty"`
 	Addresses string         `json:"addresses,omitempty"` // see why.OtherAddress
 
+	FailedTries *why.FailedTries `json:"failed_tries,omitempty"` // in the stored results of the last hour
+
 	// Only while the check is down for too few nodes. An outage has its own.
 	Where  *events.Where  `json:"where,omitempty"`
 	Traces []events.Trace `json:"traces,omitempty"`

@@ -74,6 +74,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	}
 	failing := data.Open == nil && slices.ContainsFunc(data.Votes(), func(v events.NodeVote) bool { return v.Vote == events.Down })
 	var votes []events.NodeVote
+	var tries why.FailedTries
 	var all reads
 	all.group.Go(func() { data.Beats = d.heartbeat(r, data.Definition) })
 	all.read(r.Context(), "days", func(ctx context.Context) (err error) {
@@ -90,6 +91,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 				votes = append(votes, events.NodeVote{Node: r.Node, Vote: r.Status.Vote(), Status: r.Status, Time: r.Time, Elapsed: r.Elapsed, Probe: r.Probe})
 			}
 			data.AddDetails(&r.Result)
+			tries.Add(&r.Result, r.Time)
 			if r.Time.Before(at.Add(-time.Hour)) {
 				return nil
 			}
@@ -121,6 +123,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 	if found != nil && why.StillFails(votes, found.Time, d.now()) {
 		data.Where, data.Traces = found.Where, found.Traces
 	}
+	data.FailedTries = tries.Shown(data.Definition)
 	data.Lacks, known.Outages = all.Lacks, outages.Spans()
 	return known
 }

@@ -186,12 +186,16 @@ func (g *gathering) storedResults(ctx context.Context, reach time.Duration) erro
 	}
 	g.OldestResult = g.resultsBegin(ctx, oldest)
 	g.Replies = map[string]string{}
-	return g.bus.ResultsOf(ctx, g.Check, g.At.Add(-reach), func(r bus.Arrived) error {
+	return g.bus.ResultsOf(ctx, g.Check, g.At.Add(-max(reach, why.Around)), func(r bus.Arrived) error {
 		if g.isMisdated(r.Time) {
 			return nil
 		}
 		if r.Time.After(g.At.Add(reach)) || len(g.Results) == maxResults {
 			return errEnough
+		}
+		g.FailedTries.Add(&r.Result, r.Time)
+		if r.Time.Before(g.At.Add(-reach)) {
+			return nil
 		}
 		g.Results = append(g.Results, events.NodeVote{
 			Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Elapsed: r.Elapsed, Result: r.ID,

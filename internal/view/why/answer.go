@@ -85,6 +85,8 @@ type Answer struct {
 
 	Reply *cause.Reply `json:"reply,omitempty"` // only for people who have logged in
 
+	FailedTries *FailedTries `json:"failed_tries,omitempty"` // nil: no stored result of about the hour before At has one
+
 	Addresses string `json:"addresses,omitempty"` // see OtherAddress
 	Changed   string `json:"changed,omitempty"`   // how the check was changed shortly before the outage
 	board.Report
@@ -103,6 +105,7 @@ func Explain(e Evidence) Answer {
 	a.Addresses, a.Changed = m.otherAddress(), m.changedBefore()
 	a.Where, a.Traces = m.where()
 	a.Reply = m.reply()
+	a.FailedTries = e.FailedTries.Shown(e.Definition)
 	a.Over = m.closed != nil
 	if m.round != nil {
 		a.Round = m.round.ID

@@ -33,6 +33,7 @@ type Evidence struct {
 
 	Results      []events.NodeVote // with the time of their arrival
 	Replies      map[string]string // events.Result.Reply, by the id of the result
+	FailedTries  FailedTries       // of Results, and of the hour before At
 	Idle         bool              // there is no other data about that time, and by the history, no node ran the check in that hour
 	OldestResult time.Time         // since when all results of the check are stored; zero: none is stored
 
