@@ -54,6 +54,7 @@ func TestEveryFieldIsSent(t *testing.T) {
 	t.Parallel()
 	var r events.Run
 	fill(t, reflect.ValueOf(&r).Elem())
+	r.Retries = nil // The other side makes one try at a time.
 	if got, ok := parseRun(appendRun(nil, &r)); !ok || !reflect.DeepEqual(got, r) {
 		t.Errorf("%+v, want %+v", got, r)
 	}
