@@ -53,7 +53,7 @@ func newEcho(to netip.Addr, count int) *echo {
 // run sends the requests, spacing apart. It returns when all have been answered, wait after the last one, or when the
 // context ends. It sets rtts, routerError and err.
 func (e *echo) run(ctx context.Context, spacing, wait time.Duration) {
-	conn, raw, err := listenICMP(e.to)
+	conn, raw, err := e.listen()
 	if err != nil {
 		e.err = err
 		return
@@ -126,7 +126,7 @@ func (e *echo) receive(conn *icmp.PacketConn, raw bool, deadline time.Time) bool
 }
 
 // handlePacket handles a packet that arrived at the moment at. For a socket that isn't raw the kernel has chosen the id, and passes
-// on only its packets; a raw socket receives all packets.
+// on only its packets; a raw socket may receive any packet.
 func (e *echo) handlePacket(packet []byte, from string, raw bool, at time.Time) {
 	proto := protoICMP
 	if e.to.Is6() {
@@ -201,17 +201,18 @@ func (e *echo) rta() time.Duration {
 	return sum / time.Duration(len(e.rtts))
 }
 
-// listenICMP opens a socket for echo requests: an unprivileged one if this node allows it, on which the kernel passes only
-// our own replies; otherwise a raw one.
-func listenICMP(to netip.Addr) (conn *icmp.PacketConn, raw bool, err error) {
+// listen opens a socket for echo requests: an unprivileged one if this node allows it, on which the kernel passes only
+// our own replies; otherwise a raw one with a filter.
+func (e *echo) listen() (conn *icmp.PacketConn, raw bool, err error) {
 	dgram, rawNet, any := "udp4", "ip4:icmp", "0.0.0.0"
-	if to.Is6() {
+	if e.to.Is6() {
 		dgram, rawNet, any = "udp6", "ip6:ipv6-icmp", "::"
 	}
 	if conn, err = icmp.ListenPacket(dgram, any); err == nil {
 		return conn, false, nil
 	}
 	if conn, err = icmp.ListenPacket(rawNet, any); err == nil {
+		e.filter(conn)
 		return conn, true, nil
 	}
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {

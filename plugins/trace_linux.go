@@ -25,7 +25,7 @@ type hopSocket struct {
 	fd, limit  int
 	host, self netip.Addr
 	ping       []byte // nil for TCP, whose packet Linux repeats by itself
-	raw        bool   // the socket receives the answers to other programs' pings, too
+	raw        bool   // the socket receives the answers to other pings of this host, too; it is connected, so it gets no others
 	resend     time.Time
 }
 
