@@ -124,7 +124,8 @@
 // Each run must find what a new process would find. So nothing about a host may be remembered: no connection, no TLS session, no
 // answer of a name server. Data from this machine's files may be remembered until they change (cachedFiles). A plugin reads
 // its environment through its call, and never changes the process: its folder, its environment or its umask.
-// Runs share one thing: a question for a random name that none of them has sent yet (inquiry_share.go).
+// Runs share only questions for random names: those that none of them has sent yet (inquiry_share.go), and those that show a domain
+// (inquiry_zone.go) or a resolver (inquiry_canary.go) to be silent.
 //
 // # Decisions
 //
@@ -151,6 +152,9 @@
 // asks each resolver again. Before and after that, it asks for random names that no cache can have, under the host's top-level domain and
 // under .com. The check fails if one resolver answers those, and none knows an address for the host. Runs share the random names, so with
 // the default timeout a resolver gets at most about four a second for each top-level domain.
+//
+// A resolver that doesn't reply for .com gets four such queries a second from all runs together, and about five from each lookup. That holds
+// also in a network without the Internet, so there a lookup that loses five packets in a row may abstain.
 //
 // A lookup with a timeout below 2 s may be too short for that proof. If a resolver caches a SERVFAIL for longer than about 10 s, a check
 // can fail until that entry expires. A resolver that rejects a single word, such as the name of a stopped container, and works for other

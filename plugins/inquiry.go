@@ -29,6 +29,7 @@ type inquiry struct {
 	dial      func(ctx context.Context, network, address string) (net.Conn, error)
 	random    *randomQuestions
 	zones     *zoneWatches // may be nil
+	canaries  *canaries    // likewise
 }
 
 // inquireIfSlow prepares an inquiry beside a lookup that begins now. A lookup that ends in time causes no further query. Otherwise the
@@ -52,7 +53,8 @@ func (c *call) inquire(ctx context.Context, host string) error {
 	}
 	config, hostname := c.resolverSettings()
 	q := inquiry{resolvers: resolversIn(config), names: likeliestFirst(host, fullNames(host, config, hostname)), dial: dialOf(system), random: random}
-	q.zones = c.zoneWatches()
+	q.zones = c.shared().zones
+	q.canaries = c.shared().canaries
 	if !c.v6 {
 		q.types = append(q.types, dnsType(dnsmessage.TypeA))
 	}
@@ -93,8 +95,25 @@ func (q inquiry) run(ctx context.Context) error {
 	allowed := min(timeLeft(ctx)*19/20, maxInquiry)
 	ctx, cancel := context.WithTimeout(ctx, allowed)
 	defer cancel()
-	replies := inParallel(q.resolvers, func(resolver netip.AddrPort) resolverReplies { return q.examine(ctx, resolver, allowed) })
+	replies := inParallel(q.resolvers, func(resolver netip.AddrPort) resolverReplies {
+		if !q.worthAsking(ctx, resolver, min(allowed/3, maxControlWait)) {
+			return resolverReplies{resolver: resolver.Addr(), lookups: []response{{name: q.names[0], says: saysNothing}}}
+		}
+		return q.examine(ctx, resolver, timeLeft(ctx))
+	})
 	return brokenDNS(q.names, replies)
+}
+
+// worthAsking waits for a resolver's canary, and reports whether further replies could change the verdict.
+func (q inquiry) worthAsking(ctx context.Context, resolver netip.AddrPort, wait time.Duration) bool {
+	if q.canaries == nil {
+		return true
+	}
+	says := q.canaries.await(ctx, q, resolver, wait)
+	if says == saysFailure { // It can prove nothing, but an address from it would refute another resolver.
+		return len(q.resolvers) > 1
+	}
+	return says != saysNothing
 }
 
 // examine collects the replies of one resolver. The name has four fifths of the time, and the rest is for the last control questions.

@@ -18,9 +18,21 @@ const gatherShare = 8
 // workerResolver is the resolver of one run in a worker.
 type workerResolver struct {
 	*net.Resolver
-	random *randomQuestions // of all runs
-	zones  *zoneWatches     // likewise
-	config string           // the text of resolv.conf
+	random   *randomQuestions // of all runs
+	zones    *zoneWatches     // likewise
+	canaries *canaries        // likewise
+	config   string           // the text of resolv.conf
+}
+
+// shared returns what the run shares with others: the zero value outside a worker.
+func (c *call) shared() workerResolver {
+	shared, _ := c.names.(workerResolver)
+	return shared
+}
+
+// randomNameIn returns a name that no cache can have.
+func randomNameIn(zone string) (dnsmessage.Name, error) {
+	return dnsmessage.NewName(fmt.Sprintf("dmonitor-%016x.%s", rand.Uint64(), zone))
 }
 
 // systemResolver returns the resolver that asks name servers, or nil if names is none. It also returns whom its inquiries share
@@ -84,7 +96,7 @@ func (r *randomQuestions) join(about zoneAt, wait time.Duration) (*randomQuestio
 	defer r.mu.Unlock()
 	question := r.unsent[about]
 	if question == nil {
-		name, err := dnsmessage.NewName(fmt.Sprintf("dmonitor-%016x.%s", rand.Uint64(), about.zone))
+		name, err := randomNameIn(about.zone)
 		if err != nil {
 			return nil, err
 		}

@@ -2,9 +2,7 @@ package plugins
 
 import (
 	"context"
-	"fmt"
 	"maps"
-	"math/rand/v2"
 	"net"
 	"net/netip"
 	"strings"
@@ -22,7 +20,7 @@ const (
 	sendsIfSilent = 2 // of a lookup
 	sendEvery     = 7 // Of an inquiry's maxSends, two then follow the first control questions, when the resolver is known to work.
 	maxZoneWait   = 4 * time.Second
-	silentFor     = time.Minute      // how long a domain counts as silent
+	silentFor     = time.Minute      // how long a domain or a resolver counts as silent
 	clearedFor    = 10 * time.Second // how long nobody asks again about a domain that is cleared
 )
 
@@ -59,14 +57,6 @@ func (w *zoneWatch) isStale() bool {
 	return age > silentFor || age > clearedFor && w.cleared.Load()
 }
 
-// zoneWatches returns those that the run shares with others.
-func (c *call) zoneWatches() *zoneWatches {
-	if shared, inWorker := c.names.(workerResolver); inWorker {
-		return shared.zones
-	}
-	return nil
-}
-
 // domainOf returns the zone that a full name shares with its neighbours: "shop.example." for itself, and for "www.shop.example.".
 func domainOf(name string) string {
 	name = strings.ToLower(name)
@@ -95,7 +85,7 @@ func (z *zoneWatches) watch(q inquiry, resolver netip.AddrPort, wait time.Durati
 		return nil
 	}
 	about := zoneAt{domainOf(q.names[0]), resolver}
-	random, err := dnsmessage.NewName(fmt.Sprintf("dmonitor-%016x.%s", rand.Uint64(), about.zone))
+	random, err := randomNameIn(about.zone)
 	if err != nil {
 		return nil // The zone is too long for a name below it.
 	}

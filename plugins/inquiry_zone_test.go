@@ -79,7 +79,8 @@ func TestSharedSilenceMisleadsNoCheck(t *testing.T) {
 	}
 	together(t, &all, "a resolver that is out leaves no domain silent", func(t *testing.T) {
 		w := &worker{resolv: readResolverConfig()}
-		expectEvidence(t, resolverOf(t, w, ignoring), check, "unknown without evidence")
+		afterCanary := denying.first(int32(len(resolversIn(w.resolv))), ignoring).in(distantZone, ignoring)
+		expectEvidence(t, resolverOf(t, w, afterCanary), check, "unknown without evidence")
 		if w.zones.find("www.shop.test.", resolversIn(w.resolv)[0]).mayBeSilent() {
 			t.Error("the domain counts as silent")
 		}

@@ -26,6 +26,9 @@ type queries struct {
 	exists, missing atomic.Bool // a name server has said so about the name
 	unneeded        atomic.Bool // the search is over, so no query is repeated
 
+	began      time.Time
+	unanswered [maxResolvers]atomic.Int32 // how many queries each resolver got since its last reply
+
 	stalled atomic.Int64 // their part of the run's resolverWait
 }
 
@@ -55,13 +58,13 @@ func (q *queries) run(ctx context.Context, deliver func(found)) {
 	if q.call.resolverWait() > 0 {
 		f.patience /= impatience
 	}
-	began := time.Now()
+	q.began = time.Now()
 	var late, hasAddress bool
 	f.run(ctx, func(answer found) {
 		late = late || answer.late && answer.secondHand
 		endsWait := !hasAddress && len(answer.addrs) > 0
 		if endsWait && late {
-			q.stalled.Store(int64(time.Since(began)))
+			q.stalled.Store(int64(time.Since(q.began)))
 			q.call.stalled.Add(q.stalled.Load())
 		}
 		hasAddress = hasAddress || endsWait

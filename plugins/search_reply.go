@@ -53,7 +53,7 @@ func (a *addressQuery) resolver() resolver {
 		}
 		conn, err := dial(ctx, network, server)
 		if udp, ok := conn.(*net.UDPConn); ok {
-			return &resolverConn{UDPConn: udp, query: a, server: server, isFirst: place == 0, ended: ctx.Err}, err
+			return &resolverConn{UDPConn: udp, query: a, server: server, place: place, ended: ctx.Err}, err
 		}
 		return conn, err
 	}}
@@ -101,7 +101,7 @@ type resolverConn struct {
 	*net.UDPConn
 	query    *addressQuery
 	server   string
-	isFirst  bool         // in resolv.conf
+	place    int          // in resolv.conf
 	ended    func() error // returns an error when the resolver's time is over, or nobody waits for it any more
 	deadline time.Time
 	message  []byte
@@ -114,10 +114,14 @@ func (r *resolverConn) SetDeadline(t time.Time) error {
 	return nil
 }
 
-// Write implements io.Writer.
+// Write implements io.Writer. If it leaves the query out, Read tries again.
 func (r *resolverConn) Write(p []byte) (int, error) {
 	r.message = append(r.message[:0], p...)
+	if r.backsOff() {
+		return len(p), nil
+	}
 	r.sends++
+	r.query.queries.unanswered[r.place].Add(1)
 	return r.UDPConn.Write(p)
 }
 
@@ -127,8 +131,8 @@ func (r *resolverConn) Read(p []byte) (int, error) {
 	for wait := first; r.ended() == nil; wait = first / resendShare {
 		_ = r.SetReadDeadline(time.Now().Add(wait)) // fails only on a closed connection: the read says so
 		n, err := r.UDPConn.Read(p)
-		if err == nil && r.isFirst {
-			r.query.firstReplied.Store(true)
+		if err == nil {
+			r.noteReply()
 		}
 		if !timedOut(err) {
 			r.query.note(p[:n])
@@ -140,6 +144,20 @@ func (r *resolverConn) Read(p []byte) (int, error) {
 	}
 	r.query.late.Store(true)
 	return 0, r.ended()
+}
+
+func (r *resolverConn) noteReply() {
+	r.query.queries.unanswered[r.place].Store(0)
+	if r.place == 0 {
+		r.query.firstReplied.Store(true)
+	}
+}
+
+// backsOff reports whether the resolver is silent, and has had enough queries from this lookup for now.
+func (r *resolverConn) backsOff() bool {
+	q := r.query.queries
+	enough := int(q.unanswered[r.place].Load()) >= queriesIfSilent(time.Since(q.began), q.slow)
+	return enough && q.call.shared().canaries.silent(q.resolvers[r.place])
 }
 
 // resend sends the query again, if that can still be of use.
@@ -154,5 +172,5 @@ func (r *resolverConn) resend() error {
 
 func (r *resolverConn) domainMayBeSilent() bool {
 	resolver, _ := netip.ParseAddrPort(r.server) // The zero value is no resolver.
-	return r.query.queries.call.zoneWatches().find(r.query.name, resolver).mayBeSilent()
+	return r.query.queries.call.shared().zones.find(r.query.name, resolver).mayBeSilent()
 }

@@ -67,6 +67,7 @@ type worker struct {
 	next    chan task  // to a goroutine that waits
 	random  randomQuestions
 	zones   zoneWatches
+	canary  canaries
 	resolv  string // the text of resolv.conf, which is one of the files
 
 	mu      sync.Mutex // guards what follows
@@ -171,7 +172,7 @@ func (w *worker) run(ctx context.Context, j *job) {
 
 // resolver returns a resolver for one run. net.DefaultResolver would make one query of those for the same name at the same time.
 func (w *worker) resolver() workerResolver {
-	return workerResolver{new(net.Resolver), &w.random, &w.zones, w.resolv}
+	return workerResolver{new(net.Resolver), &w.random, &w.zones, &w.canary, w.resolv}
 }
 
 // remove removes a job that needs no more reply. The caller holds the lock.
