@@ -14,6 +14,9 @@ const (
 	siblingsLonger = 5 * time.Second // checks with a shorter interval run soon anyway
 )
 
+// hangsAfter is how long a failed try must have taken to count as hanging.
+const hangsAfter = events.DefaultTimeout / 2
+
 // Siblings decides which checks run at once, outside their interval, because another check of their host went down or up: people
 // want to know soon how the whole host is. Every node that runs them regularly does so, and its votes count in the round that follows.
 //
@@ -56,7 +59,24 @@ func (s *Siblings) Jobs(p *Plan, o *events.Outage, now time.Time) (jobs []events
 	if len(jobs) > 0 {
 		s.last[why] = now
 	}
+	if o.Event == events.Opened && slices.ContainsFunc(o.Votes, gotNoAnswer) {
+		tryOnce(jobs)
+	}
 	return jobs
+}
+
+// gotNoAnswer reports whether a vote looks as if the host hangs.
+func gotNoAnswer(v events.NodeVote) bool {
+	return v.Vote == events.Down && (v.Probe.Unreached() || v.Elapsed.Duration() >= hangsAfter)
+}
+
+// tryOnce takes the default retries from the jobs for a host that hangs. The mail about the whole host waits for one timeout, not for two.
+func tryOnce(jobs []events.Job) {
+	for i := range jobs {
+		if jobs[i].Retries == nil {
+			jobs[i].Retries = new(0)
+		}
+	}
 }
 
 // recent returns the extra runs that still matter.

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"reflect"
 	"testing"
 	"time"
 
@@ -46,6 +47,30 @@ func TestSiblings(t *testing.T) {
 		}
 		if fmt.Sprint(got) != fmt.Sprint(step.want) {
 			t.Errorf("%s: %v, want %v", step.name, got, step.want)
+		}
+	}
+}
+
+// TestSiblingsOfAHangingHost: with a second timeout, their outages would miss the mail about the whole host.
+func TestSiblingsOfAHangingHost(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		event     events.Event
+		elapsed   time.Duration
+		set, want *int
+	}{
+		"it hangs":              {events.Opened, 10 * time.Second, nil, new(0)},
+		"it refuses":            {events.Opened, time.Millisecond, nil, nil},
+		"it has recovered":      {events.Closed, 10 * time.Second, nil, nil},
+		"the file sets retries": {events.Opened, 10 * time.Second, new(3), new(3)},
+	} {
+		ssh := definition("web", "ssh", time.Minute)
+		ssh.Retries = c.set
+		o := event("web", "http", c.event)
+		o.Votes = []events.NodeVote{{Vote: events.Down, Elapsed: events.Millis(c.elapsed)}}
+		jobs := new(Siblings).Jobs(planOf([]events.Definition{ssh}, []string{"oslo"}), o, epoch)
+		if len(jobs) != 1 || !reflect.DeepEqual(jobs[0].Retries, c.want) {
+			t.Errorf("%s: %+v", name, jobs)
 		}
 	}
 }
