@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,9 +18,7 @@ func TestMain(m *testing.M) {
 
 // A healthy website fails one request in a hundred.
 func TestChanceWakesNobody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes some seconds")
-	}
+	testrun.Long(t, "it simulates millions of runs")
 	t.Parallel()
 	for _, c := range clusters {
 		t.Run(c.name+"/quick", func(t *testing.T) { t.Parallel(); compare(t, c, refusing, 100) })
