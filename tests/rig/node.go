@@ -24,8 +24,9 @@ const Patience = 3 * time.Minute
 
 // Node is one `dmonitor run` with its own address and folders.
 type Node struct {
-	Command string // another command of dmonitor than run, with its flags
-	LogFile string // if the test fails, the log goes there instead of into its output
+	Command string   // another command of dmonitor than run, with its flags
+	LogFile string   // if the test fails, the log goes there instead of into its output
+	Starter []string // a command that prepares the process, and then becomes the program in its last arguments, as setpriv does
 	t       testing.TB
 	Name    string
 	Addr    string // loopback address; ports are the usual ones
@@ -163,7 +164,8 @@ func (n *Node) Start() {
 func (n *Node) start(command string, env ...string) {
 	n.t.Helper()
 	// Its standard input ends when this process does, for whatever reason. So no node is left behind.
-	n.cmd = exec.Command(n.program(), append(strings.Fields(command), "--until-eof")...)
+	args := slices.Concat(n.Starter, []string{n.program()}, strings.Fields(command), []string{"--until-eof"})
+	n.cmd = exec.Command(args[0], args[1:]...)
 	if _, err := n.cmd.StdinPipe(); err != nil {
 		n.t.Fatal(err)
 	}
