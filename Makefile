@@ -201,7 +201,16 @@ SIZES ?= 2000,20000
 test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZES=2000,20000; needs an idle machine (45 minutes)
 	@.ci/need git=git
 	@rm -rf .cache/storm
-	$(GO) test -tags storm -count=1 -v -timeout 0 $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" -sizes "$(SIZES)"
+	$(GO) test -tags storm -count=1 -v -timeout 0 -skip '^TestDark$$' $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" -sizes "$(SIZES)"
+
+.PHONY: test-dark
+test-dark: CHECKS = 2000
+test-dark: TIMEOUT = 10s
+test-dark: ## hosts stop answering, on three nodes with 512 MB; CHECKS=2000 TIMEOUT=10s; needs root and an idle machine (5 minutes)
+	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux git=git
+	@rm -rf .cache/storm/TestDark
+	$(GO) test -tags storm -count=1 -v -timeout 0 -run '^TestDark$$' $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" \
+	  -dark-checks "$(CHECKS)" -dark-timeout "$(TIMEOUT)"
 
 DURATION ?= 90m
 
@@ -357,6 +366,13 @@ bench: ## measure: running a plugin, dmonitor beside similar programs, idle node
 bench-far: ## measure: mails, commands and a restart, near and on three continents; needs root (5 minutes)
 	@.ci/need ip=iproute2 nsenter=util-linux git=git
 	$(GO) test -tags far -v -run '^$$' -bench . -benchtime 1x -timeout 20m $(TESTFLAGS) $(FAR)
+
+.PHONY: bench-noise
+bench-noise: ## measure: false outages when requests fail by chance, and how soon a real one is mailed; needs root (6 minutes; SHORT=1: one)
+	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux setpriv=util-linux git=git
+	@rm -rf .cache/noise
+	.ci/in-memory $(GO) test -tags bench -count=1 -v -parallel 4 -timeout 0 ./tests/bench/noise $(if $(SHORT),-short -checks 5 -window 20s -chance 0.05) \
+	  -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" $(TESTFLAGS)
 
 .PHONY: compare
 compare: ## measure dmonitor's column of docs/reference/compared.md; logs and mails in .cache/compared (8 minutes)

@@ -5,7 +5,6 @@ package storm
 import (
 	"flag"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -57,8 +56,17 @@ func startCluster(t *testing.T, checks int) *cluster {
 	c.nodes = rig.NewNodes(t, 3, nil, "DMONITOR_INTERVAL=60s", "DMONITOR_SMTP_URL="+post.URL(0), "DMONITOR_MAIL_FROM=dmonitor@example.com")
 	c.site = startSite(t, c.nodes[0].Addr+":8081")
 	c.configure(c.nodes[0].Etc())
-	program := rig.Program(t, *givenProgram, *givenCommit)
-	logs := filepath.Join(rig.Root(t), ".cache", "storm", t.Name())
+	c.start()
+	runs := int64(len(c.nodes) * checks)
+	rig.Until(t, "each node has run all checks", func() bool { return c.site.requests.Load() >= runs })
+	return c
+}
+
+// start returns when all nodes are ready.
+func (c *cluster) start() {
+	c.t.Helper()
+	program := rig.Program(c.t, *givenProgram, *givenCommit)
+	logs := filepath.Join(rig.Root(c.t), ".cache", "storm", c.t.Name())
 	for _, n := range c.nodes {
 		n.LogFile = filepath.Join(logs, n.Name+".log")
 		n.Use(program)
@@ -66,9 +74,6 @@ func startCluster(t *testing.T, checks int) *cluster {
 	}
 	c.awaitReady()
 	c.countEvents()
-	runs := int64(len(c.nodes) * checks)
-	rig.Until(t, "each node has run all checks", func() bool { return c.site.requests.Load() >= runs })
-	return c
 }
 
 func (c *cluster) configure(etc string) {
@@ -86,20 +91,13 @@ func (c *cluster) configure(etc string) {
 func (c *cluster) awaitReady() {
 	c.t.Helper()
 	for _, n := range c.nodes {
-		rig.Until(c.t, n.Name+" is ready", func() bool {
-			code, _ := rig.Get("http://"+n.Addr+":8080/readyz", "")
-			return code == http.StatusOK
-		})
+		n.AwaitReady()
 	}
 }
 
 // countEvents listens at the first node. Asking for the metrics again and again would add to the processor time that is measured.
 func (c *cluster) countEvents() {
-	nc, err := nats.Connect("nats://"+c.nodes[0].Addr+":4222", append(rig.Login(c.t), nats.MaxReconnects(-1))...)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	c.t.Cleanup(nc.Close)
+	nc := c.nodes[0].Connect()
 	for event, count := range map[events.Event]*atomic.Int64{events.Opened: &c.opened, events.Closed: &c.closed} {
 		if _, err := nc.Subscribe(events.SubjectOutages+string(event)+".>", func(*nats.Msg) { count.Add(1) }); err != nil {
 			c.t.Fatal(err)
@@ -172,10 +170,10 @@ func (c *cluster) cpu() (sum time.Duration) {
 	return sum
 }
 
-// metric returns the sum of a node's metrics with these names, whatever their labels.
+// metric returns the sum of a node's metrics with these names. A name without labels stands for all its labels.
 func (c *cluster) metric(n *rig.Node, names ...string) (sum int) {
 	c.t.Helper()
-	_, text := rig.Get("http://"+n.Addr+":8080/metrics", "")
+	_, text := n.Get("/metrics")
 	for _, name := range names {
 		found := false
 		for line := range strings.Lines(text) {

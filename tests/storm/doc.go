@@ -12,12 +12,21 @@
 //
 // TestMajorityIsLost and TestRestarts kill nodes in the middle of the large storm. People must still hear of the outages.
 //
-// No test has a time limit of its own: it waits as long as events are committed or mails arrive. If a test fails, the nodes' logs are in
-// .cache/storm.
+// In TestDark, the hosts of 2,000 checks (ping, ssh and http) refuse nothing: their packets vanish, so each run waits for its timeout. The
+// nodes have the default settings and 512 MB each; see limitMemory. It needs root for its network namespace, and demands:
+//
+//   - Each check has its outage within an interval and three timeouts.
+//   - Each recipient gets every DOWN, then every UP, and no other mail.
+//   - No node ends, and no worker of the included plugins fails.
+//   - Healthy checks neither lose a run nor fail.
+//
+// The other tests have no time limit: they wait as long as events are committed or mails arrive. If a test fails, the nodes' logs are
+// in .cache/storm.
 //
 //	make test-storm
 //	make test-storm SIZES=200,400 TESTFLAGS="-run TestRestarts"
 //	make test-storm COMMIT=8dd1abea   # or PROGRAM=path/to/dmonitor
+//	make test-dark CHECKS=80 TIMEOUT=48s
 //
 // The tests have the build tag "storm". They need Linux, and an idle machine, because they compare processor times.
 package storm
