@@ -66,6 +66,8 @@ func (w *httpCheck) cutOff(ctx context.Context, answered string, page pageSeen) 
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		return unknown("interrupted while reading the page")
+	case isOwn(page.err):
+		return broken(page.err)
 	case timedOut(page.err):
 		return fail("%s, but the page stopped before %s: no more data within %s", answered, page.missing, fineSpan(w.call.budget))
 	}

@@ -58,6 +58,10 @@ type call struct {
 	writes  bool        // a request may change something on the server, as a POST does
 	noRetry atomic.Bool // another try would do harm, whatever the check asks for
 
+	pages        pageMemory
+	lostPage     atomic.Bool // a page has arrived after its eviction
+	shortOfFiles atomic.Bool // see noteShortage
+
 	stalled atomic.Int64 // see resolverWait
 
 	limits *limits // nil: the check is from a file, and may do everything

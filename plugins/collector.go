@@ -2,6 +2,8 @@ package plugins
 
 import (
 	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
 	"time"
 )
 
@@ -13,6 +15,10 @@ const (
 	busyWithin = time.Second
 	// staysBusyWithin is the same for a worker that has the large heap, which the same work takes longer to fill.
 	staysBusyWithin = 10 * time.Second
+
+	// While thousands of checks wait, the heap is large. Garbage may then add maxGarbage bytes, or leastPercent if that is more.
+	maxGarbage   = 16 << 20
+	leastPercent = 20
 )
 
 // percentAfter returns the setting for a worker whose last two collections were so far apart, with the setting percent.
@@ -22,6 +28,23 @@ func percentAfter(apart time.Duration, percent int) int {
 		return busyPercent
 	}
 	return calmPercent
+}
+
+// setCollector applies a setting, as far as the size of the heap allows.
+func setCollector(percent int) int {
+	return debug.SetGCPercent(min(percent, mostPercent(liveMemory())))
+}
+
+// mostPercent returns the highest setting for a worker that has so many bytes in use.
+func mostPercent(live uint64) int {
+	return int(max(100*maxGarbage/max(live, 1), leastPercent)) //nolint:gosec // It fits in 31 bits.
+}
+
+// liveMemory returns the bytes of heap and stacks that the last collection found in use.
+func liveMemory() uint64 {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
+	metrics.Read(samples)
+	return samples[0].Value.Uint64() + samples[1].Value.Uint64()
 }
 
 // tuneCollector calls set now, and after each collection. It needs no timer, so it wakes nothing up. last is the time of the call before,

@@ -39,3 +39,10 @@ func TestSteadyWorkKeepsItsHeap(t *testing.T) {
 		}
 	}
 }
+
+func TestALargeHeapHasLittleGarbage(t *testing.T) {
+	t.Parallel()
+	if small, large := mostPercent(4<<20), mostPercent(200<<20); small < busyPercent || large != leastPercent {
+		t.Errorf("%d %% of a small heap, %d %% of a large one", small, large)
+	}
+}

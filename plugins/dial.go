@@ -109,6 +109,7 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 	a.err = c.limits.allows(addr) // Nothing is sent without passing here: not after a lookup, nor after a redirect.
 	if a.err == nil {
 		a.got, a.err = t.try(ctx, addr)
+		c.noteShortage(a.err)
 	}
 	return a
 }

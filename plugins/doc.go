@@ -12,7 +12,7 @@
 //
 // A run records its course: the time of each phase, and where it broke (course.go). Faults come from typed errors (fault.go). A wrong phase
 // is worse than none, so a run that fails only by a limit in its options has none. Nor have check_domain, check_tcp --closed and a script
-// around an included plugin. A prober asks for that evidence: see package frames.
+// around an included plugin. A prober asks for that evidence: see package frames. It also says whether a retry is harmless (advice.go).
 //
 // # Whose fault
 //
@@ -30,7 +30,8 @@
 //	no answer for one family, addresses in the other  nobody         the addresses decide
 //	no answer or SERVFAIL, while the resolver works   host           FAIL (inquiry.go)
 //	the same without that proof, or REFUSED           not known      UNKNOWN
-//	no route, not permitted, no files or ports left   node           UNKNOWN, unless another address says more
+//	no route, not permitted, no ports left            node           UNKNOWN, unless another address says more
+//	too many open files, anywhere in the run          node           UNKNOWN instead of FAIL (shortage.go)
 //	refused, reset, unreachable by a router, silence  host           FAIL
 //	the plugin panics                                 plugin         UNKNOWN
 //
@@ -66,6 +67,7 @@
 //	a page that can't be unpacked                     host           FAIL if something in it is wanted
 //	it breaks off, or hangs short of its length       host           FAIL within 64 KiB (httparrival.go), or if the rest is wanted
 //	a page without a length stays open                nobody         OK, unless its end is wanted
+//	it arrives, but stalled pages took its memory     node           asked again if harmless, else UNKNOWN (httpmemory.go)
 //	a bot challenge                                   not known      UNKNOWN
 //	401 for a login                                   node           UNKNOWN instead of FAIL; web checks: also 403 for a secret
 //	a redirect that isn't followed                    nobody         its target isn't checked

@@ -111,12 +111,11 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 			return verdictAt{}, own("%w", err)
 		}
 		one.pinned, one.budget = addr, c.budget-one.start.Sub(c.start)
+		one.pages = c.pages
 		defer one.end()
 		v := verdictAt{outcome: check(ctx), addr: addr, took: one.responseTime()}
 		v.evidence = one.course.evidence(v.outcome)
-		if one.noRetry.Load() {
-			c.noRetry.Store(true)
-		}
+		c.learnFrom(one)
 		if _, answered := one.course.reach(); !answered {
 			if v.exit == exitFail && lacksIPv6(addr) {
 				v.outcome = unknown(noIPv6)
@@ -146,6 +145,13 @@ func (c *call) eachAddress(ctx context.Context, args []string) outcome {
 		}
 	}
 	return o
+}
+
+// learnFrom takes over what has happened at one address, and matters to the whole run.
+func (c *call) learnFrom(one *call) {
+	c.noRetry.CompareAndSwap(false, one.noRetry.Load())
+	c.lostPage.CompareAndSwap(false, one.lostPage.Load())
+	c.shortOfFiles.CompareAndSwap(false, one.shortOfFiles.Load())
 }
 
 // combineEvidence returns the evidence of the slowest address that works, or else of the first one that failed in a known phase. The

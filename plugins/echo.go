@@ -218,5 +218,5 @@ func (e *echo) listen() (conn *icmp.PacketConn, raw bool, err error) {
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {
 		return nil, false, own(`ICMP is not allowed here; allow it with "sysctl net.ipv4.ping_group_range='0 2147483647'", or give the plugin CAP_NET_RAW`)
 	}
-	return nil, false, own("open an ICMP socket: %s", reason(err))
+	return nil, false, own("open an ICMP socket: %w", err)
 }

@@ -3,6 +3,7 @@ package plugins
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strings"
@@ -14,7 +15,7 @@ import (
 
 // Limits of what is read from a web server.
 const (
-	maxBody          = 1 << 20 // bytes of the page that are searched
+	maxBody          = web.MaxPage // bytes of the page that are searched
 	defaultRedirects = 10
 )
 
@@ -202,11 +203,7 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response,
 		o.text += " with " + quote(w.inHeader) + " in its headers"
 	}
 	if w.page.wanted() {
-		body, err := web.Page(ctx, resp)
-		page := pageSeen{outcome: fail(""), err: err, missing: "its beginning"}
-		if err == nil {
-			page = w.page.run(body, resp.Header.Get("Content-Type"))
-		}
+		page := w.searchPage(ctx, x, resp)
 		if page.outcome.exit == exitFail && page.err != nil {
 			return w.cutOff(ctx, o.text, page)
 		}
@@ -225,6 +222,17 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response,
 	}
 	o.perf = append([]string{perf}, o.perf...)
 	return w.slow.judge(elapsed, w.expiry(resp.TLS, o))
+}
+
+// searchPage reads the page, and applies the options for it.
+func (w *httpCheck) searchPage(ctx context.Context, x *exchange, resp *http.Response) pageSeen {
+	page := pageSeen{outcome: fail(""), missing: "its beginning"}
+	err := x.readPage(ctx, resp, func(body io.Reader) error {
+		page = w.page.run(body, resp.Header.Get("Content-Type"))
+		return page.err
+	})
+	page.err = err
+	return page
 }
 
 // whoAnswered names the server that has answered, and also the first one if that is another site.

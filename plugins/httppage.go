@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/dmonitor/dmonitor/plugins/internal/web"
 )
 
 // maxPattern is the longest regular expression that is accepted: its compiled form grows with it.
@@ -81,6 +83,9 @@ func (p *pageRule) wanted() bool {
 func (p *pageRule) run(body io.Reader, contentType string) pageSeen {
 	text := &pageText{kind: contentType}
 	err := p.read(text, body)
+	if errors.Is(err, web.ErrEvicted) { // Another page waits for the memory.
+		return p.lacks(err, "", "its end")
+	}
 	var o outcome
 	switch {
 	case !text.has(p.want):

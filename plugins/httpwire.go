@@ -150,6 +150,9 @@ func (x *exchange) secure(ctx context.Context, conn net.Conn, addr, host string)
 	return peer, nil
 }
 
+// http2Window is how many bytes net/http may store before the check reads them. They are not in the budget of pageMemory.
+const http2Window = 256 << 10
+
 // askHTTP2 sends the request over HTTP/2. net/http may open a second connection if the server closes the first one before it
 // has read the request.
 func (x *exchange) askHTTP2(peer *tlsPeer, req *http.Request) (*http.Response, error) {
@@ -170,6 +173,7 @@ func (x *exchange) askHTTP2(peer *tlsPeer, req *http.Request) (*http.Response, e
 		DisableKeepAlives:      true, // one request, and the server needn't wait for another
 		DisableCompression:     true, // what comes compressed all the same is unpacked within limits
 		MaxResponseHeaderBytes: web.MaxHeader,
+		HTTP2:                  &http.HTTP2Config{MaxReceiveBufferPerStream: http2Window},
 	}
 	resp, err := t.RoundTrip(req)
 	if err != nil {

@@ -1,7 +1,6 @@
 package plugins
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -22,11 +21,11 @@ type awaited struct {
 // isIn reports whether a message has the text. It reads no more of the message than it needs for that.
 func (a *awaited) isIn(message io.Reader) (bool, error) {
 	got, err := readUntil(message, []byte(a.text), maxHeard)
-	if bytes.Contains(got, []byte(a.text)) {
+	if err == nil {
 		return true, nil
 	}
 	if len(got) > 0 || errors.Is(err, io.EOF) {
-		a.others, a.last = a.others+1, string(got[:min(len(got), maxFirst)])
+		a.others, a.last = a.others+1, string(got)
 	}
 	if errors.Is(err, io.EOF) {
 		return false, nil

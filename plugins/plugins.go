@@ -84,14 +84,19 @@ func Validate(name, host string, args []string) error {
 	return c.parse(args)
 }
 
-func run(ctx context.Context, name string, args []string, env func(string) string, names resolver) (o outcome) {
+func run(ctx context.Context, name string, args []string, env func(string) string, names resolver) outcome {
+	return pageMemory{}.run(ctx, name, args, env, names)
+}
+
+// run runs a plugin whose pages share this memory.
+func (m pageMemory) run(ctx context.Context, name string, given []string, env func(string) string, names resolver) (o outcome) {
 	// An uncaught panic would exit with 2, which reads as "the host is down".
 	defer func() {
 		if p := recover(); p != nil {
 			o = unknown("%s crashed: %v", name, p)
 		}
 	}()
-	p, args, ok, err := resolve(name, args)
+	p, args, ok, err := resolve(name, given)
 	if !ok {
 		return unknown("no plugin %q; available: %s", name, strings.Join(Names(), " "))
 	}
@@ -99,6 +104,7 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 		return unknown("not run: %v", err)
 	}
 	c := newCall(p, env, names)
+	c.pages = m
 	check := p.open(c)
 	if err := c.parse(args); err != nil {
 		return c.misused(err)
@@ -115,7 +121,18 @@ func run(ctx context.Context, name string, args []string, env func(string) strin
 			o.evidence.repeatable = c.repeatable(o.evidence, args)
 		}
 	}
-	forProber := env(frames.EvidenceVariable) != ""
+	if c.needsSecondGo(o) {
+		second := pageMemory{usual: m.spare}.run(ctx, name, given, env, names)
+		if second.exit != exitFail || timeLeft(ctx) > c.budget/4 { // It had less time than the host is due. Web checks reserve a quarter.
+			return second
+		}
+	}
+	return c.finish(c.unlessShort(o))
+}
+
+// finish leaves in an outcome what only a prober reads, if one has asked for that.
+func (c *call) finish(o outcome) outcome {
+	forProber := c.env(frames.EvidenceVariable) != ""
 	if c.aside || !forProber {
 		o.evidence = nil
 	}

@@ -226,6 +226,7 @@ func (s *search) addAddresses(ctx context.Context, f found) time.Duration {
 		}
 		s.seen = append(s.seen, a)
 		if err := routed(ctx, a); err != nil {
+			s.call.noteShortage(err)
 			s.noWay = noWay(a, err)
 			continue
 		}

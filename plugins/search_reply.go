@@ -52,6 +52,7 @@ func (a *addressQuery) resolver() resolver {
 			a.askedLater.Store(true)
 		}
 		conn, err := dial(ctx, network, server)
+		a.queries.call.noteShortage(err)
 		if udp, ok := conn.(*net.UDPConn); ok {
 			return &resolverConn{UDPConn: udp, query: a, server: server, place: place, ended: ctx.Err}, err
 		}

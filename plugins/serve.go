@@ -9,7 +9,6 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"sync"
 	"syscall"
@@ -25,7 +24,7 @@ const beat = 100 * time.Millisecond
 func Worker() int {
 	// The prober ends it by closing its input, so that checks can finish when a service manager stops all processes.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM)
-	tuneCollector(debug.SetGCPercent, time.Time{}, calmPercent)
+	tuneCollector(setCollector, time.Time{}, calmPercent)
 	requests := os.Stdin
 	if syscall.SetNonblock(0, true) == nil { // reading then takes no thread
 		requests = os.NewFile(0, "requests")
@@ -42,6 +41,8 @@ func Worker() int {
 func Serve(requests io.Reader, replies io.Writer) error {
 	w := &worker{replies: replies, running: map[uint32]*job{}, next: make(chan task), files: readFiles(cachedFiles()...)}
 	w.resolv = readResolverConfig()
+	w.pages = newPageMemory()
+	w.preload = newPreloader()
 	w.idle.L = &w.mu
 	w.send(append(frames.Begin(nil, 0, frames.Hello), frames.Version...))
 	err := frames.Read(requests, w.handle)
@@ -60,10 +61,12 @@ func Serve(requests io.Reader, replies io.Writer) error {
 // worker is a process that runs many plugins at once.
 type worker struct {
 	replies io.Writer
+	pages   pageMemory
 	writing sync.Mutex // guards the next two; held while they are written
 	waiting []byte     // frames
 	flushes bool       // a goroutine is about to write them
 	files   filesRead  // used by one goroutine
+	preload preloader  // likewise
 	next    chan task  // to a goroutine that waits
 	random  randomQuestions
 	zones   zoneWatches
@@ -129,6 +132,7 @@ func (w *worker) begin(j *job, now time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.running[j.number] = j
+	w.preload.prepare(len(w.running))
 	if !w.ticking {
 		w.ticking, w.ticked = true, now
 		time.AfterFunc(beat, w.tick)
@@ -153,7 +157,7 @@ func (w *worker) run(ctx context.Context, j *job) {
 	defer j.cancel()
 	j.output = append(frames.Begin(make([]byte, 0, 512), j.number, frames.Result), make([]byte, frames.ReplyHead)...)
 	body := len(j.output) - frames.ReplyHead
-	exit := run(ctx, filepath.Base(j.call.Argv[0]), j.call.Argv[1:], j.env, w.resolver()).print(j)
+	exit := w.pages.run(ctx, filepath.Base(j.call.Argv[0]), j.call.Argv[1:], j.env, w.resolver()).print(j)
 	w.mu.Lock()
 	j.pause = max(j.pause, time.Since(w.ticked)-beat)
 	ours := w.running[j.number] == j

@@ -64,23 +64,25 @@ func tcp(c *call) func(context.Context) outcome {
 	}
 }
 
-// readUntil reads until want has arrived. If it doesn't arrive, it returns what was read and an error, which is errTooMuch
-// after limit bytes.
-func readUntil(r io.Reader, want []byte, limit int) ([]byte, error) {
-	var got []byte
-	buf := make([]byte, 4096)
-	for len(got) < limit {
-		n, err := r.Read(buf)
-		from := max(0, len(got)-len(want)) // want may have begun in what came before
-		got = append(got, buf[:n]...)
-		if bytes.Contains(got[from:], want) {
-			return got, nil
+// readUntil reads until want has arrived, and returns the beginning of what was read. If want doesn't arrive, it also returns an error, which
+// is errTooMuch after limit bytes. It stores only what it still needs, because thousands of runs may wait here.
+func readUntil(r io.Reader, want []byte, limit int) (first []byte, err error) {
+	buf := make([]byte, len(want)+4096)
+	kept := 0 // want may have begun in what came before
+	for read := 0; read < limit; {
+		n, err := r.Read(buf[kept:])
+		read += n
+		first = append(first, buf[kept:kept+min(n, maxFirst-len(first))]...)
+		got := buf[:kept+n]
+		if bytes.Contains(got, want) {
+			return first, nil
 		}
 		if err != nil {
-			return got, err
+			return first, err
 		}
+		kept = copy(buf, got[max(0, len(got)-len(want)):])
 	}
-	return got, errTooMuch
+	return first, errTooMuch
 }
 
 // broke returns the outcome of a connection that ended, or fell silent, too early. When says what had not happened yet, and

@@ -72,8 +72,9 @@ func FuzzReadUntil(f *testing.F) {
 }
 
 func TestReadUntilLimit(t *testing.T) {
-	got, err := readUntil(strings.NewReader(strings.Repeat("x", 1<<20)), []byte("y"), 10_000)
-	if err != errTooMuch || len(got) > 10_000+4096 {
+	r := strings.NewReader(strings.Repeat("x", 1<<20))
+	got, err := readUntil(r, []byte("y"), 10_000)
+	if err != errTooMuch || len(got) != maxFirst || 1<<20-r.Len() > 10_000+4096 {
 		t.Errorf("%d bytes, %v", len(got), err)
 	}
 }

@@ -195,6 +195,7 @@ func (c *call) secondTry(ctx context.Context, conf *tls.Config, first error, aga
 func (c *call) redial(ctx context.Context, to net.Addr, start func(io.ReadWriter) (string, error)) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", to.String())
 	if err != nil {
+		c.noteShortage(err)
 		return nil, err
 	}
 	conn = c.course.watch(conn, 0)

@@ -91,6 +91,7 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	s.answer.Now = time.Now()
 	s.answer.Took = r.call.responseTime() - tookBefore
 	r.judge(ctx, s)
+	s.answer = webcheck.Answer{Status: resp.StatusCode, Header: resp.Header} // The body must not stay while a later step hangs.
 	if s.failsByStatus() {
 		r.x.noteBadStatus(resp)
 	}
@@ -126,7 +127,7 @@ func (r *webRun) judge(ctx context.Context, s *stepResult) {
 		defer cancel()
 	}
 	for _, c := range s.step.Conditions {
-		s.conditions = append(s.conditions, c.Judge(ctx, &s.answer, &r.values))
+		s.conditions = append(s.conditions, c.Judge(ctx, &s.answer, &r.values).Compact())
 	}
 	for _, c := range s.step.Captures { // also after a failure: a step with "always" may need the value to clean up
 		s.captures = append(s.captures, c.Take(ctx, &s.answer, &r.values))
@@ -269,10 +270,13 @@ func (r *webRun) send(ctx context.Context, req *webcheck.Request) (*http.Respons
 
 // read reads the body into the answer. A body over the limit is no error: the other conditions still count.
 func (r *webRun) read(ctx context.Context, resp *http.Response, a *webcheck.Answer) error {
-	body, err := web.Page(ctx, resp)
-	if err == nil {
-		a.Body, err = io.ReadAll(io.LimitReader(body, webcheck.MaxBody+1))
-	}
+	err := r.x.readPage(ctx, resp, func(page io.Reader) error {
+		body, err := io.ReadAll(io.LimitReader(page, webcheck.MaxBody+1))
+		if err == nil || len(body) > webcheck.MaxBody {
+			a.Body = body
+		}
+		return err
+	})
 	a.Size = len(a.Body)
 	if a.Size > webcheck.MaxBody {
 		a.Body, a.BodyErr = nil, errLongBody

@@ -86,6 +86,12 @@ func (f Finding) WithoutText() Finding {
 	return f
 }
 
+// Compact returns a finding with the same texts that doesn't keep the answer in memory.
+func (f Finding) Compact() Finding {
+	f.values = compact(f.values)
+	return f
+}
+
 // Judge tests the condition. The context ends a search that takes too long.
 func (c *Condition) Judge(ctx context.Context, a *Answer, v *Values) Finding {
 	found, whyNot, ok := c.matches(ctx, a, v)

@@ -31,6 +31,8 @@ const (
 	minHidden = 4
 	// maxShown is how many bytes of a value are shown.
 	maxShown = 60
+	// maxMasked is how many bytes of a value are searched for private ones before that.
+	maxMasked = 2 * maxCaptured
 )
 
 // SetSecret stores the value of a secret.
@@ -39,6 +41,9 @@ func (v *Values) SetSecret(name, value string) { v.set(secretPrefix+name, value)
 func (v *Values) set(name string, value any) {
 	if v.private == nil {
 		v.private, v.from = map[string]any{}, map[string]*url.URL{}
+	}
+	if text, ok := value.(string); ok {
+		value = strings.Clone(text) // It may be a part of a large page.
 	}
 	v.private[name] = value
 	v.hidden, v.forms = append(v.hidden, v.text(name)), nil
@@ -123,7 +128,7 @@ func (v *Values) show(value any) string {
 	case words:
 		return string(x)
 	case string:
-		return quoted(v.Hide(shorten(x, 2*maxCaptured)))
+		return quoted(v.Hide(shorten(x, maxMasked)))
 	case json.Number:
 		return shorten(v.Hide(string(x)), maxShown)
 	case nil:
@@ -150,6 +155,23 @@ func (v *Values) showSome(values []any) string {
 		b.WriteString(v.show(value))
 	}
 	return b.String()
+}
+
+// compact returns values that showSome shows alike, and that keep no page in memory.
+func compact(values []any) []any {
+	small := slices.Clone(values)
+	clear(small[min(len(small), maxShown/2):]) // They are only counted.
+	for i, value := range small {
+		switch x := value.(type) {
+		case string:
+			small[i] = shorten(x, maxMasked+utf8.UTFMax)
+		case map[string]any:
+			small[i] = map[string]any(nil)
+		case []any:
+			small[i] = compact(x)
+		}
+	}
+	return small
 }
 
 func quoted(s string) string { return strconv.Quote(shorten(s, maxShown)) }

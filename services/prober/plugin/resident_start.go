@@ -30,15 +30,15 @@ type workerProcess struct {
 // workerTuning makes Go's runtime cheap for a process that mostly waits: with one processor it doesn't look for work on others.
 var workerTuning = []string{"GOMAXPROCS=1", "GOTRACEBACK=none"}
 
-// startWorker starts a program as a worker. It has the environment, the folder and the limits of a plugin, but may open as many
-// files as this process, because it runs many plugins.
+// startWorker starts a program as a worker. It has the environment, the folder and the limits of a plugin, but may have as many
+// files and as much memory as this process, because it runs thousands of plugins. The prober limits their number.
 func (r *Runner) startWorker(program string, requests, replies *os.File) (worker.Process, error) {
 	if file, err := filepath.EvalSymlinks(program); err == nil {
 		program = file // the system's name for the process is that of its file
 	}
 	p := &workerProcess{ended: make(chan struct{})}
 	limits := r.limiter.Limits()
-	limits.Files, limits.Processes = 0, 0
+	limits.Files, limits.Processes, limits.Memory = 0, 0, 0
 	started := make(chan error, 1)
 	go func() { // the signal at the end of the parent refers to this thread
 		runtime.LockOSThread()

@@ -116,6 +116,14 @@ func (p *process) worn() bool {
 	return p.spent.Load() || p.count.Load() >= maxRuns || time.Since(p.started) >= maxAge
 }
 
+// bloated reports whether the worker has more memory than its runs explain.
+func (p *process) bloated() bool {
+	memory := p.os.Memory()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return memory > maxMemory+uint64(len(p.runs))*runMemory
+}
+
 // send sends a run to the worker. A pipe that is full means that the worker doesn't read.
 func (p *process) send(c frames.Call) (*run, error) {
 	r := &run{done: make(chan answer, 1), end: time.Now().Add(c.Timeout)}
@@ -267,7 +275,7 @@ func (p *process) watch() {
 		case <-p.gone:
 			return
 		case now := <-timer.C:
-			if checks%memoryChecks == 0 && p.os.Memory() > maxMemory {
+			if checks%memoryChecks == 0 && p.bloated() {
 				p.spent.Store(true)
 			}
 			silent++

@@ -18,6 +18,8 @@ const (
 	maxRuns   = 100_000
 	maxAge    = time.Hour
 	maxMemory = 96 << 20
+	// runMemory is added to maxMemory for each run that waits. A second worker would free none of that, and take as much again for its pages.
+	runMemory = 1 << 20
 	// leastAge is how long a worker runs at least before another one replaces it. It bounds the cost of two programs that take
 	// turns.
 	leastAge = 10 * time.Second

@@ -32,3 +32,22 @@ func TestEndedBeforeItWasReady(t *testing.T) {
 		s.Close()
 	}
 }
+
+// large is a process with twice the usual limit of memory.
+type large struct{ ended }
+
+func (large) Memory() uint64 { return 2 * maxMemory }
+
+func TestALargeWorkerIsReplacedOnlyAfterItsRuns(t *testing.T) {
+	t.Parallel()
+	p := &process{os: large{}, runs: map[uint32]*run{}}
+	if !p.bloated() {
+		t.Error("an idle worker keeps its memory")
+	}
+	for number := range uint32(2000) {
+		p.runs[number] = &run{}
+	}
+	if p.bloated() {
+		t.Error("it is replaced while its runs wait")
+	}
+}
