@@ -4,6 +4,8 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"os"
+	"os/exec"
 	"syscall"
 	"testing"
 	"time"
@@ -27,5 +29,32 @@ func TestAShortageOfFilesIsNoFailure(t *testing.T) {
 				t.Errorf("%v for %s: %s", errno, part, o)
 			}
 		}
+	}
+}
+
+// The library reads these files once in a process, so the test needs a new one.
+func TestFilesAreReadBeforeDescriptorsRunOut(t *testing.T) {
+	t.Parallel()
+	const child = "DMONITOR_TEST_NO_FILES"
+	if os.Getenv(child) == "" {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$")
+		cmd.Env = []string{child + "=1"}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
+	}
+	allow := func(files uint64) {
+		if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: files, Max: 256}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	allow(256)
+	p := newPreloader()
+	p.prepare(10)
+	allow(0)
+	defer allow(256)
+	if addrs := knownAddresses(t.Context(), "localhost"); len(addrs) == 0 || !haveRoots() {
+		t.Errorf("localhost is %v; certificate authorities: %v", addrs, haveRoots())
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
+	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 
 // fill gives each field a value, so that the test notices a field that isn't sent.
@@ -61,6 +62,7 @@ func TestEveryFieldIsSent(t *testing.T) {
 	var a plugin.Answer
 	fill(t, reflect.ValueOf(&a).Elem())
 	a.Status, a.Usage.Worker.Busy = events.Warning, 0.75
+	a.Retry = retry.Never
 	got, ok := parseAnswer(appendAnswer(nil, &a))
 	if got.Usage = parseUsage(appendUsage(nil, a.Usage)); !ok || !reflect.DeepEqual(got, a) {
 		t.Errorf("%+v, want %+v", got, a)
