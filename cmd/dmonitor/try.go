@@ -150,6 +150,9 @@ var triedVotes = map[events.Vote]string{events.Up: "up", events.Down: "DOWN", ev
 // outputLine returns the first line of a plugin's output. It adds the status if that is more precise than the vote.
 func outputLine(r events.Result) string {
 	output := firstLine(r.Output)
+	if r.FailedOutput != "" {
+		output += " (on a retry, after: " + firstLine(r.FailedOutput) + ")"
+	}
 	if r.Status == events.OK || r.Status == events.Fail {
 		return output
 	}

@@ -172,11 +172,11 @@ func triesLine(a why.Answer) string {
 	if f == nil {
 		return ""
 	}
-	latest := sentenceLine(f.Node) + " at " + moment(f.Time)
+	output := sentenceLine(f.Output)
 	if f.RetryWorked {
-		latest += ", and its retry worked"
+		output += " (the retry worked)"
 	}
-	return fmt.Sprintf("%s since %s; the latest was on %s: %s", f.Share(), moment(f.Since), latest, sentenceLine(f.Output))
+	return fmt.Sprintf("%s since %s; the latest, on %s at %s: %s", f.Share(), moment(f.Since), sentenceLine(f.Node), moment(f.Time), output)
 }
 
 // whereLine says where the check breaks; empty if the evidence allows no conclusion.

@@ -21,7 +21,7 @@ func TestAFailedTryIsShownAfterLaterRuns(t *testing.T) {
 		time.Sleep(6 * time.Minute) // By then, no gate of why looks at that result.
 		must(t, s.bus.Publish(&events.Result{ID: "2", Node: "fra", Site: "fra", Check: c, Status: events.OK, Started: time.Now()}))
 		for _, page := range []string{"/check/", "/why/"} {
-			if !strings.Contains(s.until(page+c.String(), "1 of 3 tries failed"), "its retry worked: <code>status 502") {
+			if !strings.Contains(s.until(page+c.String(), "1 of 3 tries failed"), "status 502</code> (the retry worked)") {
 				t.Errorf("%s doesn't say why the try failed", page)
 			}
 		}
