@@ -14,6 +14,7 @@ import (
 func (s *status) print(w io.Writer, now time.Time) {
 	fmt.Fprintln(w, s.Summary)
 	s.printDown(w, now)
+	s.printOutliers(w)
 	s.printSuspected(w)
 	s.printWarnings(w)
 	s.printPartial(w)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -46,10 +47,24 @@ func (s *status) printWarnings(w io.Writer) {
 	}
 }
 
-// printSuspected lists the suspected checks, except for the partial outages, which have their own lines.
+// printOutliers prints one line for each node that fails most of its checks.
+func (s *status) printOutliers(w io.Writer) {
+	for _, n := range s.Outliers {
+		fmt.Fprintf(w, "  ONE NODE  %s fails most of its checks, while other nodes pass them  (%d checks, such as %s: %s)\n",
+			n.Name, n.Failed, n.Example, fold.Reason(firstLine(n.Output)))
+	}
+}
+
+// listedPartial returns the partial outages that no outlier explains.
+func (s *status) listedPartial() []view.PartialOutage {
+	return slices.DeleteFunc(slices.Clone(s.Partial), func(p view.PartialOutage) bool { return s.Outliers.Explain(p.Votes) })
+}
+
+// printSuspected lists the suspected checks, except for those of outliers and the partial outages, which have their own lines.
 func (s *status) printSuspected(w io.Writer) {
+	partial := s.listedPartial()
 	all := slices.DeleteFunc(slices.Clone(s.Suspected), func(c view.SuspectedCheck) bool {
-		return slices.ContainsFunc(s.Partial, func(p view.PartialOutage) bool { return p.Check == c.Check })
+		return s.Outliers.Explain(c.Votes) || slices.ContainsFunc(partial, func(p view.PartialOutage) bool { return p.Check == c.Check })
 	})
 	for i, c := range all {
 		if i == mostWarnings {
@@ -66,9 +81,10 @@ func (s *status) printSuspected(w io.Writer) {
 
 // printPartial lists the partial outages.
 func (s *status) printPartial(w io.Writer) {
-	for i, p := range s.Partial {
+	all := s.listedPartial()
+	for i, p := range all {
 		if i == mostWarnings {
-			fmt.Fprintf(w, "  ONE NODE  and %d more\n", len(s.Partial)-i)
+			fmt.Fprintf(w, "  ONE NODE  and %d more\n", len(all)-i)
 			return
 		}
 		fmt.Fprintf(w, "  ONE NODE  %s  %s  (since %s)\n", p.Check, board.Partly(p.Votes), moment(p.Since))

@@ -31,6 +31,7 @@ type Known struct {
 	Others  map[events.CheckState]int
 	listed  []events.ListedChecks
 	since   map[events.Check]time.Time // since when they are suspected; nil: no node has answered
+	passing map[string]int
 	extents []events.Extent
 	flaky   []events.Finding // only with their outputs
 }
@@ -65,7 +66,7 @@ func Learn(ctx context.Context, b *bus.Bus, r events.StatesRequest) (Known, erro
 func KnownFrom(s *events.States) Known {
 	k := Known{
 		Catalog: s.Catalog(), Nodes: s.Present, Last: map[events.Check]bus.Committed{}, Overload: s.Dropped, Several: len(s.Present) > 1,
-		Others: s.Others, listed: s.Listed, extents: s.Extents, since: map[events.Check]time.Time{},
+		Others: s.Others, listed: s.Listed, passing: s.Passing, extents: s.Extents, since: map[events.Check]time.Time{},
 	}
 	several := func(from string) { k.Several = k.Several || from != s.Node } // The other node may be down.
 	for i := range s.Described {
@@ -144,6 +145,7 @@ func (k *Known) Board(now time.Time) *board.Board {
 		b.Finding(f)
 	}
 	b.Others(k.Others)
+	b.Passing(k.passing)
 	b.SuspectedSince(k.since)
 	return b
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
@@ -54,6 +55,7 @@ type Status struct {
 	Behind    map[events.Check]events.Check      `json:"-"` // outages that follow from another one, which is the value
 	Failing   map[events.Check][]events.NodeVote `json:"-"` // for each outage, the latest results of the nodes that report DOWN now
 	Extents   []events.Extent                    `json:"-"`
+	Outliers  outlier.Nodes                      `json:"-"` // Suspected and Partial have their checks, too
 
 	catalog      events.Catalog
 	majorityLost bool            // Trouble may also mean that only this node is cut off from the leader
@@ -115,6 +117,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 		s.Failing[open.Check] = open.Failing
 	}
 	slices.SortFunc(s.Down, func(a, b events.Outage) int { return cmp.Or(a.Opened.Compare(b.Opened), a.Check.Compare(b.Check)) })
+	s.Outliers = b.Outliers(&o)
 	s.listDoubts(&o, b, f.Results, now)
 	return s
 }

@@ -46,6 +46,9 @@ type States struct {
 	Inbound  []Inbound `json:"inbound,omitempty"`
 
 	Extents []Extent `json:"extents,omitempty"` // if the unusual checks are described
+
+	// Passing has for each node the number of checks that it reports up, without heartbeat checks. It may be missing if few checks are suspected.
+	Passing map[string]int `json:"passing,omitempty"`
 }
 
 // Extent says how far a failure reaches, when a test is DOWN on several hosts of a group.
@@ -109,6 +112,9 @@ func (s *States) Add(part *States) {
 	s.FileConflicts, s.Inbound = append(s.FileConflicts, part.FileConflicts...), append(s.Inbound, part.Inbound...)
 	s.People, s.Swaps, s.Absences = append(s.People, part.People...), append(s.Swaps, part.Swaps...), append(s.Absences, part.Absences...)
 	s.Extents = append(s.Extents, part.Extents...)
+	if part.Passing != nil {
+		s.Passing = part.Passing
+	}
 	for state, n := range part.Others {
 		if s.Others == nil {
 			s.Others = map[CheckState]int{}

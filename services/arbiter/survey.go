@@ -9,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
@@ -139,6 +140,7 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		s.listed = make([]listedCheck, 0, len(s.catalog.Checks))
 	}
 	var open []fold.Outage
+	suspected := 0
 	for c := range round.Standings(state, now) {
 		s.count(c)
 		if o := c.Outage(); o != nil && s.request.Unusual {
@@ -147,6 +149,9 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		is := c.State()
 		if is == events.StateOK && book.Flaky(c.Check) != "" {
 			is = events.StateWarning
+		}
+		if is == events.StateSuspected {
+			suspected++
 		}
 		s.pending = s.pending || is == events.StatePending
 		unusual := is != events.StateOK && is != events.StatePending || s.parents[c.Host] || !s.partial[c.Check].IsZero()
@@ -164,6 +169,21 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		}
 	}
 	s.measure(state, open)
+	if s.request.Unusual && suspected >= outlier.MinChecks {
+		s.countPassing(state)
+	}
+}
+
+// countPassing counts the checks that each node passes, so that a command can find a node that fails most of its checks.
+func (s *survey) countPassing(state *round.State) {
+	s.Passing = map[string]int{}
+	for c := range round.Standings(state, s.now) {
+		for _, v := range c.Votes() {
+			if outlier.Passes(c.Definition(), v.Node, v.Status, s.now.Sub(v.Time)) {
+				s.Passing[v.Node]++
+			}
+		}
+	}
 }
 
 // measure finds out how far the failures in groups reach. A command can't, because it gets nothing about the checks that are OK.

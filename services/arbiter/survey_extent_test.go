@@ -32,3 +32,20 @@ func TestSurveyMeasuresTheExtent(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+// A command learns how many checks each node passes, without getting those checks.
+func TestSurveyCountsWhatEachNodePasses(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	state, catalog := surveyed(25, now.Add(-time.Second))
+	for c := range catalog.Checks {
+		if c.Test != "http0" {
+			report(state, c, "nyc", events.Fail, now)
+		}
+	}
+	s := newSurvey("fra", catalog, events.StatesRequest{Unusual: true})
+	s.run(state, findings.New("fra"), now)
+	if got := s.finish().Passing; !reflect.DeepEqual(got, map[string]int{"fra": 25, "nyc": 5}) {
+		t.Errorf("got %v", got)
+	}
+}

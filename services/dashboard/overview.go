@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -25,6 +26,7 @@ type overviewData struct {
 	List       checkList
 	Result     board.SearchResult
 	Listed     []board.SharedWarning
+	Outliers   outlier.Nodes // Partial and Dismissed lack what these explain
 	OnCall     []oncall.Present
 	Recipients int
 	Senders    int // of alerts
@@ -64,6 +66,9 @@ func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {
 	o := overviewData{Overview: b.Overview(at), List: checkList{List: b.List(s, at)}, OnCall: oncall.OnCall(b.Known(), at), Recipients: len(b.Known().Recipients)}
 	o.Cards, o.Senders = b.Cards(o.Overview, mostCards), len(b.Known().Inbound)
 	o.Listed = o.SharedWarnings()
+	o.Outliers = b.Outliers(&o.Overview)
+	o.Partial = slices.DeleteFunc(o.Partial, func(f events.Finding) bool { return o.Outliers.Explain(f.Votes) })
+	o.Dismissed = slices.DeleteFunc(o.Dismissed, func(r events.Round) bool { return o.Outliers.Explain(r.Votes) })
 	o.Result = b.SearchResult(s.Find, at)
 	o.unread = b.Unread()
 	return o
