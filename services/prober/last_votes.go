@@ -29,6 +29,13 @@ type lastVote struct {
 	interval    time.Duration // of its jobs
 	until       time.Time     // the next job arrives before that
 	failedTries int           // since the first job
+	failure     *failure      // the latest, until a round begins for it
+}
+
+// failure is a result that may start a round.
+type failure struct {
+	id   string
+	sent time.Time
 }
 
 var (
@@ -83,17 +90,32 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 	return repeated
 }
 
-// countFailedTries adds the failed tries of a run.
-func (l *lastVotes) countFailedTries(c events.Check, n int) {
-	if n == 0 {
+// recordFailure records a result with failed tries that is sent now.
+func (l *lastVotes) recordFailure(r *events.Result) {
+	if r.FailedTries == 0 {
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if last, known := l.checks[c]; known {
-		last.failedTries += n
-		l.checks[c] = last
+	if last, known := l.checks[r.Check]; known {
+		last.failedTries += r.FailedTries
+		last.failure = &failure{r.ID, time.Now()}
+		l.checks[r.Check] = last
 	}
+}
+
+// takeFailure returns when this node sent the result that has started a round. Several arbiters ask for each round, and only the first counts.
+func (l *lastVotes) takeFailure(c events.Check, round string) (sent time.Time, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	last := l.checks[c]
+	if last.failure == nil || last.failure.id != round {
+		return time.Time{}, false
+	}
+	sent = last.failure.sent
+	last.failure = nil
+	l.checks[c] = last
+	return sent, true
 }
 
 // removeStale removes the checks that are no longer scheduled.

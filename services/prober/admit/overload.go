@@ -18,7 +18,7 @@ const (
 
 // overload is the state behind Queue.Overload.
 type overload struct {
-	lost  [Files + 1]float64 // runs, by what they lacked; the latest count most
+	lost  [Rounds + 1]float64 // runs, by what they lacked; the latest count most
 	last  time.Time
 	found Overload
 	at    time.Time // when found was computed
@@ -71,7 +71,7 @@ func (q *Queue) Overload(now time.Time) (found Overload, ok bool) {
 
 // greediest returns the group that asks for the most of something.
 func (q *Queue) greediest(short Short, now time.Time) Overload {
-	most := Overload{Short: short, Has: q.limits.of(short)}
+	most := Overload{Short: short, Has: q.supply(short)}
 	for key, d := range q.demands(short, now) {
 		perRun := d.perRunSum / float64(max(d.known, 1))
 		// Checks that haven't ended a run count like the others of their group. If none has, the group needs at least what it holds.
@@ -135,8 +135,8 @@ func (q *Queue) takenByRun(h *history, short Short) (amount, overTime float64) {
 	switch short {
 	case Memory:
 		return float64(h.memory), float64(h.memory) * h.elapsed.Seconds()
-	case Slots, Programs, RunMemory, Files:
-		if h.cpu > 0 || !q.limits.poolBy(short).ofPrograms {
+	case Slots, Programs, RunMemory, Files, Rounds:
+		if h.cpu > 0 || !q.poolBy(short).ofPrograms {
 			held = h.elapsed
 		}
 	case Processor:
@@ -154,21 +154,23 @@ func (q *Queue) takenByRun(h *history, short Short) (amount, overTime float64) {
 func (s Short) isPool() bool { return s == Slots || s >= Programs }
 
 // poolBy returns the pool that is too small.
-func (l Limits) poolBy(short Short) pool {
-	switch {
-	case short == Programs:
-		return poolOf(l.Programs, Programs)
-	case short == Slots:
-		return pool{slots: l.Slots, ofPrograms: l.Runs > 0}
+func (q *Queue) poolBy(short Short) pool {
+	switch short {
+	case Programs:
+		return poolOf(q.limits.Programs, Programs)
+	case Slots:
+		return pool{slots: q.limits.Slots, ofPrograms: q.limits.Runs > 0}
+	default:
+		return q.everyRun()
 	}
-	return l.everyRun()
 }
 
-// of returns how much the node has of something: slots, cores or bytes.
-func (l Limits) of(short Short) float64 {
+// supply returns how much the node has of something: slots, cores or bytes.
+func (q *Queue) supply(short Short) float64 {
+	l := q.limits
 	switch short {
-	case Slots, Programs, RunMemory, Files:
-		return float64(l.poolBy(short).slots)
+	case Slots, Programs, RunMemory, Files, Rounds:
+		return float64(q.poolBy(short).slots)
 	case Processor:
 		return l.Cores
 	case Memory:
@@ -181,8 +183,8 @@ func (l Limits) of(short Short) float64 {
 // heldBy returns how much the runs of a share hold of something: slots, cores or bytes.
 func (q *Queue) heldBy(s *share, short Short) float64 {
 	switch short {
-	case Slots, Programs, RunMemory, Files:
-		return float64(q.limits.poolBy(short).held(s))
+	case Slots, Programs, RunMemory, Files, Rounds:
+		return float64(q.poolBy(short).held(s))
 	case Processor:
 		return float64(s.tickets) / ticketsPerCore
 	case Memory:
@@ -243,7 +245,7 @@ func (o Overload) Text() string {
 		figures = fmt.Sprintf("%.0f slots, and the node has %.0f", o.Need, o.Has)
 	case Programs:
 		figures = fmt.Sprintf("%.0f slots for programs, and the node's memory allows at most %.0f", o.Need, o.Has)
-	case RunMemory, Files:
+	case RunMemory, Files, Rounds:
 		figures = fmt.Sprintf("%.0f runs at once, and the node has room for %.0f", o.Need, o.Has)
 	case Processor:
 		figures = fmt.Sprintf("%.2f cores, and the node shares %.3g with all other processes", o.Need, o.Has)
@@ -279,6 +281,7 @@ func (o Overload) Remedy() string {
 		Programs:  "shorter timeouts; repair or remove those that hang; or give the node more memory; a higher DMONITOR_CONCURRENCY doesn't help",
 		RunMemory: "shorter timeouts; repair or remove those that hang; or give the node more memory",
 		Files:     "shorter timeouts; repair or remove those that hang; or raise the limit on open files there (LimitNOFILE, ulimit -n)",
+		Rounds:    "repair or remove those that hang; or give all nodes more CPU",
 		Processor: "a cheaper plugin; repair a plugin that never ends; or give the node more CPU; a higher DMONITOR_CONCURRENCY doesn't help",
 		Memory:    "a smaller plugin; or give the node more memory",
 		Worker:    "fewer nodes (sites: 3); or give the node a faster or less busy core; a higher DMONITOR_CONCURRENCY doesn't help",

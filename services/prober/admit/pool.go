@@ -90,7 +90,9 @@ func (p pool) held(s *share) int {
 
 func (l *line) isCapped() bool { return l.pool.ofPrograms }
 
-func (q *Queue) isFull(p pool) bool { return p.held(&q.all) >= p.slots+p.reserve }
+func (p pool) size() int { return p.slots + p.reserve }
+
+func (q *Queue) isFull(p pool) bool { return p.held(&q.all) >= p.size() }
 
 // take counts a run that begins to hold a slot.
 func (s *share) take(n need) {

@@ -47,6 +47,7 @@ type Queue struct {
 	aged      time.Time
 	swept     time.Time
 	overload  overload
+	throttle  throttle
 }
 
 // share is what an owner, a group, a line or the whole node holds.
@@ -214,6 +215,7 @@ const sweepEvery = 15 * time.Second
 // Expire drops the requests that waited too long, whether or not a slot is free: an arbiter may wait for the answer. The caller calls it
 // each second.
 func (q *Queue) Expire(now time.Time) {
+	q.throttle.relax()
 	for _, l := range slices.Clone(q.active) {
 		for _, r := range q.remove(l, func(r *Request) bool { return r.late(now) }) {
 			q.drop(Drop{Request: r}, now)
@@ -265,8 +267,8 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 		switch {
 		case l.isCapped() && !q.hasSlot(l.pool, l, now):
 			l.short = l.pool.short
-		case !q.hasSlot(q.limits.everyRun(), l, now):
-			l.short = q.limits.everyRun().short
+		case !q.hasSlot(q.everyRun(), l, now):
+			l.short = q.everyRun().short
 		case q.lacksMemory(l, n):
 			l.short = Memory
 		case n.tickets > 0:
@@ -296,8 +298,8 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 	case best == nil:
 	case best.isCapped() && q.isFull(best.pool):
 		victim = q.victimOf(best.pool, best)
-	case q.isFull(q.limits.everyRun()):
-		victim = q.victimOf(q.limits.everyRun(), best)
+	case q.isFull(q.everyRun()):
+		victim = q.victimOf(q.everyRun(), best)
 	}
 	return best, victim
 }
@@ -336,6 +338,7 @@ func (q *Queue) start(r *Request, now time.Time) *Request {
 // End frees what a run holds. All of its tries together have taken this much processor time.
 func (q *Queue) End(r *Request, cpu time.Duration) {
 	q.countComputing(r, false)
+	q.throttle.setRetrying(r, false)
 	i := slices.Index(q.running, r)
 	q.running = slices.Delete(q.running, i, i+1)
 	for _, s := range q.shares(r.line) {
@@ -367,7 +370,7 @@ func (q *Queue) age(now time.Time) {
 	q.aged = now
 	for _, r := range q.running {
 		q.countComputing(r, q.computes(r, now))
-		if old := r.line; old.pace.expectsEnd() && now.Sub(r.started) >= max(quickRun, 2*r.history.elapsed) {
+		if old := r.line; old.pace.expectsEnd() && !r.retrying && now.Sub(r.started) >= max(quickRun, 2*r.history.elapsed) {
 			counted := r.counted
 			q.countComputing(r, false)
 			r.line = q.lineOf(lineKey{old.groupKey, overdue, old.heavy})

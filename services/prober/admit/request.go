@@ -23,13 +23,14 @@ type Request struct {
 	rank    float64 // the lowest in a line goes first
 
 	// While it runs:
-	started time.Time
-	need    need
-	awake   bool // its plugin computes, or hasn't been seen to sleep yet
-	counted bool // it counts as computing
-	stopped bool
-	fails   int  // of its check, when its latest try started
-	wide    bool // the window could have been narrower then
+	started  time.Time
+	need     need
+	awake    bool // its plugin computes, or hasn't been seen to sleep yet
+	counted  bool // it counts as computing
+	stopped  bool
+	retrying bool // see throttle
+	fails    int  // of its check, when its latest try started
+	wide     bool // the window could have been narrower then
 }
 
 // Program returns the plugin that a run starts in the end.
@@ -84,15 +85,16 @@ const (
 	Programs  // slots for programs, because of the memory that they might take
 	RunMemory // memory for more included plugins that wait for their hosts
 	Files     // open files for those
+	Rounds    // processor time of the arbiters; see throttle
 )
 
 func (s Short) String() string {
-	return [...]string{"slots", "CPU", "memory", "CPU", "memory", "memory", "open files"}[s]
+	return [...]string{"slots", "CPU", "memory", "CPU", "memory", "memory", "open files", "CPU for rounds"}[s]
 }
 
 // Label returns the value for the metric's label "short", which people's queries depend on.
 func (s Short) Label() string {
-	return [...]string{"slots", "processor time", "memory", "processor time", "memory", "memory", "open files"}[s]
+	return [...]string{"slots", "processor time", "memory", "processor time", "memory", "memory", "open files", "processor time"}[s]
 }
 
 // Drop is a request that is not run.

@@ -47,7 +47,7 @@ const stopPatience = 100 * time.Millisecond
 // hasSlot reports whether a line may take a slot of a pool now, if need be from another one. Confirmations leave half of the reserve, so
 // that a quick check rarely has to stop a run.
 func (q *Queue) hasSlot(p pool, l *line, now time.Time) bool {
-	running, all, room := p.held(&q.all), p.slots+p.reserve, p.slots
+	running, all, room := p.held(&q.all), p.size(), p.slots
 	switch {
 	case l.pace == confirming:
 		room = all - p.reserve/2

@@ -57,7 +57,7 @@ func (q *Queue) stayInWindow() time.Duration {
 
 // byWorker orders lines: the first gets the next place in a narrowed window. The worker can't say what each run costs, so runs are counted.
 func byWorker(a, b *line) int {
-	return cmp.Or(cmp.Compare(a.ofOwner.served, b.ofOwner.served), cmp.Compare(a.ofGroup.served, b.ofGroup.served), bySlots(a, b))
+	return cmp.Or(cmp.Compare(a.ofOwner.served, b.ofOwner.served), cmp.Compare(a.ofGroup.served, b.ofGroup.served), confirmationsFirst(a, b), bySlots(a, b))
 }
 
 // ranInBusyWorker reports whether a run has ended in a worker that is short of processor time. It can't say how long one run waited.
