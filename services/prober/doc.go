@@ -6,8 +6,8 @@
 //     second remembers the last 32,768 ids, which are those of the last eleven seconds at 3,000 checks a second.
 //   - At most 64 plugins run as programs at once, and a quarter more, which is reserved for confirmations, quick checks, and
 //     whoever has less than a fair share. About two for each core compute at once. Options.Concurrency sets another limit, for all plugins.
-//   - Otherwise included plugins wait only while memory or open files are short, or their worker's processor time (on Linux); there, owners
-//     get equal numbers of runs.
+//   - Otherwise included plugins wait only while memory or open files are short, or the processor time of the arbiters or of their
+//     worker (on Linux). In a busy worker, owners get equal numbers of runs.
 //   - A check that fails is tried again before the node votes DOWN, as package retry decides. All tries of a run make one result.
 //   - Slots and processor time are shared equally between owners (sources and editors), and then between an owner's plugins. Among
 //     those, confirmations and quick checks get the most slots, and hanging checks the fewest. Package admit decides all that.

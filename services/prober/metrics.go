@@ -49,7 +49,7 @@ func (p *Prober) newMetrics(r prometheus.Registerer) metrics {
 	}, read(func(q *admit.Queue) float64 { return float64(q.Running()) }))
 	auto.NewCounterFunc(prometheus.CounterOpts{
 		Name: "dmonitor_plugin_worker_faults_total",
-		Help: "Faults of the process that runs the included plugins. No result is affected.",
+		Help: "Faults of the process that runs the included plugins. No check is down because of them.",
 	}, func() float64 { return float64(p.workerFaults.Load()) })
 	m := metrics{results: auto.NewCounterVec(prometheus.CounterOpts{
 		Name: "dmonitor_results_total", Help: "Results that were published, by status.",

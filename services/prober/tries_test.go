@@ -106,3 +106,43 @@ func TestWhichTryCounts(t *testing.T) {
 		})
 	}
 }
+
+// dark stands for an included plugin whose hosts don't answer.
+type dark struct{ Runner }
+
+func (dark) Run(ctx context.Context, _ events.Run, _ ...plugin.Secret) plugin.Answer {
+	<-ctx.Done()
+	return plugin.Answer{Stopped: true}
+}
+
+func TestLateRoundThrottlesTheNode(t *testing.T) {
+	const checks = 200
+	for _, firstArbiterIsLate := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			p, _ := New(Options{Bus: &bus.Bus{}, Node: "tokyo", PluginDirs: []string{t.TempDir()}})
+			p.outbox.send = func(events.Result) {}
+			p.runner = dark{}
+			check := run(events.WebPlugin)
+			p.last.recordRequest(check.Check, time.Minute, time.Now())
+			p.publish(events.Result{ID: "down", Check: check.Check, Status: events.Fail, FailedTries: 1})
+			asked := events.Confirmation{ID: "down", Nodes: []string{"fra"}, Run: check}
+			if !firstArbiterIsLate {
+				p.handleConfirmation(t.Context(), asked)
+			}
+			time.Sleep(3 * time.Second)
+			p.handleConfirmation(t.Context(), asked)
+
+			for i := range checks {
+				check.Host = strconv.Itoa(i)
+				p.handleJob(t.Context(), events.Job{ID: check.Host, Run: check, Interval: events.Millis(time.Minute)})
+			}
+			time.Sleep(time.Second)
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.closed = true
+			if throttled := p.queue.Running() < checks; throttled != firstArbiterIsLate {
+				t.Errorf("the first arbiter is late: %v; %d checks run", firstArbiterIsLate, p.queue.Running())
+			}
+		})
+	}
+}

@@ -15,10 +15,13 @@ const (
 	faultShown = 10 * time.Minute
 )
 
-// reportWorker reports the latest fault of the process that runs the included plugins. No check depends on it.
+// reportWorker reports the latest fault of the process that runs the included plugins, and tells the queue its memory.
 func (p *Prober) reportWorker(now time.Time) {
 	state := p.runner.WorkerState()
 	p.workerFaults.Store(state.Faults)
+	p.mu.Lock()
+	p.queue.WorkerHas(state.Memory)
+	p.mu.Unlock()
 	if p.o.Problems == nil {
 		return
 	}
@@ -39,6 +42,6 @@ func workerProblem(s worker.State, now time.Time) (events.Problem, bool) {
 		Cause: problem.Facts(s.Last, at, s.Faults),
 		Text: fmt.Sprintf("the process that runs the included plugins %s (%s, %s since the start)",
 			s.Last, at, events.Count(int(s.Faults), "fault")),
-		Remedy: "nothing, if it is rare: checks go on, and no result was affected. Otherwise, report it as a bug of dmonitor",
+		Remedy: "nothing, if it is rare: checks go on, and none was down because of it. Otherwise, report it as a bug of dmonitor",
 	}), true
 }

@@ -74,7 +74,7 @@ func (h *history) recordVote(r *Request, o Outcome, excused bool, now time.Time)
 			h.fails++
 		}
 		if !excused {
-			h.downUntil = now.Add(h.interval + r.Limit) // By then the next job has ended.
+			h.downUntil = now.Add(h.interval + r.Limit) // By then the next job has had its first try.
 		}
 	case events.None:
 	}

@@ -66,3 +66,44 @@ func TestRunsLeaveTheWindow(t *testing.T) {
 		t.Error("a run that waits for its retry is still in the window")
 	}
 }
+
+func TestThrottle(t *testing.T) {
+	testrun.Long(t, "computes for long")
+	for name, c := range map[string]struct {
+		shortage    func(*node)
+		least, most int
+	}{
+		"rounds in time": {func(n *node) { n.RoundBegan(lateRound-1, n.now) }, 490, 520},
+		"late rounds":    {func(n *node) { n.RoundBegan(lateRound, n.now) }, 60, 90},
+		"a large worker": {func(n *node) { n.WorkerHas(n.limits.Memory) }, 150, 220},
+	} {
+		healthy := &kind{plugin: "http", checks: 100, wait: 40 * ms}
+		n := smallNode(1<<19, healthy, &kind{plugin: "http", checks: 1000, hangsFrom: 20 * time.Second})
+		n.eachSecond = func(at time.Duration) {
+			switch {
+			case at >= 24*time.Second && at < 50*time.Second:
+				c.shortage(n)
+			case at == 50*time.Second && (n.Running() < c.least || n.Running() > c.most):
+				t.Errorf("%s: %d run", name, n.Running())
+			default:
+				n.WorkerHas(0)
+			}
+		}
+		if n.simulate(2 * time.Minute); n.Waiting() > 0 || healthy.lost > 0 {
+			t.Errorf("%s: afterwards %d wait; %v", name, n.Waiting(), healthy)
+		}
+	}
+}
+
+// In a storm of refused connections, each run lasts a second because of its pauses.
+func TestQuickRetriesAreNotThrottled(t *testing.T) {
+	q := smallNode(1 << 19).Queue
+	q.RoundBegan(lateRound, noon)
+	before := q.everyRun().size()
+	r := batch{}.run(q)[0]
+	q.Tried(r, Outcome{Status: events.Fail}, noon)
+	meanwhile := q.everyRun().size()
+	if q.End(r, 0); meanwhile != before+1 || q.everyRun().size() != before {
+		t.Errorf("there is room for %d, then %d, and then %d runs", before, meanwhile, q.everyRun().size())
+	}
+}

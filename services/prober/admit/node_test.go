@@ -66,6 +66,8 @@ type node struct {
 	phase  time.Duration // of its jobs
 	warm   time.Duration // jobs before that are not counted
 
+	eachSecond func(at time.Duration) // may be nil
+
 	of                       map[*Request]*kind
 	runs                     []*run
 	now                      time.Time
@@ -93,6 +95,9 @@ func (n *node) simulate(d time.Duration) *node {
 		n.schedule(at)
 		if at%time.Second == 0 {
 			n.Expire(n.now)
+			if n.eachSecond != nil {
+				n.eachSecond(at)
+			}
 		}
 		n.dispatch()
 	}

@@ -45,6 +45,10 @@ func TestWhoEntersANarrowedWindow(t *testing.T) {
 			waiting: []batch{{name: "ann", owner: "ann", served: 2}, {name: "bob", owner: "bob", served: 1}}, want: "bob",
 		},
 		{rule: "and then its plugin that has", prepare: narrow, running: nearlyFull, waiting: []batch{{name: "web", served: 1}, http}, want: "http"},
+		{
+			rule: "a confirmation goes first, because its round doesn't wait", prepare: narrow, want: "vote",
+			running: []batch{{pace: confirming, n: leastWindow - 1}}, waiting: []batch{web, {name: "vote", pace: confirming}},
+		},
 		{rule: "in a tie, the line that began to wait first", prepare: narrow, running: nearlyFull, waiting: []batch{web, http}, want: "web"},
 		{
 			rule: "while it isn't narrowed, runs aren't counted", limits: Limits{Slots: 20, Reserve: 4}, want: "ann bob",

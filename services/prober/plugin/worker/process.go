@@ -19,6 +19,8 @@ const (
 	maxSilence = 5
 	// memoryChecks is how many checks pass between two that include the worker's memory.
 	memoryChecks = 20
+	// manyRuns is how many runs make a worker crowded.
+	manyRuns = 100
 )
 
 // Program is an executable file.
@@ -114,6 +116,13 @@ func newProcess(launch Launcher, program Program) (*process, error) {
 // worn reports whether the worker should be replaced.
 func (p *process) worn() bool {
 	return p.spent.Load() || p.count.Load() >= maxRuns || time.Since(p.started) >= maxAge
+}
+
+// crowded reports whether so many runs wait in the worker that its memory is worth reading.
+func (p *process) crowded() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.runs) >= manyRuns
 }
 
 // bloated reports whether the worker has more memory than its runs explain.

@@ -49,6 +49,7 @@ type State struct {
 	Faults uint64    // workers that failed
 	Last   string    // how the latest one failed
 	At     time.Time // when
+	Memory uint64    // bytes that the workers have now; 0 while few runs wait in them
 }
 
 // Supervisor manages the workers. It is safe for concurrent use.
@@ -88,7 +89,13 @@ func (s *Supervisor) Close() {
 func (s *Supervisor) State() State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.state
+	state := s.state
+	for p := range s.living {
+		if p.crowded() {
+			state.Memory += p.os.Memory()
+		}
+	}
+	return state
 }
 
 // Run runs a plugin in a worker of this program. Late means that the plugin has not ended at its timeout. The error is ErrNone,

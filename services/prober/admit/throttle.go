@@ -6,23 +6,36 @@ import "time"
 // hangs miss their round, and each late vote starts another round.
 const lateRound = 1500 * time.Millisecond
 
-// throttle limits the runs while the arbiters are short of CPU. The node then finds dark hosts only as fast as their rounds are decided.
+// throttle limits the runs while the arbiters are short of CPU, or the worker of memory. The node then finds dark hosts only as fast as their
+// rounds are decided, or as others make room.
 type throttle struct {
-	runs     int // 0: no limit
+	runs     int // because of the arbiters; 0: no limit
+	fitting  int // how many runs there were when the worker became too large; 0: it is not
 	lowered  time.Time
 	retrying int // runs whose latest try has failed at once; they wait for no host, and don't count
 }
 
 // RoundBegan records how long after a DOWN of this node the first arbiter asked the other nodes. In each second with a late round, the
-// node gives up a quarter of its runs, down to the number of its slots. The runs that hang are stopped first, and take turns.
+// node gives up a third of its runs, down to the number of its slots. The runs that hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
 	if after < lateRound || now.Sub(t.lowered) < time.Second {
 		return
 	}
 	runs := min(q.all.slots, q.everyRun().size()) - t.retrying
-	t.runs = max(runs*3/4, q.limits.Slots+q.limits.Reserve)
+	t.runs = max(runs*2/3, q.limits.Slots+q.limits.Reserve)
 	t.lowered = now
+}
+
+// WorkerHas records the worker's memory. A stalled page takes several times runMemory, so fewer runs may fit than Limits.Runs.
+// A quarter of the plugins' memory is left for what the prober and the kernel hold for each run.
+func (q *Queue) WorkerHas(memory uint64) {
+	switch t := &q.throttle; {
+	case q.limits.Memory == 0 || memory < q.limits.Memory*3/4:
+		t.fitting = 0
+	case t.fitting == 0:
+		t.fitting = max(q.all.slots, q.limits.Slots+q.limits.Reserve)
+	}
 }
 
 // relax raises the limit by a twentieth. It is called each second.
@@ -46,8 +59,12 @@ func (t *throttle) setRetrying(r *Request, retrying bool) {
 
 // everyRun returns the pool of all runs, as it is now.
 func (q *Queue) everyRun() pool {
-	if runs := q.throttle.runs + q.throttle.retrying; q.throttle.runs > 0 && runs < q.limits.Runs {
-		return poolOf(runs, Rounds)
+	p, t := q.limits.everyRun(), &q.throttle
+	if t.fitting > 0 && t.fitting < p.size() {
+		p = poolOf(t.fitting, RunMemory)
 	}
-	return q.limits.everyRun()
+	if t.runs > 0 && t.runs+t.retrying < p.size() {
+		p = poolOf(t.runs+t.retrying, Rounds)
+	}
+	return p
 }
