@@ -18,7 +18,11 @@ const Dropped = events.OutputDropped
 // expire drops requests that waited too long, removes the checks that are no longer scheduled, and reports an overload.
 func (p *Prober) expire(ctx context.Context) {
 	p.last.removeStale(time.Now())
-	p.dispatch(ctx, p.queue.Expire)
+	memory := p.runner.WorkerState().Memory
+	p.dispatch(ctx, func(now time.Time) {
+		p.queue.WorkerHas(memory)
+		p.queue.Expire(now)
+	})
 	if p.o.Problems == nil {
 		return
 	}

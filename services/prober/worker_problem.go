@@ -15,13 +15,10 @@ const (
 	faultShown = 10 * time.Minute
 )
 
-// reportWorker reports the latest fault of the process that runs the included plugins, and tells the queue its memory.
+// reportWorker reports the latest fault of the process that runs the included plugins.
 func (p *Prober) reportWorker(now time.Time) {
 	state := p.runner.WorkerState()
 	p.workerFaults.Store(state.Faults)
-	p.mu.Lock()
-	p.queue.WorkerHas(state.Memory)
-	p.mu.Unlock()
 	if p.o.Problems == nil {
 		return
 	}
