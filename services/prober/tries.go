@@ -83,12 +83,15 @@ func (p *Prober) try(ctx, own context.Context, run *checkRun) retry.Verdict {
 	a := p.answer(ctx, own, run.Request)
 	run.cpu += a.Usage.CPU
 	p.judge(run.Request, &a)
+	ended := retry.Try{Vote: a.Status.Vote(), Elapsed: a.Elapsed, Advice: a.Retry, Silent: a.Probe.Unreached()}
 
 	p.mu.Lock()
-	verdict := p.tries.Tried(&run.tries, retry.Try{Vote: a.Status.Vote(), Elapsed: a.Elapsed, Advice: a.Retry}, time.Now())
+	verdict := p.tries.Tried(&run.tries, ended, time.Now())
 	p.mu.Unlock()
 
-	if verdict != retry.PreviousCounts {
+	if verdict == retry.PreviousCounts {
+		run.answer.Elapsed = time.Since(run.answer.Started) // Arbiters assume that a result was sent when it ended.
+	} else {
 		run.answer = a
 	}
 	if a.Status.Vote() == events.Down {

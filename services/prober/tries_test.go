@@ -69,8 +69,8 @@ func TestWhichTryCounts(t *testing.T) {
 		{"fail fail ok", true, 10 * s, events.OK, "3", 2, s},
 		{"fail unknown", false, 10 * s, events.Fail, "1", 1, s / 2},
 		{"hang hang", false, 10 * s, events.Fail, "2", 2, 18*s + s/2},
-		{"hang hang", false, 48 * s, events.Fail, "1", 1, 57 * s},
-		{"hang hang", true, 48 * s, events.Fail, "1", 1, 48 * s},
+		{"hang hang", false, 48 * s, events.Fail, "1", 1, 57*s + s/2},
+		{"fail hang", true, 48 * s, events.Fail, "1", 1, 10 * s},
 		{"fail frozen", false, 10 * s, events.Unknown, "this node stood still", 1, time.Hour + s/2},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -96,6 +96,9 @@ func TestWhichTryCounts(t *testing.T) {
 			r, after := results[0], time.Since(began)
 			if r.Status != c.status || !strings.HasPrefix(r.Output, c.output) || r.FailedTries != c.failed || after != c.after {
 				t.Errorf("%+v: %s %q after %v, with %d failed tries", c, r.Status, r.Output, after, r.FailedTries)
+			}
+			if !r.Started.Add(r.Elapsed.Duration()).Equal(time.Now()) {
+				t.Errorf("%+v: the result doesn't end when it is sent", c)
 			}
 			if recovered := r.Status == events.OK && c.failed > 0; recovered != (r.FailedOutput == strconv.Itoa(c.failed)) {
 				t.Errorf("%+v: the failed try has said %q", c, r.FailedOutput)

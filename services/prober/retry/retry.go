@@ -6,8 +6,9 @@
 //
 // Guarantees:
 //
-//   - A job's retries take MaxDelay at most, and end when the next job is due. They repeat only one timeout.
-//   - A confirmation's retries end one timeout after it arrived, so its result still reaches the round.
+//   - A job's retries take MaxDelay at most after the first pause, and end when the next job is due. They repeat only one timeout.
+//   - A confirmation's retries end one timeout after it arrived, so its result still reaches the round. They also end after MaxDelay,
+//     because a mailer that asks about a parent doesn't wait for a long timeout.
 //   - Only a try that works makes up for a failure. If a retry is cut short, or can't be judged, the failure before it counts.
 package retry
 
@@ -42,6 +43,7 @@ type Try struct {
 	Vote    events.Vote // None if it was cut short, or can't be judged
 	Elapsed time.Duration
 	Advice  Advice
+	Silent  bool // no packet came from the host. That is a timeout, although a ping gives up much sooner
 }
 
 // Verdict is what follows a try.
@@ -70,7 +72,7 @@ func Job(check events.Run, arrived time.Time, interval time.Duration) Run {
 
 // Confirmation returns the run for a confirmation.
 func Confirmation(check events.Run, arrived time.Time) Run {
-	return Run{check: check, deadline: arrived.Add(check.Timeout.Duration())}
+	return Run{check: check, deadline: arrived.Add(min(check.Timeout.Duration(), MaxDelay))}
 }
 
 // Failed returns how many tries have failed.
@@ -102,10 +104,10 @@ func (h *History) Tried(r *Run, t Try, now time.Time) Verdict {
 
 func (r *Run) fail(t Try, now time.Time) {
 	r.failed++
-	if t.Elapsed >= r.check.Timeout.Duration()*3/4 { // An included plugin gives up a little early.
+	if t.Silent || t.Elapsed >= r.check.Timeout.Duration()*3/4 { // An included plugin gives up a little early.
 		r.timeouts++
 	}
-	if end := now.Add(MaxDelay); r.isJob && end.Before(r.deadline) {
+	if end := now.Add(r.Pause() + MaxDelay); r.isJob && end.Before(r.deadline) {
 		r.deadline = end
 	}
 }

@@ -14,14 +14,15 @@ func shop(timeout time.Duration, retries *int) events.Run {
 	return events.Run{Check: events.Check{Host: "shop", Test: "http"}, Plugin: "http", Timeout: events.Millis(timeout), Retries: retries}
 }
 
-// play returns the tries with a blank after each run. A try works (o), fails (x), times out (T) or can't be judged (?). A "<" follows
-// if the try before it counts.
+// play returns the tries with a blank after each run. A try works (o), fails (x), times out (T), gets no packet (S) or can't be judged (?).
+// A "<" follows if the try before it counts.
 func play(h *History, check events.Run, advice Advice, tries string) string {
 	var out strings.Builder
 	now := start
 	run := Job(check, now, time.Minute)
 	for _, c := range strings.NewReplacer(" ", "", "<", "").Replace(tries) {
-		t := Try{Vote: map[rune]events.Vote{'o': events.Up, 'x': events.Down, 'T': events.Down, '?': events.None}[c], Advice: advice}
+		t := Try{Vote: map[rune]events.Vote{'o': events.Up, 'x': events.Down, 'T': events.Down, 'S': events.Down, '?': events.None}[c], Advice: advice}
+		t.Silent = c == 'S'
 		if c == 'T' {
 			t.Elapsed = check.Timeout.Duration() * 9 / 10
 		}
@@ -49,6 +50,7 @@ func TestRuns(t *testing.T) {
 		"every fourth request fails":              {Harmless, nil, "xo o o xo o o xo o o xo"},
 		"the eighth try still counts":             {Harmless, nil, "xxo o o o o x o"},
 		"a timeout is repeated once":              {Harmless, nil, "TT T T o To"},
+		"and so is a ping without a reply":        {Harmless, nil, "SS S o So"},
 		"an abstention hides no failure":          {Harmless, nil, "? x?< xx ? x o"},
 		"a plugin of one's own has none":          {IfAsked, nil, "x o x x"},
 		"unless its check asks":                   {IfAsked, new(1), "xx x o xo o o x o"},
@@ -94,13 +96,14 @@ func TestTimeForRetries(t *testing.T) {
 		failed, pause, deadline time.Duration
 		want                    Verdict
 	}{
-		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, s / 2, 57 * s, Again},
+		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, s / 2, 57*s + s/2, Again},
 		"until the next one is due":      {Job(shop(2*s, nil), start, 4*s), s, s / 10, 4 * s, Again},
 		"which may leave no time":        {Job(shop(10*s, nil), start, 5*s), 9 * s, s / 2, 5 * s, Counts},
-		"a confirmation has one timeout": {Confirmation(shop(48*s, nil), start), s, s / 2, 48 * s, Again},
+		"a confirmation has one timeout": {Confirmation(shop(4*s, nil), start), s, s / 5, 4 * s, Again},
+		"and ten seconds at most":        {Confirmation(shop(48*s, nil), start), 7 * s, s / 2, 10 * s, Again},
 		"which a hanging host uses up":   {Confirmation(shop(10*s, nil), start), 10*s - s/2, s / 2, 10 * s, Counts},
 	} {
-		got := new(History).Tried(&c.run, Try{events.Down, c.failed, Harmless}, start.Add(c.failed))
+		got := new(History).Tried(&c.run, Try{Vote: events.Down, Elapsed: c.failed, Advice: Harmless}, start.Add(c.failed))
 		if deadline := c.run.Deadline().Sub(start); got != c.want || c.run.Pause() != c.pause || deadline != c.deadline {
 			t.Errorf("%s: verdict %d, with a pause of %v and a deadline after %v", name, got, c.run.Pause(), deadline)
 		}

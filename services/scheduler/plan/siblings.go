@@ -15,7 +15,7 @@ const (
 )
 
 // hangsAfter is how long a failed try must have taken to count as hanging.
-const hangsAfter = events.DefaultTimeout / 2
+const hangsAfter = events.DefaultTimeout * 9 / 10
 
 // Siblings decides which checks run at once, outside their interval, because another check of their host went down or up: people
 // want to know soon how the whole host is. Every node that runs them regularly does so, and its votes count in the round that follows.
@@ -59,15 +59,16 @@ func (s *Siblings) Jobs(p *Plan, o *events.Outage, now time.Time) (jobs []events
 	if len(jobs) > 0 {
 		s.last[why] = now
 	}
-	if o.Event == events.Opened && slices.ContainsFunc(o.Votes, gotNoAnswer) {
+	if o.Event == events.Opened && !slices.ContainsFunc(o.Votes, gotAnswer) {
 		tryOnce(jobs)
 	}
 	return jobs
 }
 
-// gotNoAnswer reports whether a vote looks as if the host hangs.
-func gotNoAnswer(v events.NodeVote) bool {
-	return v.Vote == events.Down && (v.Probe.Unreached() || v.Elapsed.Duration() >= hangsAfter)
+// gotAnswer reports whether a vote shows that the host doesn't hang.
+func gotAnswer(v events.NodeVote) bool {
+	hung := v.Probe.Unreached() || v.Elapsed.Duration() >= hangsAfter
+	return v.Vote == events.Up || v.Vote == events.Down && !hung
 }
 
 // tryOnce takes the default retries from the jobs for a host that hangs. The mail about the whole host waits for one timeout, not for two.

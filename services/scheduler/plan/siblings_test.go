@@ -67,7 +67,8 @@ func TestSiblingsOfAHangingHost(t *testing.T) {
 		ssh := definition("web", "ssh", time.Minute)
 		ssh.Retries = c.set
 		o := event("web", "http", c.event)
-		o.Votes = []events.NodeVote{{Vote: events.Down, Elapsed: events.Millis(c.elapsed)}}
+		blocked := events.NodeVote{Vote: events.Down, Elapsed: events.Millis(10 * time.Second)}
+		o.Votes = []events.NodeVote{{Vote: events.Down, Elapsed: events.Millis(c.elapsed)}, blocked, {Vote: events.None}}
 		jobs := new(Siblings).Jobs(planOf([]events.Definition{ssh}, []string{"oslo"}), o, epoch)
 		if len(jobs) != 1 || !reflect.DeepEqual(jobs[0].Retries, c.want) {
 			t.Errorf("%s: %+v", name, jobs)
