@@ -107,7 +107,7 @@ func retries() Kind {
 		if n, err := strconv.Atoi(s); err == nil && n >= 0 && n <= events.MaxRetries {
 			return &n
 		} else if ok {
-			v.IsNot("a number from 0 to "+strconv.Itoa(events.MaxRetries), "write for example 2, or 0 to try only once")
+			v.IsNot("a number from 0 to "+strconv.Itoa(events.MaxRetries), `write for example 2, or 0 to try only once; to wait for minutes, write "for: 2m"`)
 		}
 		return old
 	})
