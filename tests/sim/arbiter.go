@@ -194,6 +194,9 @@ func (n *node) receiveResult(r events.Result) {
 	if n.standby.Idle() {
 		return
 	}
+	if n.w.backsOff && r.Status == events.OK && r.Confirms == "" {
+		r.Confirms = "no-round" // Only the regular runs of other sites end a node's rounds.
+	}
 	if vote, at := n.door.Votes(n.w.now, n.w.now); vote {
 		n.apply(round.Arrived{Result: &r})
 	} else {

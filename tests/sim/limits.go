@@ -21,17 +21,17 @@ var (
 	doubleThawed    = limit{"double after a thaw", 0, 1}
 	doubleCutOff    = limit{"double of a cut-off sender", 0, 2}
 	doubleUnaware   = limit{"double without the leaders", 0, 3}
-	doubleSplit     = limit{"double across a split", 57, 169}
+	doubleSplit     = limit{"double across a split", 55, 169}
 	doubleSilent    = limit{"double of a silent turn", 0, 0}
 	doubleOtherID   = limit{"double under another id", 0, 4}
 )
 
 // Wrong order.
 var (
-	orderDouble      = limit{"order of a double", 5, 29}
+	orderDouble      = limit{"order of a double", 6, 29}
 	orderLostReply   = limit{"order after a lost reply", 0, 0}
 	orderStopped     = limit{"order after a crash or freeze", 2, 3}
-	orderSplit       = limit{"order across a split", 3, 26}
+	orderSplit       = limit{"order across a split", 1, 26}
 	orderSilent      = limit{"order of a silent turn", 0, 0}
 	orderEdit        = limit{"order after an edit", 0, 1}
 	orderUncommitted = limit{"order after an uncommitted end", 0, 0}
@@ -52,8 +52,8 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 168, 488}
-	lateEnd        = limit{"late end", 54, 166}
+	lateNews       = limit{"late news", 165, 489}
+	lateEnd        = limit{"late end", 53, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
 	waitingRetry   = limit{"retry without a majority", 0, 0}
@@ -68,7 +68,7 @@ var (
 
 // Messages that are too early, too many, or say too little.
 var (
-	needlessCorrection = limit{"needless correction", 22, 93}
+	needlessCorrection = limit{"needless correction", 23, 93}
 	bareEndByTurn      = limit{"bare end after a turn", 0, 0}
 	bareEndLostReply   = limit{"bare end after a lost reply", 0, 0}
 	bareEndWrongClock  = limit{"bare end by a wrong clock", 0, 3}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"testing"
 )
@@ -363,14 +364,41 @@ var failedOnce = []uint64{
 	73430679, 73430717,
 }
 
+// failedWithBackoff has those of failedOnce that need World.backsOff. Each round draws random numbers, so without the rounds of a blocked node
+// they would be other stories. TestStories never sets it, so add no new seeds.
+var failedWithBackoff = []uint64{
+	11, 31, 71, 151, 191, 566, 1046, 1546, 2331, 2831, 201731, 300986, 301246, 302651, 411826, 506791, 507031, 508946, 600146, 700126,
+	700611, 710951, 715966, 716971, 731731, 736531, 741251, 745106, 749666, 752266, 770591, 772166, 784526, 822026, 850606, 859026,
+	872751, 880451, 1015546, 1055486, 2212411, 2308246, 3415511, 4135946, 4152631, 4180171, 4316531, 4511411, 21011866, 21012511,
+	25019011,
+}
+
+// show plays a story and prints it.
+func show(t *testing.T, w *World) {
+	t.Helper()
+	failures := w.Traced().Run()
+	fmt.Printf("%s:\n%slimits: %v\n", t.Name(), w.Trace(), w.excuses)
+	for _, f := range failures {
+		t.Error(f)
+	}
+}
+
 // The stories that once broke a rule break none.
 func TestStoriesThatFailedOnce(t *testing.T) {
+	asItFailed := func(s uint64) *World {
+		w := New(s)
+		w.backsOff = slices.Contains(failedWithBackoff, s)
+		return w
+	}
 	if *seed != 0 {
-		return // TestStories plays that story alone.
+		if w := asItFailed(*seed); w.backsOff { // Otherwise TestStories shows the same story.
+			show(t, w)
+		}
+		return
 	}
 	excuses := tally{}
 	for _, s := range failedOnce {
-		w := New(s)
+		w := asItFailed(s)
 		for _, f := range w.Run() {
 			t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
 		}
@@ -390,12 +418,7 @@ const heldUpEvery = 4
 // No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
-		w := New(*seed).Traced()
-		failures := w.Run()
-		fmt.Printf("%slimits: %v\n", w.Trace(), w.excuses)
-		for _, f := range failures {
-			t.Error(f)
-		}
+		show(t, New(*seed))
 		return
 	}
 	var (

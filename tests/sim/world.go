@@ -39,6 +39,7 @@ type World struct {
 	real     bool // the real arbiters and schedulers decide, not the script
 	detailed bool // messages have their whole text
 	heldUp   bool // see heldUpSeeds
+	backsOff bool // a blocked node goes on starting rounds, less and less often, as with arbiters of 1.2
 	jitter   float64
 	flapping int // see quiet.New
 	format   int // of outages; 0: the safety net doesn't apply
