@@ -31,6 +31,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	}
 	a := &run.answer
 	r := p.result(o, a)
+	var outdated bool
 	p.dispatch(ctx, func(now time.Time) {
 		delete(p.stops, o)
 		if a.Stopped {
@@ -38,6 +39,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 			return
 		}
 		p.queue.End(o, run.cpu)
+		outdated = a.Status.Vote() == events.Down && o.HasPassedSince(a.Started)
 		r.Probe = p.others.Result(o.Run, a.Probe, now)
 		if a.Status.Vote() == events.Up {
 			p.others.Worked(o.Check)
@@ -49,6 +51,10 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	r.FailedTries = run.tries.Failed()
 	if a.Status.Vote() == events.Up {
 		r.FailedOutput = run.failure
+	}
+	if outdated { // The host is back, while this try still hung. Its vote would open the outage again.
+		p.last.recordFailure(&r)
+		return
 	}
 	p.publish(r)
 	p.traces.Result(ctx, o.Run, a.Probe)

@@ -26,7 +26,7 @@ type scripted struct {
 func (s *scripted) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) plugin.Answer {
 	word := s.script[s.tries]
 	s.tries++
-	a := plugin.Answer{Started: time.Now(), Verdict: plugin.Verdict{Status: events.Fail, Output: strconv.Itoa(s.tries), Retry: retry.Harmless}}
+	a := plugin.Answer{Path: "check_http", Started: time.Now(), Verdict: plugin.Verdict{Status: events.Fail, Output: strconv.Itoa(s.tries), Retry: retry.Harmless}}
 	switch word {
 	case "ok", "unknown":
 		a.Status = events.Status(word)
@@ -108,6 +108,28 @@ func TestWhichTryCounts(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A host comes back while a job still waits for it. The confirmation that ends the outage overtakes that job.
+func TestOvertakenFailureIsNoVote(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, _ := New(Options{Bus: &bus.Bus{}, Node: "tokyo", PluginDirs: []string{t.TempDir()}})
+		var sent []string
+		p.outbox.send = func(r events.Result) { sent = append(sent, string(r.Status)+r.Output) }
+		p.runner = &scripted{script: []string{"hang", "ok", "fail"}}
+		check := run(events.WebPlugin)
+		check.Retries = new(0)
+		p.handleJob(t.Context(), events.Job{ID: "old", Run: check, Interval: events.Millis(time.Hour)})
+		synctest.Wait()
+		time.Sleep(time.Minute)
+		p.handleConfirmation(t.Context(), events.Confirmation{ID: "up", Nodes: []string{"tokyo"}, Run: check})
+		p.runs.Wait()
+		p.handleJob(t.Context(), events.Job{ID: "new", Run: check, Interval: events.Millis(time.Hour)})
+		p.runs.Wait()
+		if got := strings.Join(sent, " "); got != "ok2 fail3" {
+			t.Errorf("the results are %s", got)
+		}
+	})
 }
 
 // dark stands for an included plugin whose hosts don't answer.

@@ -25,12 +25,16 @@ type cost struct {
 type history struct {
 	groupKey
 	cost
-	interval time.Duration
-	until    time.Time
-	pace     pace
-	elapsed  time.Duration // of its latest run, without the wait for a processor
+	interval   time.Duration
+	until      time.Time
+	pace       pace
+	elapsed    time.Duration // of its latest run, without the wait for a processor
+	passedFrom time.Time     // when its latest good try began
 	blame
 }
+
+// HasPassedSince reports whether a try of the request's check that began after a time was up.
+func (r *Request) HasPassedSince(t time.Time) bool { return r.history.passedFrom.After(t) }
 
 // historyOf returns the history of a request's check. Jobs say whose check it is; a confirmation only does if no job has.
 func (q *Queue) historyOf(r *Request) *history {
@@ -77,6 +81,9 @@ func (q *Queue) Tried(r *Request, o Outcome, now time.Time) (starved bool) {
 	h, timeout := r.history, r.Timeout.Duration()
 	h.elapsed, starved = o.own(), h.judge(r, o, q.ranInBusyWorker(r, o), now)
 	r.fails = h.fails
+	if o.Status.Vote() == events.Up {
+		h.passedFrom = now.Add(-o.Elapsed)
+	}
 	if starved {
 		short := Processor
 		if o.CPU == 0 {
