@@ -69,7 +69,7 @@ func TestWhichTryCounts(t *testing.T) {
 		{"fail fail ok", true, 10 * s, events.OK, "3", 2, s},
 		{"fail unknown", false, 10 * s, events.Fail, "1", 1, s / 2},
 		{"hang hang", false, 10 * s, events.Fail, "2", 2, 18*s + s/2},
-		{"hang hang", false, 48 * s, events.Fail, "1", 1, 57*s + s/2},
+		{"hang hang", false, 48 * s, events.Fail, "1", 1, 57 * s},
 		{"fail hang", true, 48 * s, events.Fail, "1", 1, 10 * s},
 		{"fail frozen", false, 10 * s, events.Unknown, "this node stood still", 1, time.Hour + s/2},
 	} {

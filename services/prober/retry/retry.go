@@ -6,7 +6,7 @@
 //
 // Guarantees:
 //
-//   - A job's retries take MaxDelay at most after the first pause, and end when the next job is due. They repeat only one timeout.
+//   - A job's retries take MaxDelay at most, and end when the next job is due. They repeat only one timeout.
 //   - A confirmation's retries end one timeout after it arrived, so its result still reaches the round. They also end after MaxDelay,
 //     because a mailer that asks about a parent doesn't wait for a long timeout.
 //   - Only a try that works makes up for a failure. If a retry is cut short, or can't be judged, the failure before it counts.
@@ -107,7 +107,7 @@ func (r *Run) fail(t Try, now time.Time) {
 	if t.Silent || t.Elapsed >= r.check.Timeout.Duration()*3/4 { // An included plugin gives up a little early.
 		r.timeouts++
 	}
-	if end := now.Add(r.Pause() + MaxDelay); r.isJob && end.Before(r.deadline) {
+	if end := now.Add(MaxDelay); r.isJob && end.Before(r.deadline) {
 		r.deadline = end
 	}
 }

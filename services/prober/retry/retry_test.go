@@ -96,7 +96,7 @@ func TestTimeForRetries(t *testing.T) {
 		failed, pause, deadline time.Duration
 		want                    Verdict
 	}{
-		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, s / 2, 57*s + s/2, Again},
+		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, s / 2, 57 * s, Again},
 		"until the next one is due":      {Job(shop(2*s, nil), start, 4*s), s, s / 10, 4 * s, Again},
 		"which may leave no time":        {Job(shop(10*s, nil), start, 5*s), 9 * s, s / 2, 5 * s, Counts},
 		"a confirmation has one timeout": {Confirmation(shop(4*s, nil), start), s, s / 5, 4 * s, Again},
