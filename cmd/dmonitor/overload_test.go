@@ -37,7 +37,7 @@ func TestOverloads(t *testing.T) {
 	}
 	out := screen(status{view.Status{Overload: got[1:]}})
 	if want := "  OVERLOAD  tokyo has more checks than it can run: it dropped the latest run of 1 of its 2 checks\n" +
-		"  hint:  longer intervals, fewer checks or a larger machine; if DMONITOR_CONCURRENCY is set there, raise it\n"; !strings.Contains(out, want) {
+		"  hint:  longer intervals, fewer checks or a larger machine; if DMONITOR_CONCURRENCY is set there, unset or raise it\n"; !strings.Contains(out, want) {
 		t.Errorf("no\n%sin\n%s", want, out)
 	}
 	s := view.Status{Overload: got[1:], Problems: []view.NodeProblem{

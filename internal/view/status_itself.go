@@ -298,7 +298,7 @@ func (s *Status) findScheduler(time.Time) []Finding {
 func (s *Status) findOverload(time.Time) (found []Finding) {
 	for _, o := range s.Overload {
 		f := Finding{
-			What: "OVERLOAD", Later: true, Remedy: "longer intervals, fewer checks or a larger machine; if DMONITOR_CONCURRENCY is set there, raise it",
+			What: "OVERLOAD", Later: true, Remedy: "longer intervals, fewer checks or a larger machine; if DMONITOR_CONCURRENCY is set there, unset or raise it",
 			Text: fmt.Sprintf("%s has more checks than it can run: it dropped the latest run of %d of its %s", o.Node, o.Dropped, events.Count(o.Checks, "check")),
 		}
 		if i := slices.IndexFunc(s.Problems, func(p NodeProblem) bool { return p.Node == o.Node && p.Kind == events.ProblemOverload }); i >= 0 {

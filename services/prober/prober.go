@@ -204,7 +204,7 @@ func (p *Prober) Run(ctx context.Context) (err error) {
 
 // newRunner returns what runs the plugins.
 func (p *Prober) newRunner() (Runner, error) {
-	o := plugin.Options{Dirs: p.o.PluginDirs, Node: p.o.Node, Limits: *p.o.Limits, Resident: true}
+	o := plugin.Options{Dirs: p.o.PluginDirs, Node: p.o.Node, Limits: *p.o.Limits, Resident: true, Slots: p.queue.MostPrograms()}
 	if p.o.Socket == "" {
 		return plugin.NewRunner(o)
 	}

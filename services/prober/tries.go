@@ -39,7 +39,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 			return
 		}
 		p.queue.End(o, run.cpu)
-		outdated = a.Status.Vote() == events.Down && o.HasPassedSince(a.Started)
+		outdated = a.Status.Vote() == events.Down && run.tries.Hung() && o.HasPassedSince(a.Started)
 		r.Probe = p.others.Result(o.Run, a.Probe, now)
 		if a.Status.Vote() == events.Up {
 			p.others.Worked(o.Check)

@@ -148,20 +148,24 @@ func TestLateRoundThrottlesTheNode(t *testing.T) {
 			p.outbox.send = func(events.Result) {}
 			p.runner = dark{}
 			check := run(events.WebPlugin)
-			p.last.recordRequest(check.Check, time.Minute, time.Now())
-			p.publish(events.Result{ID: "down", Check: check.Check, Status: events.Fail, FailedTries: 1})
-			asked := events.Confirmation{ID: "down", Nodes: []string{"fra"}, Run: check}
-			if !firstArbiterIsLate {
+			begin := func(from, to int) {
+				for i := from; i < to; i++ {
+					check.Host = strconv.Itoa(i)
+					p.handleJob(t.Context(), events.Job{ID: check.Host, Run: check, Interval: events.Millis(time.Minute)})
+				}
+				time.Sleep(time.Second)
+			}
+			begin(0, checks/2)
+			for _, id := range []string{"first", "second"} {
+				p.publish(events.Result{ID: id, Check: check.Check, Status: events.Fail, FailedTries: 1})
+				asked := events.Confirmation{ID: id, Nodes: []string{"fra"}, Run: check}
+				if !firstArbiterIsLate {
+					p.handleConfirmation(t.Context(), asked)
+				}
+				time.Sleep(3 * time.Second)
 				p.handleConfirmation(t.Context(), asked)
 			}
-			time.Sleep(3 * time.Second)
-			p.handleConfirmation(t.Context(), asked)
-
-			for i := range checks {
-				check.Host = strconv.Itoa(i)
-				p.handleJob(t.Context(), events.Job{ID: check.Host, Run: check, Interval: events.Millis(time.Minute)})
-			}
-			time.Sleep(time.Second)
+			begin(checks/2, checks)
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			p.closed = true

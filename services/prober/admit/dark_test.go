@@ -95,10 +95,32 @@ func TestThrottle(t *testing.T) {
 	}
 }
 
+func TestStutteringLinkThrottlesNothing(t *testing.T) {
+	for name, c := range map[string]struct {
+		runs  int
+		apart time.Duration
+	}{"a calm node": {5, time.Second}, "one burst": {100, ms}, "now and then": {100, stillLate}} {
+		q := smallNode(1 << 19).Queue
+		batch{n: c.runs}.run(q)
+		q.RoundBegan(lateRound, noon)
+		q.RoundBegan(lateRound, noon.Add(c.apart))
+		if q.everyRun().short == Rounds {
+			t.Errorf("%s: it is throttled", name)
+		}
+	}
+}
+
+func TestRemedyForIncludedPluginsWithoutSlots(t *testing.T) {
+	n := newNode(1, &kind{plugin: "http", checks: 400, wait: forever}).simulate(40 * time.Second)
+	if o, _ := n.Overload(n.now); !strings.Contains(o.Remedy(), "unset DMONITOR_CONCURRENCY") {
+		t.Error(o.Remedy())
+	}
+}
+
 // In a storm of refused connections, each run lasts a second because of its pauses.
 func TestQuickRetriesAreNotThrottled(t *testing.T) {
 	q := smallNode(1 << 19).Queue
-	q.RoundBegan(lateRound, noon)
+	q.throttle.runs = 100
 	before := q.everyRun().size()
 	r := batch{}.run(q)[0]
 	q.Tried(r, Outcome{Status: events.Fail}, noon)

@@ -47,6 +47,7 @@ type Overload struct {
 	Need, Has     float64 // of these checks, and of the node: slots, cores or bytes
 	All           float64 // what all checks need
 	Over          bool
+	NeedsNoSlots  bool // they are included plugins, which only DMONITOR_CONCURRENCY holds back
 }
 
 // Overload returns the node's overload, if it has lost a run in the last minute. The figures are up to a second old, and one
@@ -64,6 +65,8 @@ func (q *Queue) Overload(now time.Time) (found Overload, ok bool) {
 			}
 		}
 		o.found, o.at = q.greediest(short, now), now
+		plugin := q.plugins[o.found.Plugin]
+		o.found.NeedsNoSlots = short == Slots && plugin.known && plugin.cpu == 0
 	}
 	o.found.Over = now.Sub(o.last) >= overAfter && q.waiting == 0
 	return o.found, true
@@ -276,8 +279,11 @@ func (o Overload) Remedy() string {
 	if name, editor := strings.CutPrefix(o.Owner, events.EditorOwner); editor && name != "" {
 		checks += " of the editor " + name
 	}
+	if o.NeedsNoSlots {
+		return "unset DMONITOR_CONCURRENCY there, so that included plugins need no slots; or give " + checks + " longer intervals"
+	}
 	return "give " + checks + " longer intervals, or " + [...]string{
-		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there",
+		Slots:     "shorter timeouts; repair or remove those that hang; or raise DMONITOR_CONCURRENCY there, which then limits the included plugins, too",
 		Programs:  "shorter timeouts; repair or remove those that hang; or give the node more memory; a higher DMONITOR_CONCURRENCY doesn't help",
 		RunMemory: "shorter timeouts; repair or remove those that hang; or give the node more memory",
 		Files:     "shorter timeouts; repair or remove those that hang; or raise the limit on open files there (LimitNOFILE, ulimit -n)",

@@ -1,6 +1,9 @@
 package admit
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // A pool is a number of slots. A program takes one of the pool of programs. Every run also takes one of a second pool, which is as large as
 // memory and open files allow: some thousands, unless people have set a limit.
@@ -41,6 +44,12 @@ func ProgramsFor(memory uint64) int {
 		return 0
 	}
 	return int(max(memory/programMemory, leastPrograms)) //nolint:gosec // no machine has 2^55 bytes
+}
+
+// MostPrograms returns how many programs run at once at most.
+func (q *Queue) MostPrograms() int {
+	all := q.limits.Slots + q.limits.Reserve
+	return min(all, cmp.Or(q.limits.Programs, all))
 }
 
 // everyRun returns the pool of all runs.

@@ -6,25 +6,33 @@ import "time"
 // hangs miss their round, and each late vote starts another round.
 const lateRound = 1500 * time.Millisecond
 
+// stillLate is how soon after a late round another one shows that the arbiters are behind. A single one may be a lost packet.
+const stillLate = 5 * time.Second
+
 // throttle limits the runs while the arbiters are short of CPU, or the worker of memory. The node then finds dark hosts only as fast as their
 // rounds are decided, or as others make room.
 type throttle struct {
-	runs     int // because of the arbiters; 0: no limit
-	fitting  int // how many runs there were when the worker became too large; 0: it is not
-	lowered  time.Time
-	retrying int // runs whose latest try has failed at once; they wait for no host, and don't count
+	runs     int       // because of the arbiters; 0: no limit
+	fitting  int       // how many runs there were when the worker became too large; 0: it is not
+	late     time.Time // the latest late round that counted
+	retrying int       // runs whose latest try has failed at once; they wait for no host, and don't count
 }
 
-// RoundBegan records how long after a DOWN of this node the first arbiter asked the other nodes. In each second with a late round, the
-// node gives up a third of its runs, down to the number of its slots. The runs that hang are stopped first, and take turns.
+// RoundBegan records how long after a DOWN of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
+// node gives up a third of its runs each second, down to the number of its slots. The runs that hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
-	if after < lateRound || now.Sub(t.lowered) < time.Second {
+	sinceLate := now.Sub(t.late)
+	if after < lateRound || sinceLate < time.Second {
 		return
 	}
+	t.late = now
 	runs := min(q.all.slots, q.everyRun().size()) - t.retrying
-	t.runs = max(runs*2/3, q.limits.Slots+q.limits.Reserve)
-	t.lowered = now
+	least := q.limits.Slots + q.limits.Reserve
+	calm := t.runs == 0 && runs <= least // Then this node isn't the cause.
+	if sinceLate < stillLate && !calm {
+		t.runs = max(runs*2/3, least)
+	}
 }
 
 // WorkerHas records the worker's memory. A stalled page takes several times runMemory, so fewer runs may fit than Limits.Runs.
@@ -38,9 +46,9 @@ func (q *Queue) WorkerHas(memory uint64) {
 	}
 }
 
-// relax raises the limit by a twentieth. It is called each second.
+// relax raises the limit by a tenth. It is called each second.
 func (t *throttle) relax() {
-	t.runs += t.runs / 20
+	t.runs += t.runs / 10
 	if t.runs > mostRuns {
 		t.runs = 0
 	}

@@ -5,6 +5,7 @@ import (
 	"debug/buildinfo"
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 	"time"
 
@@ -55,6 +56,7 @@ func (r *Runner) runCommand(ctx context.Context, c *command, file knownFile, sta
 			*started = time.Now()
 			o = r.runIncluded(ctx, c)
 			<-r.resident.standIns
+			o.usage.CPU = 0 // Otherwise the check's next run would wait for a slot.
 			return o
 		case <-time.After(askEvery):
 			*started = time.Now()
@@ -137,7 +139,12 @@ func isBuiltByUs(path string) bool {
 // number of an interface for a minute.
 func hasZone(argv []string) bool {
 	for _, arg := range argv[1:] {
-		if address, _, ok := strings.Cut(arg, "%"); ok && strings.Count(address, ":") >= 2 {
+		before, _, ok := strings.Cut(arg, "%")
+		if !ok {
+			continue
+		}
+		start := len(strings.TrimRight(before, "0123456789abcdefABCDEF:"))
+		if _, err := netip.ParseAddr(before[start:]); err == nil {
 			return true
 		}
 	}

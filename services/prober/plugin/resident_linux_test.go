@@ -207,6 +207,28 @@ func TestFewProgramsStandInForTheWorker(t *testing.T) {
 	}
 }
 
+func TestProgramsWithoutSlotsAreLimited(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	put(t, dir, "http", "#!/bin/sh\nexec sleep 600\n", 0o755)
+	r, err := NewRunner(Options{Dirs: []string{dir}, Slots: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	ctx, stop := context.WithCancel(t.Context())
+	answers := make(chan Answer, 1+spareSlots+1)
+	var all sync.WaitGroup
+	for range cap(answers) {
+		all.Go(func() { answers <- r.Run(ctx, order("http", time.Minute)) })
+	}
+	if a := <-answers; a.Output != errNoSlot.Error() || a.Usage.CPU == 0 {
+		t.Errorf("%s %s, %+v", a.Status, a.Output, a.Usage)
+	}
+	stop()
+	all.Wait()
+}
+
 func TestOwnPluginIsNotListedAsIncluded(t *testing.T) {
 	t.Parallel()
 	_, dir, _ := newResident(t)
@@ -437,7 +459,9 @@ func TestOwnCopyIsAProgram(t *testing.T) {
 
 func TestZonesRunAsPrograms(t *testing.T) {
 	t.Parallel()
-	for arg, want := range map[string]bool{"fe80::1%eth0": true, "-Hfe80::1%eth0": true, "100,20%": false, "::1": false} {
+	for arg, want := range map[string]bool{
+		"fe80::1%eth0": true, "-Hfe80::1%eth0": true, "http://[fe80::1%25eth0]/": true, "100,20%": false, "::1": false, "https://shop:8443/a%20b": false,
+	} {
 		if got := hasZone([]string{"check_ping", arg}); got != want {
 			t.Errorf("%s: %v", arg, got)
 		}

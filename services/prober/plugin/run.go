@@ -39,6 +39,8 @@ type Options struct {
 	Limits child.Limits
 	// Resident makes a resident process run the included plugins. It is worth it for a process that runs many.
 	Resident bool
+	// Slots is how many programs the caller means to run at once; 0: any number.
+	Slots int
 }
 
 // Runner runs plugins. It is safe for concurrent use; each program needs one operating system thread.
@@ -50,6 +52,8 @@ type Runner struct {
 	stdin   *os.File // /dev/null
 	limiter limiter
 	stuck   atomic.Int64
+	slots   int64
+	running atomic.Int64 // programs
 	// portable makes Run use os/exec. It is set if the kernel has no process descriptors.
 	portable atomic.Bool
 	programs programs
@@ -82,7 +86,7 @@ func NewRunner(o Options) (*Runner, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open standard input for plugins: %w", err)
 	}
-	r := &Runner{node: o.Node, stdin: stdin, proxies: newProxies(), limiter: child.NewLimiter(o.Limits)}
+	r := &Runner{node: o.Node, slots: int64(o.Slots), stdin: stdin, proxies: newProxies(), limiter: child.NewLimiter(o.Limits)}
 	// With this language, numbers have a point, and messages are in English.
 	r.env = append([]string{"PATH=" + cmp.Or(os.Getenv("PATH"), defaultPath), "LANG=C.UTF-8"}, child.Authorities()...)
 	for _, dir := range o.Dirs { // plugins run in the root folder, where relative paths are wrong
@@ -206,8 +210,20 @@ var errStarved = errors.New("the plugin got too little CPU time to finish before
 
 func notRun(err error) outcome { return outcome{Seen: Seen{NotRun: err}, ended: time.Now()} }
 
+// spareSlots are for programs that need none: stand-ins for the worker, and self-tests.
+const spareSlots = 2 * maxStandIns
+
+var errNoSlot = errors.New("too many plugins run as programs, so there is no result")
+
 // runProgram runs a command as a program. Only programs get buffers, because thousands of runs may wait in the worker.
 func (r *Runner) runProgram(ctx context.Context, c *command) outcome {
+	running := r.running.Add(1)
+	defer r.running.Add(-1)
+	if r.slots > 0 && running > r.slots+spareSlots { // The caller took it for an included plugin, which people have just replaced.
+		o := notRun(errNoSlot)
+		o.usage.CPU = 1 // So the check's next run waits for a slot.
+		return o
+	}
 	buf, _ := r.buffers.Get().(*buffers)
 	defer r.buffers.Put(buf)
 	o := r.run(ctx, *c, buf)

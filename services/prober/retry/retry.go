@@ -78,6 +78,9 @@ func Confirmation(check events.Run, arrived time.Time) Run {
 // Failed returns how many tries have failed.
 func (r *Run) Failed() int { return r.failed }
 
+// Hung reports whether a try has timed out.
+func (r *Run) Hung() bool { return r.timeouts > 0 }
+
 // Pause returns the time between two tries.
 func (r *Run) Pause() time.Duration { return min(r.check.Timeout.Duration()/20, maxPause) }
 
