@@ -30,6 +30,20 @@ func TestDarkHostsHoldUpNothing(t *testing.T) {
 	wantUnharmed(t, others)
 }
 
+// Other processes leave the worker a twentieth of its core, so confirmations alone could fill its window. Until a dark check has run,
+// it looks like a healthy one, so those lose a few runs.
+func TestDarkHostsOnAStarvedNode(t *testing.T) {
+	testrun.Long(t, "computes for long")
+	healthy := &kind{plugin: "http", checks: 100, interval: time.Minute, wait: 40 * ms, inWorker: ms}
+	dark := &kind{plugin: "http", checks: 2000, interval: time.Minute, hangsFrom: 61 * time.Second, givesUp: true, confirmed: true, inWorker: ms}
+	n := smallNode(1<<19, healthy, dark)
+	n.others = 20
+	n.warm = 70 * time.Second
+	if n.simulate(200 * time.Second); healthy.lost > healthy.jobs/10 || healthy.down > 0 || dark.down < dark.checks {
+		t.Errorf("%v\n%v", healthy, dark)
+	}
+}
+
 func TestWhatHangingChecksLack(t *testing.T) {
 	testrun.Long(t, "computes for long")
 	for _, c := range []struct {

@@ -281,7 +281,7 @@ func (q *Queue) choose(now time.Time) (best *line, victim *Request) {
 			}
 		case n.included && (q.narrowed() || !windowHasRoom):
 			l.short = Worker
-			nextForWindow = winner(byWorker, nextForWindow, l)
+			nextForWindow = winner(q.byWorker, nextForWindow, l)
 		case n.light && q.hasEnoughLightRuns(l):
 			l.short = Processor
 		default:

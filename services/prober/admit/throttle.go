@@ -2,7 +2,7 @@ package admit
 
 import "time"
 
-// lateRound is how long the arbiters may take to answer a DOWN with a confirmation. If they take a second more, the votes about a host that
+// lateRound is how long the arbiters may take to answer a DOWN with a confirmation. If they take half a second more, the votes about a host that
 // hangs miss their round, and each late vote starts another round.
 const lateRound = 1500 * time.Millisecond
 

@@ -56,8 +56,17 @@ func (q *Queue) stayInWindow() time.Duration {
 }
 
 // byWorker orders lines: the first gets the next place in a narrowed window. The worker can't say what each run costs, so runs are counted.
-func byWorker(a, b *line) int {
-	return cmp.Or(cmp.Compare(a.ofOwner.served, b.ofOwner.served), cmp.Compare(a.ofGroup.served, b.ofGroup.served), confirmationsFirst(a, b), bySlots(a, b))
+func (q *Queue) byWorker(a, b *line) int {
+	leastServed := cmp.Or(cmp.Compare(a.ofOwner.served, b.ofOwner.served), cmp.Compare(a.ofGroup.served, b.ofGroup.served))
+	return cmp.Or(leastServed, cmp.Compare(q.urgency(b), q.urgency(a)), bySlots(a, b))
+}
+
+// urgency lets confirmations go first, because their rounds don't wait. That ends at half of the window, or healthy checks would get no turn.
+func (q *Queue) urgency(l *line) int {
+	if l.pace == confirming && l.included < q.window/2 {
+		return 1
+	}
+	return 0
 }
 
 // ranInBusyWorker reports whether a run has ended in a worker that is short of processor time. It can't say how long one run waited.

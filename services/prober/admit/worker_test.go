@@ -46,8 +46,8 @@ func TestWhoEntersANarrowedWindow(t *testing.T) {
 		},
 		{rule: "and then its plugin that has", prepare: narrow, running: nearlyFull, waiting: []batch{{name: "web", served: 1}, http}, want: "http"},
 		{
-			rule: "a confirmation goes first, because its round doesn't wait", prepare: narrow, want: "vote",
-			running: []batch{{pace: confirming, n: leastWindow - 1}}, waiting: []batch{web, {name: "vote", pace: confirming}},
+			rule: "confirmations go first, because their rounds don't wait, until they have half of it", prepare: narrow, want: "8*vote 8*quick",
+			waiting: []batch{{name: "quick", pace: quick, n: 40}, {name: "vote", pace: confirming, n: 40}},
 		},
 		{rule: "in a tie, the line that began to wait first", prepare: narrow, running: nearlyFull, waiting: []batch{web, http}, want: "web"},
 		{
