@@ -16,6 +16,9 @@ import (
 	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 
+// early is how long before its timeout an included plugin has given up, and answered.
+const early = 499 * time.Millisecond
+
 // scripted stands for an included plugin, and takes a word for each try. Its output is the number of the try.
 type scripted struct {
 	Runner
@@ -34,7 +37,7 @@ func (s *scripted) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) 
 		time.Sleep(time.Hour)
 	case "hang":
 		select {
-		case <-time.After(run.Timeout.Duration() - time.Second):
+		case <-time.After(run.Timeout.Duration() - early):
 		case <-ctx.Done():
 			a.Stopped = true
 		}
@@ -55,6 +58,7 @@ func failedTriesIn(metrics *prometheus.Registry) int {
 
 func TestWhichTryCounts(t *testing.T) {
 	const s = time.Second
+	const hang = 10*s - early
 	for _, c := range []struct {
 		script   string
 		confirms bool
@@ -68,8 +72,10 @@ func TestWhichTryCounts(t *testing.T) {
 		{"fail fail fail", false, 10 * s, events.Fail, "3", 3, s},
 		{"fail fail ok", true, 10 * s, events.OK, "3", 2, s},
 		{"fail unknown", false, 10 * s, events.Fail, "1", 1, s / 2},
-		{"hang hang", false, 10 * s, events.Fail, "2", 2, 18*s + s/2},
-		{"hang hang", false, 48 * s, events.Fail, "1", 1, 57 * s},
+		{"hang hang", false, 10 * s, events.Fail, "2", 2, 2 * hang},
+		{"hang hang", false, 48 * s, events.Fail, "1", 1, 48*s + hang},
+		{"hang ok", true, 10 * s, events.OK, "2", 1, hang},
+		{"hang hang", true, 10 * s, events.Fail, "1", 1, 10 * s},
 		{"fail hang", true, 48 * s, events.Fail, "1", 1, 10 * s},
 		{"fail frozen", false, 10 * s, events.Unknown, "this node stood still", 1, time.Hour + s/2},
 	} {

@@ -142,7 +142,7 @@ func (w *world) beginTry(r *run, pause time.Duration) {
 	if r.node.blocked || w.fails() {
 		r.try.Vote = events.Down
 		if w.hangs {
-			r.try.Elapsed = w.def.Timeout.Duration()
+			r.try.Elapsed = w.def.Timeout.Duration() // Included plugins give up a little earlier, which leaves more time for a retry.
 		}
 	}
 	r.ends = w.now + pause + r.try.Elapsed

@@ -63,6 +63,7 @@ type Run struct {
 	deadline time.Time
 	failed   int
 	timeouts int
+	waited   bool // the latest try has taken its whole timeout
 }
 
 // Job returns the run for a job.
@@ -81,8 +82,14 @@ func (r *Run) Failed() int { return r.failed }
 // Hung reports whether a try has timed out.
 func (r *Run) Hung() bool { return r.timeouts > 0 }
 
-// Pause returns the time between two tries.
-func (r *Run) Pause() time.Duration { return min(r.check.Timeout.Duration()/20, maxPause) }
+// Pause returns the time before the next try. A try that has taken its whole timeout needs no pause. An included plugin gives up a little
+// early, so even a confirmation then has a moment left for a retry, which is enough for most healthy hosts.
+func (r *Run) Pause() time.Duration {
+	if r.waited {
+		return 0
+	}
+	return min(r.check.Timeout.Duration()/20, maxPause)
+}
 
 // Deadline returns when a retry is cut short.
 func (r *Run) Deadline() time.Time { return r.deadline }
@@ -107,7 +114,8 @@ func (h *History) Tried(r *Run, t Try, now time.Time) Verdict {
 
 func (r *Run) fail(t Try, now time.Time) {
 	r.failed++
-	if t.Silent || t.Elapsed >= r.check.Timeout.Duration()*3/4 { // An included plugin gives up a little early.
+	r.waited = t.Elapsed >= r.check.Timeout.Duration()*3/4 // An included plugin gives up a little early.
+	if r.waited || t.Silent {
 		r.timeouts++
 	}
 	if end := now.Add(MaxDelay); r.isJob && end.Before(r.deadline) {

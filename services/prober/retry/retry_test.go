@@ -96,12 +96,13 @@ func TestTimeForRetries(t *testing.T) {
 		failed, pause, deadline time.Duration
 		want                    Verdict
 	}{
-		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, s / 2, 57 * s, Again},
+		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, 0, 57 * s, Again},
 		"until the next one is due":      {Job(shop(2*s, nil), start, 4*s), s, s / 10, 4 * s, Again},
-		"which may leave no time":        {Job(shop(10*s, nil), start, 5*s), 9 * s, s / 2, 5 * s, Counts},
+		"which may leave no time":        {Job(shop(10*s, nil), start, 5*s), 9 * s, 0, 5 * s, Counts},
 		"a confirmation has one timeout": {Confirmation(shop(4*s, nil), start), s, s / 5, 4 * s, Again},
 		"and ten seconds at most":        {Confirmation(shop(48*s, nil), start), 7 * s, s / 2, 10 * s, Again},
-		"which a hanging host uses up":   {Confirmation(shop(10*s, nil), start), 10*s - s/2, s / 2, 10 * s, Counts},
+		"which a hanging host uses up":   {Confirmation(shop(10*s, nil), start), 10 * s, 0, 10 * s, Counts},
+		"unless the plugin leaves some":  {Confirmation(shop(10*s, nil), start), 10*s - s/2, 0, 10 * s, Again},
 	} {
 		got := new(History).Tried(&c.run, Try{Vote: events.Down, Elapsed: c.failed, Advice: Harmless}, start.Add(c.failed))
 		if deadline := c.run.Deadline().Sub(start); got != c.want || c.run.Pause() != c.pause || deadline != c.deadline {
