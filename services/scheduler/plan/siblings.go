@@ -14,9 +14,6 @@ const (
 	siblingsLonger = 5 * time.Second // checks with a shorter interval run soon anyway
 )
 
-// hangsAfter is how long a failed try must have taken to count as hanging.
-const hangsAfter = events.DefaultTimeout * 9 / 10
-
 // Siblings decides which checks run at once, outside their interval, because another check of their host went down or up: people
 // want to know soon how the whole host is. Every node that runs them regularly does so, and its votes count in the round that follows.
 //
@@ -65,13 +62,10 @@ func (s *Siblings) Jobs(p *Plan, o *events.Outage, now time.Time) (jobs []events
 	return jobs
 }
 
-// gotAnswer reports whether a vote shows that the host doesn't hang.
-func gotAnswer(v events.NodeVote) bool {
-	hung := v.Probe.Unreached() || v.Elapsed.Duration() >= hangsAfter
-	return v.Vote == events.Up || v.Vote == events.Down && !hung
-}
+// gotAnswer reports whether a vote shows that the host isn't dark. A page that hangs says nothing about the host's other services.
+func gotAnswer(v events.NodeVote) bool { return v.Vote != events.None && !v.Probe.Unreached() }
 
-// tryOnce takes the default retries from the jobs for a host that hangs. The mail about the whole host waits for one timeout, not for two.
+// tryOnce takes the default retries from the jobs for a host that is dark. The mail about the whole host waits for one timeout, not for two.
 func tryOnce(jobs []events.Job) {
 	for i := range jobs {
 		if jobs[i].Retries == nil {

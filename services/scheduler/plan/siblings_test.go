@@ -51,24 +51,26 @@ func TestSiblings(t *testing.T) {
 	}
 }
 
-// TestSiblingsOfAHangingHost: with a second timeout, their outages would miss the mail about the whole host.
-func TestSiblingsOfAHangingHost(t *testing.T) {
+// TestSiblingsOfADarkHost: with a second timeout, their outages would miss the mail about the whole host.
+func TestSiblingsOfADarkHost(t *testing.T) {
 	t.Parallel()
+	dark := &events.Probe{Failed: events.PhaseConnect, Fault: events.FaultTimeout}
 	for name, c := range map[string]struct {
 		event     events.Event
-		elapsed   time.Duration
+		probe     *events.Probe
 		set, want *int
 	}{
-		"it hangs":              {events.Opened, 10 * time.Second, nil, new(0)},
-		"it refuses":            {events.Opened, time.Millisecond, nil, nil},
-		"it has recovered":      {events.Closed, 10 * time.Second, nil, nil},
-		"the file sets retries": {events.Opened, 10 * time.Second, new(3), new(3)},
+		"it is dark":            {events.Opened, dark, nil, new(0)},
+		"it refuses":            {events.Opened, &events.Probe{Failed: events.PhaseConnect, Fault: events.FaultRefused}, nil, nil},
+		"one page hangs":        {events.Opened, &events.Probe{Failed: events.PhaseAnswer, Fault: events.FaultTimeout}, nil, nil},
+		"it has recovered":      {events.Closed, dark, nil, nil},
+		"the file sets retries": {events.Opened, dark, new(3), new(3)},
 	} {
 		ssh := definition("web", "ssh", time.Minute)
 		ssh.Retries = c.set
 		o := event("web", "http", c.event)
-		blocked := events.NodeVote{Vote: events.Down, Elapsed: events.Millis(10 * time.Second)}
-		o.Votes = []events.NodeVote{{Vote: events.Down, Elapsed: events.Millis(c.elapsed)}, blocked, {Vote: events.None}}
+		blocked := events.NodeVote{Vote: events.Down, Probe: dark}
+		o.Votes = []events.NodeVote{{Vote: events.Down, Probe: c.probe, Elapsed: events.Millis(10 * time.Second)}, blocked, {Vote: events.None}}
 		jobs := new(Siblings).Jobs(planOf([]events.Definition{ssh}, []string{"oslo"}), o, epoch)
 		if len(jobs) != 1 || !reflect.DeepEqual(jobs[0].Retries, c.want) {
 			t.Errorf("%s: %+v", name, jobs)
