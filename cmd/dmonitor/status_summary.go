@@ -50,8 +50,12 @@ func (s *status) printWarnings(w io.Writer) {
 // printOutliers prints one line for each node that fails most of its checks.
 func (s *status) printOutliers(w io.Writer) {
 	for _, n := range s.Outliers {
-		fmt.Fprintf(w, "  ONE NODE  %s fails most of its checks, while other nodes pass them  (%d checks, such as %s: %s)\n",
-			n.Name, n.Failed, n.Example, fold.Reason(firstLine(n.Output)))
+		fails := "fails"
+		if n.Abstains {
+			fails = "can't run"
+		}
+		fmt.Fprintf(w, "  ONE NODE  %s %s most of its checks, while other nodes pass them  (%d checks, such as %s: %s)\n",
+			n.Node, fails, n.Checks, n.Example, fold.Reason(firstLine(n.Output)))
 	}
 }
 

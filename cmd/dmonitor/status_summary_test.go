@@ -38,7 +38,8 @@ func failedByFra(checks int, last *events.States) (f view.Facts) {
 
 // A node that reaches nothing has one line, so that another node's failure is seen. The data for --json keeps all checks.
 func TestStatusHasOneLineForAnOutlier(t *testing.T) {
-	s := judged(failedByFra(20_000, &events.States{}))
+	fra := events.Outlier{Node: "fra", Checks: 20_000, Example: events.Check{Host: "host0", Test: "ssh"}, Output: "FAIL no route"}
+	s := judged(failedByFra(20_000, &events.States{Outliers: []events.Outlier{fra}}))
 	got, _, _ := strings.Cut(screen(s), "\n\n")
 	const want = `20001 suspected, 0 OK; 2 of 2 nodes up
   ONE NODE  fra fails most of its checks, while other nodes pass them  (20000 checks, such as host0/ssh: no route)
@@ -51,19 +52,11 @@ func TestStatusHasOneLineForAnOutlier(t *testing.T) {
 	}
 }
 
-// A node may run only a few of the checks. The arbiter says how many it passes, because the command gets none that are OK.
-func TestStatusJudgesANodeByItsOwnChecks(t *testing.T) {
-	for name, c := range map[string]struct {
-		passing map[string]int
-		want    bool
-	}{
-		"fra runs few checks":         {map[string]int{"fra": 1, "nyc": 110}, true},
-		"fra runs all checks":         {map[string]int{"fra": 101, "nyc": 110}, false},
-		"an older arbiter is unclear": {nil, false},
-	} {
-		out := screen(judged(failedByFra(10, &events.States{Others: map[events.CheckState]int{events.StateOK: 100}, Passing: c.passing})))
-		if strings.Contains(out, "fails most") != c.want {
-			t.Errorf("%s:\n%s", name, out)
-		}
+// The checks of a node that abstains are OK, so only the arbiter knows of them.
+func TestStatusNamesANodeThatAbstains(t *testing.T) {
+	fra := events.Outlier{Node: "fra", Checks: 100, Example: events.Check{Host: "www", Test: "http"}, Output: "UNKNOWN no resolver answers", Abstains: true}
+	out := screen(judged(failedByFra(0, &events.States{Outliers: []events.Outlier{fra}})))
+	if !strings.Contains(out, "ONE NODE  fra can't run most of its checks, while other nodes pass them  (100 checks, such as www/http: ") {
+		t.Error(out)
 	}
 }

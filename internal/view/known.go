@@ -28,12 +28,12 @@ type Known struct {
 	Contributions []events.Contribution // nil: a node has answered
 
 	// From a node, about the checks of which it hasn't sent everything.
-	Others  map[events.CheckState]int
-	listed  []events.ListedChecks
-	since   map[events.Check]time.Time // since when they are suspected; nil: no node has answered
-	passing map[string]int
-	extents []events.Extent
-	flaky   []events.Finding // only with their outputs
+	Others   map[events.CheckState]int
+	listed   []events.ListedChecks
+	since    map[events.Check]time.Time // since when they are suspected; nil: no node has answered
+	outliers []events.Outlier
+	extents  []events.Extent
+	flaky    []events.Finding // only with their outputs
 }
 
 // Learn asks the nodes, or else reads the logs. The answer has a part of the checks, as the request says.
@@ -66,7 +66,7 @@ func Learn(ctx context.Context, b *bus.Bus, r events.StatesRequest) (Known, erro
 func KnownFrom(s *events.States) Known {
 	k := Known{
 		Catalog: s.Catalog(), Nodes: s.Present, Last: map[events.Check]bus.Committed{}, Overload: s.Dropped, Several: len(s.Present) > 1,
-		Others: s.Others, listed: s.Listed, passing: s.Passing, extents: s.Extents, since: map[events.Check]time.Time{},
+		Others: s.Others, listed: s.Listed, outliers: s.Outliers, extents: s.Extents, since: map[events.Check]time.Time{},
 	}
 	several := func(from string) { k.Several = k.Several || from != s.Node } // The other node may be down.
 	for i := range s.Described {
@@ -145,7 +145,6 @@ func (k *Known) Board(now time.Time) *board.Board {
 		b.Finding(f)
 	}
 	b.Others(k.Others)
-	b.Passing(k.passing)
 	b.SuspectedSince(k.since)
 	return b
 }

@@ -104,8 +104,10 @@ func StatusOf(f *Facts, now time.Time) Status {
 	}
 	s.catalog = f.Catalog
 	s.Extents = f.extents
+	s.Outliers = f.outliers
 	if fromLogs := f.since == nil; fromLogs {
 		s.Extents = b.Extents(now)
+		s.Outliers = b.Outliers(&o)
 	}
 	for _, g := range o.Groups() {
 		for _, child := range g.Children {
@@ -117,7 +119,6 @@ func StatusOf(f *Facts, now time.Time) Status {
 		s.Failing[open.Check] = open.Failing
 	}
 	slices.SortFunc(s.Down, func(a, b events.Outage) int { return cmp.Or(a.Opened.Compare(b.Opened), a.Check.Compare(b.Check)) })
-	s.Outliers = b.Outliers(&o)
 	s.listDoubts(&o, b, f.Results, now)
 	return s
 }

@@ -45,10 +45,17 @@ type States struct {
 	Absences []Absence `json:"absences,omitempty"`
 	Inbound  []Inbound `json:"inbound,omitempty"`
 
-	Extents []Extent `json:"extents,omitempty"` // if the unusual checks are described
+	Extents  []Extent  `json:"extents,omitempty"`  // if the unusual checks are described
+	Outliers []Outlier `json:"outliers,omitempty"` // likewise
+}
 
-	// Passing has for each node the number of checks that it reports up, without heartbeat checks. It may be missing if few checks are suspected.
-	Passing map[string]int `json:"passing,omitempty"`
+// Outlier is a node or a remote prober that fails most of its checks, or abstains from them, while other nodes pass them.
+type Outlier struct {
+	Node     string `json:"node"`
+	Checks   int    `json:"checks"`
+	Example  Check  `json:"example"`
+	Output   string `json:"output,omitempty"`   // of the example
+	Abstains bool   `json:"abstains,omitempty"` // from all these checks
 }
 
 // Extent says how far a failure reaches, when a test is DOWN on several hosts of a group.
@@ -112,9 +119,7 @@ func (s *States) Add(part *States) {
 	s.FileConflicts, s.Inbound = append(s.FileConflicts, part.FileConflicts...), append(s.Inbound, part.Inbound...)
 	s.People, s.Swaps, s.Absences = append(s.People, part.People...), append(s.Swaps, part.Swaps...), append(s.Absences, part.Absences...)
 	s.Extents = append(s.Extents, part.Extents...)
-	if part.Passing != nil {
-		s.Passing = part.Passing
-	}
+	s.Outliers = append(s.Outliers, part.Outliers...)
 	for state, n := range part.Others {
 		if s.Others == nil {
 			s.Others = map[CheckState]int{}

@@ -97,6 +97,9 @@ type survey struct {
 	described []events.Check
 	blind     []events.Check // if no node can run them, these may be all
 	pending   bool           // there is no result of one of the checks
+
+	tally   outlier.Tally
+	results []outlier.Result // of one check; only kept to spare allocations
 }
 
 type listedCheck struct {
@@ -107,7 +110,7 @@ type listedCheck struct {
 func newSurvey(node string, c *events.Catalog, r events.StatesRequest) *survey {
 	return &survey{
 		States:  events.States{Node: node, Others: map[events.CheckState]int{}},
-		request: r, catalog: c, matched: matching(c, r.Pattern), runs: map[string]*events.DroppedRuns{},
+		request: r, catalog: c, matched: matching(c, r.Pattern), runs: map[string]*events.DroppedRuns{}, tally: outlier.Tally{},
 	}
 }
 
@@ -140,7 +143,6 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		s.listed = make([]listedCheck, 0, len(s.catalog.Checks))
 	}
 	var open []fold.Outage
-	suspected := 0
 	for c := range round.Standings(state, now) {
 		s.count(c)
 		if o := c.Outage(); o != nil && s.request.Unusual {
@@ -149,9 +151,6 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		is := c.State()
 		if is == events.StateOK && book.Flaky(c.Check) != "" {
 			is = events.StateWarning
-		}
-		if is == events.StateSuspected {
-			suspected++
 		}
 		s.pending = s.pending || is == events.StatePending
 		unusual := is != events.StateOK && is != events.StatePending || s.parents[c.Host] || !s.partial[c.Check].IsZero()
@@ -169,21 +168,6 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		}
 	}
 	s.measure(state, open)
-	if s.request.Unusual && suspected >= outlier.MinChecks {
-		s.countPassing(state)
-	}
-}
-
-// countPassing counts the checks that each node passes, so that a command can find a node that fails most of its checks.
-func (s *survey) countPassing(state *round.State) {
-	s.Passing = map[string]int{}
-	for c := range round.Standings(state, s.now) {
-		for _, v := range c.Votes() {
-			if outlier.Passes(c.Definition(), v.Node, v.Status, s.now.Sub(v.Time)) {
-				s.Passing[v.Node]++
-			}
-		}
-	}
 }
 
 // measure finds out how far the failures in groups reach. A command can't, because it gets nothing about the checks that are OK.
@@ -255,9 +239,11 @@ func (s *survey) parentsOfDown(state *round.State) map[string]bool {
 	return parents
 }
 
-// count counts the checks that each node runs, and those that it dropped.
+// count counts the checks that each node runs, those that it dropped, and those that it alone fails.
 func (s *survey) count(c round.Standing) {
+	s.results = s.results[:0]
 	for r := range c.Runs() {
+		s.results = append(s.results, outlier.Result(r))
 		n := s.runs[r.Node]
 		if n == nil {
 			n = &events.DroppedRuns{Node: r.Node}
@@ -268,11 +254,15 @@ func (s *survey) count(c round.Standing) {
 			n.Dropped++
 		}
 	}
+	if s.request.Unusual && c.Outage() == nil {
+		s.tally.Add(c.Definition(), s.results)
+	}
 }
 
 // finish returns the answer.
 func (s *survey) finish() *events.States {
 	s.Listed = list(s.listed)
+	s.Outliers = s.tally.Outliers()
 	for _, n := range s.runs {
 		if n.Dropped > 0 {
 			s.Dropped = append(s.Dropped, *n)

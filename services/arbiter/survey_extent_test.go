@@ -33,19 +33,19 @@ func TestSurveyMeasuresTheExtent(t *testing.T) {
 	}
 }
 
-// A command learns how many checks each node passes, without getting those checks.
-func TestSurveyCountsWhatEachNodePasses(t *testing.T) {
+// A command learns of a node that abstains, without getting its checks, which are OK.
+func TestSurveyFindsOutliers(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	state, catalog := surveyed(25, now.Add(-time.Second))
 	for c := range catalog.Checks {
 		if c.Test != "http0" {
-			report(state, c, "nyc", events.Fail, now)
+			report(state, c, "nyc", events.Unknown, now)
 		}
 	}
 	s := newSurvey("fra", catalog, events.StatesRequest{Unusual: true})
 	s.run(state, findings.New("fra"), now)
-	if got := s.finish().Passing; !reflect.DeepEqual(got, map[string]int{"fra": 25, "nyc": 5}) {
+	if got := s.finish().Outliers; len(got) != 1 || got[0].Node != "nyc" || got[0].Checks != 20 || !got[0].Abstains {
 		t.Errorf("got %v", got)
 	}
 }

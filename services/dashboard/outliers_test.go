@@ -43,5 +43,10 @@ func TestOverviewHasOneLineForAnOutlier(t *testing.T) {
 		if strings.Contains(s.until("/", "data-partial", "data-round"), "data-outlier") {
 			t.Error("fra passes half of its checks, and still has its line")
 		}
+
+		for _, c := range checks {
+			s.result(c, "fra", events.Unknown, "UNKNOWN no resolver answers")
+		}
+		s.until("/", "can’t run most of its checks", "no resolver answers")
 	})
 }

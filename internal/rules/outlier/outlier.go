@@ -1,4 +1,5 @@
-// Package outlier finds the nodes that fail most of their checks while other nodes pass them, as behind a wrong firewall rule.
+// Package outlier finds the nodes that fail most of their checks while other nodes pass them, as behind a wrong firewall rule. If that rule
+// blocks DNS, too, the node abstains instead, which counts the same.
 //
 // It only decides what people read: one line for the node, instead of one for each check. Votes, outages and notifications don't depend on it.
 package outlier
@@ -8,77 +9,93 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// MinChecks is how many checks an outlier fails at least. Fewer say little about the node, and are quickly read.
-const MinChecks = 3
+// minChecks is how many checks an outlier fails at least. Fewer say little about the node, and are quickly read.
+const minChecks = 3
 
-// Node is an outlier. It may be a remote prober.
-type Node struct {
-	Name    string
-	Failed  int          // checks that it fails, and another node passes
-	Example events.Check // the first of them
-	Output  string       // of the example
+// Result is the latest one of a check, from a node that is up.
+type Result struct {
+	Node   string
+	Status events.Status
+	Output string
+	Age    time.Duration
 }
 
-// Passes reports whether a node's latest result of a check shows that the node reaches something. A heartbeat check doesn't, and neither does
-// an old confirmation of a check that other sites run.
-func Passes(def *events.Definition, node string, status events.Status, age time.Duration) bool {
-	isCurrent := def.LooksFrom(node) && !def.Stale(age)
-	return isCurrent && status.Vote() == events.Up && !beat.Is(def.Run)
+// Tally counts what each node passes and fails, by its name.
+type Tally map[string]*count
+
+type count struct {
+	events.Outlier
+	passed int
 }
 
-// Failures has each node that may be an outlier, by its name.
-type Failures map[string]Node
-
-// Add counts the latest results of a suspected check.
-func (f Failures) Add(c events.Check, votes []events.NodeVote) {
-	for _, v := range dissenting(votes) {
-		n, known := f[v.Node]
-		if !known {
-			n = Node{Name: v.Node, Example: c, Output: v.Output}
+// Add counts the results of a check that has no outage, and may change their slice. A heartbeat check doesn't show what a node reaches.
+func (t Tally) Add(def *events.Definition, results []Result) {
+	if beat.Is(def.Run) {
+		return
+	}
+	results = slices.DeleteFunc(results, func(r Result) bool { return !def.LooksFrom(r.Node) || def.Stale(r.Age) })
+	if !slices.ContainsFunc(results, passes) {
+		return
+	}
+	for _, r := range results {
+		n := t[r.Node]
+		if n == nil {
+			n = &count{Outlier: events.Outlier{Node: r.Node}}
+			t[r.Node] = n
 		}
-		n.Failed++
-		f[v.Node] = n
+		if passes(r) {
+			n.passed++
+		} else if troublecode.OfResult(r.Status, r.Output) != troublecode.Overload { // An overload has a line of its own.
+			n.fail(def.Check, r)
+		}
 	}
 }
 
-// Outliers returns the nodes that fail more checks than they pass. passing counts the checks for which Passes is true. It may be slow, and is
-// only called for a node with enough failures.
-func (f Failures) Outliers(passing func(node string) int) (all Nodes) {
-	for _, name := range slices.Sorted(maps.Keys(f)) {
-		if n := f[name]; n.Failed >= MinChecks && n.Failed > passing(name) {
-			all = append(all, n)
+func passes(r Result) bool { return r.Status.Vote() == events.Up }
+
+// fail counts a check. The example is the first by name that the node votes DOWN on, or else the first that it abstains from.
+func (n *count) fail(c events.Check, r Result) {
+	n.Checks++
+	abstains := r.Status.Vote() == events.None
+	isBetter := !abstains
+	if abstains == n.Abstains {
+		isBetter = c.Compare(n.Example) < 0
+	}
+	if n.Checks == 1 || isBetter {
+		n.Example = c
+		n.Output = r.Output
+		n.Abstains = abstains
+	}
+}
+
+// Outliers returns the nodes that fail more checks than they pass.
+func (t Tally) Outliers() (all Nodes) {
+	for _, name := range slices.Sorted(maps.Keys(t)) {
+		if n := t[name]; n.Checks >= minChecks && n.Checks > n.passed {
+			all = append(all, n.Outlier)
 		}
 	}
 	return all
 }
 
 // Nodes are outliers, sorted by name.
-type Nodes []Node
+type Nodes []events.Outlier
 
 // Explain reports whether only outliers vote DOWN, while another node votes up. Such a check needs no line of its own.
 func (all Nodes) Explain(votes []events.NodeVote) bool {
-	down := dissenting(votes)
-	for _, v := range down {
-		if !slices.ContainsFunc(all, func(n Node) bool { return n.Name == v.Node }) {
+	var up, down bool
+	for _, v := range votes {
+		isOutlier := slices.ContainsFunc(all, func(n events.Outlier) bool { return n.Node == v.Node })
+		if v.Vote == events.Down && !isOutlier {
 			return false
 		}
+		up = up || v.Vote == events.Up
+		down = down || v.Vote == events.Down
 	}
-	return len(down) > 0
-}
-
-// dissenting returns the DOWN votes, or none if no node votes up.
-func dissenting(votes []events.NodeVote) (down []events.NodeVote) {
-	if !slices.ContainsFunc(votes, func(v events.NodeVote) bool { return v.Vote == events.Up }) {
-		return nil
-	}
-	for _, v := range votes {
-		if v.Vote == events.Down {
-			down = append(down, v)
-		}
-	}
-	return down
+	return up && down
 }

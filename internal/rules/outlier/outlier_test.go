@@ -2,6 +2,8 @@ package outlier_test
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,28 +20,49 @@ func votes(letters string) (all []events.NodeVote) {
 	return all
 }
 
+// results is like votes. An L is a run that was dropped in an overload.
+func results(letters string) (all []outlier.Result) {
+	meaning := map[byte]events.Status{'D': events.Fail, 'u': events.OK, '-': events.Unknown, 'L': events.Unknown}
+	for i, node := range []string{"fra", "nyc", "sin"} {
+		all = append(all, outlier.Result{Node: node, Status: meaning[letters[i]]})
+		if letters[i] == 'L' {
+			all[i].Output = events.OutputDropped
+		}
+	}
+	return all
+}
+
 // An outlier fails at least three checks that another node passes, and passes fewer itself.
 func TestOutliers(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		votes          string
-		failed, passed int
-		want           string
+		checks string
+		def    events.Definition
+		age    time.Duration
+		want   string
 	}{
-		"most checks":        {"Duu", 3, 2, "fra 3;"},
-		"half of them":       {"Duu", 3, 3, ""},
-		"too few to say":     {"Duu", 2, 0, ""},
-		"nobody passes them": {"D--", 9, 0, ""},
-		"the node abstains":  {"-uu", 9, 0, ""},
-		"two nodes":          {"DuD", 9, 0, "fra 9;sin 9;"},
+		"most checks":           {checks: "uuu Duu Duu uuu Duu", want: "fra fails 3, such as b;"},
+		"half of them":          {checks: "Duu Duu Duu uuu uuu uuu"},
+		"too few to say":        {checks: "Duu Duu"},
+		"nobody passes them":    {checks: "D-- D-- D--"},
+		"the node abstains":     {checks: "-uu -uu -uu", want: "fra abstains 3, such as a;"},
+		"a DOWN is the example": {checks: "-uu Duu -uu", want: "fra fails 3, such as b;"},
+		"it is overloaded":      {checks: "Luu Luu Luu"},
+		"two nodes":             {checks: "DuD DuD DuD", want: "fra fails 3, such as a;sin fails 3, such as a;"},
+		"old confirmations":     {checks: "Duu Duu Duu", age: time.Hour},
+		"other nodes' checks":   {checks: "Duu Duu Duu", def: events.Definition{Nodes: []string{"nyc"}}},
+		"heartbeat checks":      {checks: "-uu -uu -uu", def: events.Definition{Run: events.Run{Plugin: events.BeatPlugin}}},
 	} {
-		failures := outlier.Failures{}
-		for range c.failed {
-			failures.Add(events.Check{}, votes(c.votes))
+		tally := outlier.Tally{}
+		for i, letters := range slices.Backward(strings.Fields(c.checks)) {
+			c.def.Host = string(rune('a' + i))
+			latest := results(letters)
+			latest[0].Age = c.age
+			tally.Add(&c.def, latest)
 		}
 		got := ""
-		for _, n := range failures.Outliers(func(string) int { return c.passed }) {
-			got += fmt.Sprintf("%s %d;", n.Name, n.Failed)
+		for _, n := range tally.Outliers() {
+			got += fmt.Sprintf("%s %s %d, such as %s;", n.Node, map[bool]string{false: "fails", true: "abstains"}[n.Abstains], n.Checks, n.Example.Host)
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -50,32 +73,10 @@ func TestOutliers(t *testing.T) {
 // A check stays listed if another node fails it, too, or if nobody passes it.
 func TestExplain(t *testing.T) {
 	t.Parallel()
-	fra := outlier.Nodes{{Name: "fra"}}
+	fra := outlier.Nodes{{Node: "fra"}}
 	for letters, want := range map[string]bool{"Duu": true, "Du-": true, "DDu": false, "uDu": false, "D--": false, "uuu": false} {
 		if got := fra.Explain(votes(letters)); got != want {
 			t.Errorf("%s: got %t", letters, got)
-		}
-	}
-}
-
-// Only a recent answer from a host speaks for a node.
-func TestPasses(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		def    events.Definition
-		status events.Status
-		age    time.Duration
-		want   bool
-	}{
-		"OK":                   {status: events.OK, want: true},
-		"a warning":            {status: events.Warning, want: true},
-		"no vote":              {status: events.Unknown},
-		"an old confirmation":  {status: events.OK, age: time.Hour},
-		"another node's check": {status: events.OK, def: events.Definition{Nodes: []string{"nyc"}}},
-		"a heartbeat check":    {status: events.OK, def: events.Definition{Run: events.Run{Plugin: events.BeatPlugin}}},
-	} {
-		if got := outlier.Passes(&c.def, "fra", c.status, c.age); got != c.want {
-			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }

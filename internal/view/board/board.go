@@ -42,7 +42,6 @@ type Board struct {
 
 	// A command gets these from a node, instead of thousands of definitions and results.
 	others         map[events.CheckState]int
-	passing        map[string]int // see Passing
 	suspectedSince map[events.Check]time.Time
 }
 

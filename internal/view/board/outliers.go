@@ -1,35 +1,30 @@
 package board
 
 import (
-	"time"
-
 	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Passing sets how many checks each node passes, for a board that has only some of the checks; nil: unknown.
-func (b *Board) Passing(byNode map[string]int) { b.passing = byNode }
-
-// Outliers returns the nodes that fail most of their checks while other nodes pass them.
+// Outliers returns the nodes that fail most of their checks while other nodes pass them. The board must have all checks.
 func (b *Board) Outliers(o *Overview) outlier.Nodes {
-	failures := outlier.Failures{}
-	for _, c := range o.Suspected {
-		failures.Add(c.Check, c.Votes)
+	up := b.up(o.Now)
+	if len(up) < 2 {
+		return nil
 	}
-	return failures.Outliers(func(node string) int { return b.passedBy(node, o.Now) })
-}
-
-func (b *Board) passedBy(node string, now time.Time) int {
-	if b.passing != nil {
-		return b.passing[node]
+	down := map[events.Check]bool{}
+	for _, open := range o.Open {
+		down[open.Check] = true
 	}
-	passed := b.others[events.StateOK] // An arbiter of format 8 doesn't say who runs these, so they count for each node.
+	tally := outlier.Tally{}
+	var results []outlier.Result
 	for c, def := range b.catalog.Checks {
+		results = results[:0]
 		for _, r := range b.results[c] {
-			if r.node == node && outlier.Passes(&def, node, r.status, now.Sub(r.at)) {
-				passed++
+			if up[r.node] && !down[c] {
+				results = append(results, outlier.Result{Node: r.node, Status: r.status, Output: r.output, Age: o.Now.Sub(r.at)})
 			}
 		}
+		tally.Add(&def, results)
 	}
-	return passed
+	return tally.Outliers()
 }

@@ -79,13 +79,15 @@ type LatestRun struct {
 	Node   string
 	Status events.Status
 	Output string
+	Age    time.Duration
 }
 
 // Runs returns the latest results of the nodes that are up and run the check.
 func (t Standing) Runs() iter.Seq[LatestRun] {
 	return func(yield func(LatestRun) bool) {
 		for _, w := range t.check.results {
-			if w.status != "" && t.state.nodes[w.node] != nil && t.check.def.LooksFrom(w.node) && !yield(LatestRun{w.node, w.status, w.output}) {
+			runs := w.status != "" && t.state.nodes[w.node] != nil && t.check.def.LooksFrom(w.node)
+			if runs && !yield(LatestRun{w.node, w.status, w.output, t.now.Sub(w.arrived)}) {
 				return
 			}
 		}
