@@ -206,9 +206,9 @@ test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZ
 .PHONY: test-dark
 test-dark: CHECKS = 2000
 test-dark: TIMEOUT = 10s
-test-dark: ## hosts stop answering, on three nodes with 512 MB; CHECKS=2000 TIMEOUT=10s; needs root and an idle machine (5 minutes)
+test-dark: ## hosts stop answering, and pages stall, on three nodes with 512 MB; CHECKS=2000 TIMEOUT=10s; needs root and an idle machine (9 minutes)
 	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux git=git
-	@rm -rf .cache/storm/TestDark
+	@rm -rf .cache/storm/TestDark*
 	$(GO) test -tags storm -count=1 -v -timeout 0 -run '^TestDark$$' $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" \
 	  -dark-checks "$(CHECKS)" -dark-timeout "$(TIMEOUT)"
 

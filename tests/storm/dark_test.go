@@ -29,8 +29,13 @@ func TestDark(t *testing.T) {
 	if *darkChecks < 1 || *darkTimeout <= 0 || *darkTimeout > interval {
 		t.Fatalf("%d checks with a timeout of %v; want one check at least, and a timeout of up to %v", *darkChecks, *darkTimeout, interval)
 	}
-	d := startDark(t, *darkChecks, *darkTimeout)
-	began := d.dropPackets()
+	t.Run("packets", func(t *testing.T) { startDark(t, *darkChecks, *darkTimeout, false).failAndRecover() })
+	t.Run("pages", func(t *testing.T) { startDark(t, *darkChecks, *darkTimeout, true).failAndRecover() })
+}
+
+func (d *dark) failAndRecover() {
+	t := d.t
+	began := d.goDark()
 	defer d.judgeNodes(began)
 
 	// The hosts stay dark for all that time, so each node runs each check, also if the other nodes have already decided.
@@ -46,7 +51,7 @@ func TestDark(t *testing.T) {
 	}
 
 	d.inboxes.recovered = true
-	d.awaitMails(up, d.passPackets())
+	d.awaitMails(up, d.recover())
 	if opened := int(d.opened.Load()); opened != d.checks {
 		t.Errorf("%d dark checks had %d outages", d.checks, opened)
 	}

@@ -3,10 +3,13 @@
 package storm
 
 import (
+	"bytes"
 	"io"
 	"net"
 	"net/http"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -21,27 +24,33 @@ type dark struct {
 	names    []string // of the checks that go dark, sorted
 	heard    *recorder
 	resident int64 // like peak, but with the program's file
+
+	stalling bool        // instead of dropping packets, the hosts stop in the middle of their pages
+	stalled  atomic.Bool // they do so now
 }
 
 // startDark returns when each node has run all checks.
-func startDark(t *testing.T, checks int, timeout time.Duration) *dark {
+func startDark(t *testing.T, checks int, timeout time.Duration, stalling bool) *dark {
 	t.Helper()
 	hosts := rig.NewHosts(t)
-	hosts.Serve(":80", func(http.ResponseWriter, *http.Request) {})
 	go serveSSH(hosts.Listen(":22"))
 	var post *rig.Post
 	hosts.Inside(func() { post = rig.NewPost(t, 1) })
-	d := &dark{cluster: &cluster{t: t, checks: checks, inboxes: newInboxes(post)}, hosts: hosts}
+	d := &dark{cluster: &cluster{t: t, checks: checks, inboxes: newInboxes(post)}, hosts: hosts, stalling: stalling}
+	hosts.Serve(":80", d.servePage)
 
 	files := map[string]string{}
 	for _, check := range checksIn(1, checks) {
-		files["hosts.d/"+check.String()] = ""
+		if stalling {
+			check.Test += "-page"
+		}
+		files["hosts.d/"+check.String()] = d.fileOf(check)
 		d.names = append(d.names, check.String())
 	}
 	slices.Sort(d.names)
 	healthy := checksIn(2, 30)
 	for _, check := range healthy {
-		files["hosts.d/"+check.String()] = ""
+		files["hosts.d/"+check.String()] = d.fileOf(check)
 	}
 	for _, to := range team {
 		files["alert.d/"+to] = ""
@@ -78,6 +87,28 @@ func checksIn(network, count int) (checks []events.Check) {
 	return checks
 }
 
+// fileOf returns the file of a check. Where pages stall, each check looks for the end of one.
+func (d *dark) fileOf(c events.Check) string {
+	if !d.stalling {
+		return ""
+	}
+	return "plugin: http\nargs: [-H, " + c.Host + ", -s, END]\n"
+}
+
+// beforeStall is what a page sends before it stalls.
+var beforeStall = bytes.Repeat([]byte("0123456789abcde\n"), 16<<10)
+
+// servePage sends a short page, or the beginning of a long one.
+func (d *dark) servePage(w http.ResponseWriter, r *http.Request) {
+	if !d.stalled.Load() || !strings.HasPrefix(r.Host, "10.1.") {
+		io.WriteString(w, "END")
+		return
+	}
+	w.Write(beforeStall)
+	http.NewResponseController(w).Flush()
+	<-r.Context().Done()
+}
+
 // serveSSH greets each client, until the listener is closed.
 func serveSSH(l net.Listener) {
 	for {
@@ -93,14 +124,22 @@ func serveSSH(l net.Listener) {
 	}
 }
 
-// dropPackets lets the hosts go dark, and returns when. It drops packets on their way in: on the way out, the sender would get an error.
-func (d *dark) dropPackets() time.Time {
-	d.hosts.Run("", "nft", "table ip dark { chain in { type filter hook input priority 0; ip daddr 10.1.0.0/16 drop; }; }")
+// goDark lets the hosts go dark, and returns when. It drops packets on their way in: on the way out, the sender would get an error.
+func (d *dark) goDark() time.Time {
+	if d.stalling {
+		d.stalled.Store(true)
+	} else {
+		d.hosts.Run("", "nft", "table ip dark { chain in { type filter hook input priority 0; ip daddr 10.1.0.0/16 drop; }; }")
+	}
 	return time.Now()
 }
 
-// passPackets undoes dropPackets, and returns when.
-func (d *dark) passPackets() time.Time {
-	d.hosts.Run("", "nft", "delete table ip dark")
+// recover undoes goDark, and returns when.
+func (d *dark) recover() time.Time {
+	if d.stalling {
+		d.stalled.Store(false)
+	} else {
+		d.hosts.Run("", "nft", "delete table ip dark")
+	}
 	return time.Now()
 }

@@ -12,8 +12,9 @@
 //
 // TestMajorityIsLost and TestRestarts kill nodes in the middle of the large storm. People must still hear of the outages.
 //
-// In TestDark, the hosts of 2,000 checks (ping, ssh and http) refuse nothing: their packets vanish, so each run waits for its timeout. The
-// nodes have the default settings and 512 MB each; see limitMemory. It needs root for its network namespace, and demands:
+// In TestDark, the hosts of 2,000 checks (ping, ssh and http) refuse nothing: their packets vanish, so each run waits for its timeout. In its
+// second part, 2,000 pages stall after 256 kB instead. The nodes have the default settings and 512 MB each; see limitMemory.
+// It needs root for its network namespace, and demands:
 //
 //   - Each check has its outage within an interval and three timeouts.
 //   - Each recipient gets every DOWN, then every UP, and no other mail.
@@ -26,7 +27,7 @@
 //	make test-storm
 //	make test-storm SIZES=200,400 TESTFLAGS="-run TestRestarts"
 //	make test-storm COMMIT=8dd1abea   # or PROGRAM=path/to/dmonitor
-//	make test-dark CHECKS=80 TIMEOUT=48s
+//	make test-dark CHECKS=80 TIMEOUT=48s TESTFLAGS="-run TestDark/packets"
 //
 // The tests have the build tag "storm". They need Linux, and an idle machine, because they compare processor times.
 package storm
