@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -75,6 +76,7 @@ func beatSettings(o origin, d events.Definition, common []checkSetting) []checkS
 	if err != nil {
 		return common
 	}
+	common = slices.DeleteFunc(common, func(s checkSetting) bool { return s.Name == "retries" })
 	if common[0].Line == 0 && d.Interval.Duration() == min(spec.Expect.Period(), spec.Grace, spec.Runtime) {
 		common[0].Source = "no longer than period, grace and runtime"
 	}

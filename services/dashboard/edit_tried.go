@@ -57,6 +57,11 @@ func (e *editData) Worst() string {
 			}
 		}
 	}
+	for _, r := range e.Tried.Results {
+		if r.FailedOutput != "" {
+			return "It took a retry, after: " + fold.Reason(r.FailedOutput)
+		}
+	}
 	return ""
 }
 

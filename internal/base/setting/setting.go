@@ -58,7 +58,7 @@ var All = []Setting{
 	{Key: "target", Kind: availability(func(d *def) *float64 { return &d.Target })},
 	{Key: "note", ByName: true, Kind: text(func(d *def) *string { return &d.Note })},
 	{Key: "for", Kind: duration(func(d *def) *events.Millis { return &d.For }, ForExample, 0, events.MaxFor)},
-	{Key: "retries", Kind: retries()},
+	{Key: "retries", Default: "2 for most included plugins, else 0", Kind: retries()},
 }
 
 // ForExample is what a problem suggests for the key for, in the file of a check or a sender.

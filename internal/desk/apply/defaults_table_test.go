@@ -13,8 +13,9 @@ import (
 
 // An empty file gives what the table of settings says: the default of each row, or the value of its variable.
 func TestEmptyFileFollowsTheTable(t *testing.T) {
-	meansZero := []string{"", "all", "as alert.d says"} // These defaults are no values: they describe a field that is empty.
-	examples := []string{"3", "7s", "7m", "99%"}        // Each variable accepts one of these.
+	// These defaults are no values: they describe a field that is empty.
+	meansZero := []string{"", "all", "as alert.d says", "2 for most included plugins, else 0"}
+	examples := []string{"3", "7s", "7m", "99%"} // Each variable accepts one of these.
 	for _, s := range setting.All {
 		gives := func(environ ...string) string {
 			e, err := proc.Load(environ, "a")

@@ -158,6 +158,9 @@ type triedResult struct {
 	Elapsed events.Millis `json:"elapsed_ms"`
 
 	Response events.Millis `json:"response_ms,omitempty"`
+
+	FailedTries  int    `json:"failed_tries,omitempty"`
+	FailedOutput string `json:"failed_output,omitempty"`
 }
 
 func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
@@ -180,7 +183,7 @@ func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
 	}
 	out := triedCheck{Check: t.Check, Results: []triedResult{}, Silent: t.Silent}
 	for _, r := range t.Results {
-		out.Results = append(out.Results, triedResult{r.Node, r.Status, r.Output, r.Detail, r.Elapsed, r.Response})
+		out.Results = append(out.Results, triedResult{r.Node, r.Status, r.Output, r.Detail, r.Elapsed, r.Response, r.FailedTries, r.FailedOutput})
 	}
 	return replyJSON(http.StatusOK, out)
 }

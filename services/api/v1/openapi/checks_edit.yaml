@@ -200,3 +200,5 @@ schemas:
       detail: {type: string}
       elapsed_ms: {type: number}
       response_ms: {type: number, description: "How long the host took, if the plugin measures that itself."}
+      failed_tries: {type: integer, description: "How many tries of this run have failed."}
+      failed_output: {type: string, description: "If a retry has worked: the output of the last try that failed."}
