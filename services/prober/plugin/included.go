@@ -71,8 +71,8 @@ func (r *Runner) find(name string) (string, error) {
 	return r.Find(name)
 }
 
-// includedProgram returns the program that has the included plugins. It prefers the one behind their links, since one worker runs only one
-// program. The last folders are those that dmonitor fills.
+// includedProgram returns the program that has the included plugins. It prefers the one behind their links, which spares a second
+// worker. The last folders are those that dmonitor fills.
 func (r *Runner) includedProgram() (string, error) {
 	for _, dir := range slices.Backward(r.Dirs) {
 		if file := r.programs.at(filepath.Join(dir, Prefix+"http")); file.program != "" {

@@ -29,8 +29,7 @@ const (
 
 // resident runs the included plugins in a worker. All other plugins, and a few of these while no worker is ready, run as programs.
 type resident struct {
-	workers  *worker.Supervisor
-	meter    meter
+	workers  workers
 	standIns chan struct{} // has an entry for each included plugin that runs as a program in place of the worker
 }
 
@@ -96,10 +95,11 @@ func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outco
 	}
 	defer unobserved(ctx)()
 	started := time.Now()
-	r.meter.began(started)
-	reply, late, err := r.workers.Run(ctx, worker.Program{Path: c.path, ID: file.id}, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
+	w := r.workers.of(file.program)
+	w.meter.began(started)
+	reply, late, err := w.Run(ctx, worker.Program{Path: c.path, ID: file.id}, frames.Call{Timeout: c.timeout, Argv: c.argv, Env: c.env})
 	o.ended = time.Now()
-	o.usage.Worker = r.meter.ended(o.ended, late || reply.Exit == 2)
+	o.usage.Worker = w.meter.ended(o.ended, late || reply.Exit == 2)
 	if err == nil && (late || reply.Exit == 2) && stoodStill(reply.Pause, o.ended.Sub(started), c.timeout) {
 		err = &worker.FaultError{Why: fmt.Sprintf("stood still for %v", reply.Pause.Round(time.Millisecond))}
 	}

@@ -402,6 +402,26 @@ func TestUpgradedProgramIsUsedAtOnce(t *testing.T) {
 	}
 }
 
+// Suppose one plugin is a link to another copy of dmonitor. If both shared a worker, it would be replaced again and again.
+func TestEachProgramHasItsWorker(t *testing.T) {
+	t.Parallel()
+	r, dir, port := newResident(t)
+	other := t.TempDir()
+	install(t, other)
+	if err := os.Symlink(filepath.Join(other, "dmonitor-plugins"), filepath.Join(dir, Prefix+"http")); err != nil {
+		t.Fatal(err)
+	}
+	inWorker := func(plugin string) bool {
+		c := command{path: filepath.Join(dir, Prefix+plugin), argv: []string{Prefix + plugin, "--version"}, timeout: long}
+		_, done := r.resident.run(t.Context(), &c, r.programs.at(c.path))
+		return done
+	}
+	testkit.Eventually(t, "the second worker is ready", func() bool { return inWorker("http") })
+	if untilStarts(t, r, port, 2); !inWorker("tcp") || !inWorker("http") {
+		t.Error("the programs take turns")
+	}
+}
+
 // A program that was just copied can't be started for a moment (ETXTBSY). That is no fault of a worker.
 func TestWorkerStartsFromABusyFile(t *testing.T) {
 	t.Parallel()
@@ -424,7 +444,7 @@ func TestWorkerStartsFromABusyFile(t *testing.T) {
 	}
 	defer requests.Close()
 	time.AfterFunc(time.Millisecond, func() { _ = writer.Close() })
-	p, err := r.startWorker(program, requests, requests)
+	p, err := r.startWorker(&meter{}, program, requests, requests)
 	if err != nil {
 		t.Fatal(err)
 	}

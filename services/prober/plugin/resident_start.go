@@ -32,7 +32,7 @@ var workerTuning = []string{"GOMAXPROCS=1", "GOTRACEBACK=none"}
 
 // startWorker starts a program as a worker. It has the environment, the folder and the limits of a plugin, but may have as many
 // files and as much memory as this process, because it runs thousands of plugins. The prober limits their number.
-func (r *Runner) startWorker(program string, requests, replies *os.File) (worker.Process, error) {
+func (r *Runner) startWorker(m *meter, program string, requests, replies *os.File) (worker.Process, error) {
 	if file, err := filepath.EvalSymlinks(program); err == nil {
 		program = file // the system's name for the process is that of its file
 	}
@@ -55,7 +55,7 @@ func (r *Runner) startWorker(program string, requests, replies *os.File) (worker
 		if err == nil {
 			setOOMScore(strconv.Itoa(p.cmd.Process.Pid), scoreOfWorker)
 			child.NewLimiter(limits).Apply(p.cmd.Process.Pid)
-			r.resident.meter.follow(os.DirFS("/proc/"+strconv.Itoa(p.cmd.Process.Pid)+"/task"), time.Now())
+			m.follow(os.DirFS("/proc/"+strconv.Itoa(p.cmd.Process.Pid)+"/task"), time.Now())
 		}
 		started <- err
 		if err != nil {

@@ -17,7 +17,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/plugins/frames"
-	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
 
 const (
@@ -100,7 +99,7 @@ func NewRunner(o Options) (*Runner, error) {
 	r.kills.count = countOOMKills()
 	r.portable.Store(!fastPath())
 	if o.Resident {
-		r.resident = &resident{workers: worker.New(r.startWorker), standIns: make(chan struct{}, maxStandIns)}
+		r.resident = &resident{workers: workers{start: r.startWorker}, standIns: make(chan struct{}, maxStandIns)}
 	}
 	return r, nil
 }

@@ -20,8 +20,7 @@ const (
 	maxMemory = 96 << 20
 	// runMemory is added to maxMemory for each run that waits. A second worker would free none of that, and take as much again for its pages.
 	runMemory = 1 << 20
-	// leastAge is how long a worker runs at least before another one replaces it. It bounds the cost of two programs that take
-	// turns.
+	// leastAge is how long a worker runs at least before another one replaces it. It bounds the cost of a file that keeps changing.
 	leastAge = 10 * time.Second
 	// maxDelay bounds the wait before another start after several faults. After the first one there is none.
 	maxDelay = time.Minute
