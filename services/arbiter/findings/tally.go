@@ -15,7 +15,7 @@ const (
 	maxOutput   = 200 // bytes
 )
 
-// failure is a run that needed a retry, a round without an outage, or an outage that was too short for its `for`.
+// failure is a run that needed a retry, a round without an outage, or a short outage: see addOutage and isOneMoreLostRequest.
 type failure struct {
 	began      time.Time
 	runsBefore int      // tally.runs when it began
@@ -61,7 +61,7 @@ func (b *Book) Watch(s *round.State, in round.Input, decisions []round.Decision,
 			t.finish(true)
 		case d.Kind == round.Adopted && d.Outage.Event == events.Closed:
 			tooShort := t.addOutage(d.Outage, c.Definition().For.Duration())
-			t.finish(tooShort)
+			t.finish(tooShort || t.isOneMoreLostRequest())
 		}
 	}
 }
@@ -143,6 +143,13 @@ func (t *tally) finish(isFailure bool) {
 	default:
 		t.runs = ended.runsBefore
 	}
+}
+
+// isOneMoreLostRequest reports whether an outage had only one failed run, while the check has lately needed retries. On a single node,
+// such outages are a good part of a flaky check's failures.
+func (t *tally) isOneMoreLostRequest() bool {
+	hasRetried := len(t.failures) > 0 && t.failures[len(t.failures)-1].retried > 0
+	return hasRetried && t.current != nil && t.current.failedRuns == 1
 }
 
 // addOutage adds an outage that has ended to the downtime, and reports whether it was too short to notify anybody.
