@@ -10,7 +10,7 @@ import (
 )
 
 // workers has a worker for each program with included plugins. Mostly that is one, but people may link some plugins to dmonitor-plugins,
-// while dmonitor itself runs the others.
+// while dmonitor itself runs the others. The worker of a program that nothing links to any more idles until the node stops.
 type workers struct {
 	start func(m *meter, program string, requests, replies *os.File) (worker.Process, error)
 
