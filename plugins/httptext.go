@@ -76,7 +76,9 @@ func (t *pageText) readUntil(r io.Reader, text string) error {
 	var forms [][]byte
 	from := 0
 	for len(t.bytes) < maxBody {
-		t.bytes = slices.Grow(t.bytes, 1<<10)
+		if len(t.bytes) == cap(t.bytes) { // In smaller steps, a large page would leave four times its size as garbage.
+			t.bytes = slices.Grow(t.bytes, max(len(t.bytes), 1<<10))
+		}
 		room := t.bytes[len(t.bytes):min(cap(t.bytes), maxBody)]
 		n, err := r.Read(room)
 		t.bytes = t.bytes[:len(t.bytes)+n]

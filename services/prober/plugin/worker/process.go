@@ -118,12 +118,16 @@ func (p *process) worn() bool {
 	return p.spent.Load() || p.count.Load() >= maxRuns || time.Since(p.started) >= maxAge
 }
 
-// crowded reports whether so many runs wait in the worker that its memory is worth reading.
+// crowded reports whether many runs wait in the worker.
 func (p *process) crowded() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.runs) >= manyRuns
 }
+
+// patience returns for how many checks the worker may be silent or late. With thousands of runs on a starved machine, it is slow, and
+// killing it would cost all their results. The caller holds the lock.
+func (p *process) patience() int { return maxSilence + len(p.runs)/manyRuns }
 
 // bloated reports whether the worker has more memory than its runs explain.
 func (p *process) bloated() bool {
@@ -253,7 +257,7 @@ func (p *process) handle(f frames.Frame) error {
 		}
 		reply.Output = append([]byte(nil), reply.Output...)
 		a = answer{Reply: reply, late: f.Kind == frames.Overdue}
-		if a.late { // something in it doesn't end
+		if a.late && !p.crowded() { // Something in it doesn't end. A crowded worker is rather busy, and a second one would double the memory.
 			p.spent.Store(true)
 		}
 	case frames.Refused, frames.Stale:
@@ -301,9 +305,7 @@ func (p *process) watch() {
 				}
 				pause = checkEvery + ticker.Until(checkEvery)
 			}
-			if silent > maxSilence {
-				p.freeze()
-			}
+			p.freezeAfter(silent)
 			timer.Reset(pause)
 		}
 	}
@@ -317,7 +319,7 @@ func (p *process) ask(now time.Time) bool {
 	for _, r := range p.runs {
 		if now.After(r.end) {
 			r.late++
-			lost = lost || r.late > maxSilence
+			lost = lost || r.late > p.patience()
 		}
 	}
 	if lost {
@@ -337,10 +339,12 @@ func (p *process) ask(now time.Time) bool {
 	return false
 }
 
-// freeze kills a worker that doesn't respond.
-func (p *process) freeze() {
+// freezeAfter kills a worker that hasn't responded for too many checks.
+func (p *process) freezeAfter(silent int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.frozen = true
-	p.os.Kill()
+	if silent > p.patience() {
+		p.frozen = true
+		p.os.Kill()
+	}
 }

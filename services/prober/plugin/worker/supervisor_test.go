@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
 // ended is a process that has ended before it was ready.
@@ -49,5 +50,20 @@ func TestALargeWorkerIsReplacedOnlyAfterItsRuns(t *testing.T) {
 	}
 	if p.bloated() {
 		t.Error("it is replaced while its runs wait")
+	}
+}
+
+func TestACrowdedWorkerMayBeSlow(t *testing.T) {
+	t.Parallel()
+	for runs, kept := range map[uint32]bool{1: false, 2000: true} {
+		p := &process{os: large{}, runs: map[uint32]*run{}}
+		for number := range runs {
+			p.runs[number] = &run{done: make(chan answer, 1)}
+		}
+		p.freezeAfter(maxSilence + 1)
+		err := p.handle(frames.Frame{Kind: frames.Overdue, Body: make([]byte, frames.ReplyHead)})
+		if err != nil || p.frozen == kept || p.spent.Load() == kept {
+			t.Errorf("with %d runs, it is killed: %v, and replaced: %v; %v", runs, p.frozen, p.spent.Load(), err)
+		}
 	}
 }
