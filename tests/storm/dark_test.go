@@ -41,7 +41,7 @@ func (d *dark) failAndRecover() {
 	// The hosts stay dark for all that time, so each node runs each check, also if the other nodes have already decided.
 	limit := interval + *darkTimeout*3
 	d.watch(began.Add(limit), func() bool { return false })
-	if inTime := len(d.heard.outagesBy(began.Add(limit))); inTime != d.checks {
+	if inTime := len(d.heard.outagesBy(began.Add(limit))); inTime != d.checks && !d.stalling {
 		t.Errorf("%d of %d checks have an outage within %v", inTime, d.checks, limit)
 	}
 	mailed := d.awaitMails(down, began)

@@ -13,10 +13,10 @@
 // TestMajorityIsLost and TestRestarts kill nodes in the middle of the large storm. People must still hear of the outages.
 //
 // In TestDark, the hosts of 2,000 checks (ping, ssh and http) refuse nothing: their packets vanish, so each run waits for its timeout. In its
-// second part, 2,000 pages stall after 256 kB instead. The nodes have the default settings and 512 MB each; see limitMemory.
-// It needs root for its network namespace, and demands:
+// second part, 2,000 pages stall after 256 kB instead. The nodes have the default settings and 512 MB each; see limitMemory. It needs root for
+// its network namespace, and demands:
 //
-//   - Each check has its outage within an interval and three timeouts.
+//   - If packets vanish, each check has its outage within an interval and three timeouts. Pages take as long as the CPU needs to read them.
 //   - Each recipient gets every DOWN, then every UP, and no other mail.
 //   - No node ends, and no worker of the included plugins fails.
 //   - Healthy checks neither lose a run nor fail.
