@@ -92,6 +92,7 @@ func (p *Prober) try(ctx, own context.Context, run *checkRun) retry.Verdict {
 	ended := retry.Try{Vote: a.Status.Vote(), Elapsed: a.Elapsed, Advice: a.Retry, Silent: a.Probe.Unreached()}
 
 	p.mu.Lock()
+	ended.Storm = !p.queue.HasRoomForRetries()
 	verdict := p.tries.Tried(&run.tries, ended, time.Now())
 	p.mu.Unlock()
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -134,6 +135,36 @@ func TestOvertakenFailureIsNoVote(t *testing.T) {
 		p.runs.Wait()
 		if got := strings.Join(sent, " "); got != "ok2 fail3" {
 			t.Errorf("the results are %s", got)
+		}
+	})
+}
+
+// refused stands for an included plugin whose hosts refuse all connections.
+type refused struct{ Runner }
+
+func (refused) Run(context.Context, events.Run, ...plugin.Secret) plugin.Answer {
+	return plugin.Answer{Path: "check_http", Started: time.Now(), Verdict: plugin.Verdict{Status: events.Fail, Retry: retry.Harmless}}
+}
+
+// Of many checks that fail in the same moment, most vote at once. Afterwards, a single failure has its retries again.
+func TestAStormHasFewRetries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, _ := New(Options{Bus: &bus.Bus{}, Node: "tokyo", PluginDirs: []string{t.TempDir()}})
+		var tries atomic.Int64
+		p.outbox.send = func(r events.Result) { tries.Add(int64(r.FailedTries)) }
+		p.runner = refused{}
+		fail := func(from, to int) int64 {
+			check := run(events.WebPlugin)
+			for i := from; i < to; i++ {
+				check.Host = strconv.Itoa(i)
+				p.handleJob(t.Context(), events.Job{ID: check.Host, Run: check, Interval: events.Millis(time.Minute)})
+				synctest.Wait()
+			}
+			time.Sleep(time.Minute)
+			return tries.Swap(0)
+		}
+		if inStorm, alone := fail(0, 1000), fail(1000, 1001); inStorm < 1000 || inStorm > 1200 || alone != 3 {
+			t.Errorf("1000 checks have made %d tries, and then one has made %d", inStorm, alone)
 		}
 	})
 }

@@ -88,7 +88,7 @@ func TestThrottle(t *testing.T) {
 		least, most int
 	}{
 		"rounds in time": {func(n *node) { n.RoundBegan(lateRound-1, n.now) }, 490, 520},
-		"late rounds":    {func(n *node) { n.RoundBegan(lateRound, n.now) }, 60, 90},
+		"late rounds":    {func(n *node) { n.RoundBegan(lateRound, n.now) }, 10, 20},
 		"a large worker": {func(n *node) { n.WorkerHas(n.limits.Memory) }, 150, 220},
 	} {
 		healthy := &kind{plugin: "http", checks: 100, wait: 40 * ms}
@@ -131,15 +131,18 @@ func TestRemedyForIncludedPluginsWithoutSlots(t *testing.T) {
 	}
 }
 
-// In a storm of refused connections, each run lasts a second because of its pauses.
-func TestQuickRetriesAreNotThrottled(t *testing.T) {
+func TestNoRetriesWhileRoundsAreLate(t *testing.T) {
 	q := smallNode(1 << 19).Queue
-	q.throttle.runs = 100
-	before := q.everyRun().size()
-	r := batch{}.run(q)[0]
-	q.Tried(r, Outcome{Status: events.Fail}, noon)
-	meanwhile := q.everyRun().size()
-	if q.End(r, 0); meanwhile != before+1 || q.everyRun().size() != before {
-		t.Errorf("there is room for %d, then %d, and then %d runs", before, meanwhile, q.everyRun().size())
+	batch{n: 100}.run(q)
+	q.RoundBegan(lateRound, noon)
+	q.RoundBegan(lateRound, noon.Add(time.Second))
+	if q.HasRoomForRetries() {
+		t.Error("a throttled node retries")
+	}
+	for range 90 {
+		q.Expire(noon)
+	}
+	if !q.HasRoomForRetries() {
+		t.Error("it doesn't retry after 90 calm seconds")
 	}
 }

@@ -7,7 +7,7 @@
 //     slots are taken, the youngest run of whoever holds the most is stopped, and waits again.
 //   - Room to wait for hosts (pool.go). An included plugin takes no program's slot, but some memory and open files. That allows thousands of
 //     runs at once. If they are too few, or people have set a lower limit, they are shared and taken away like slots.
-//     The room shrinks while the worker has too much memory, or the arbiters begin rounds late (throttle.go).
+//     The room shrinks while the worker has too much memory, or the arbiters begin rounds late. A storm also gets no retries (throttle.go).
 //   - The processor (processor.go). Two plugins for each core may compute at once. A plugin that sleeps doesn't count, nor does an included
 //     one. Nothing estimates the machine's speed: if a quota or other processes slow the plugins, they compute for longer, and fewer start.
 //   - The worker's core (worker.go). While the process that runs the included plugins is short of processor time, fewer of them may begin

@@ -9,17 +9,20 @@ const lateRound = 1500 * time.Millisecond
 // stillLate is how soon after a late round another one shows that the arbiters are behind. A single one may be a lost packet.
 const stillLate = 5 * time.Second
 
+// mostRetrying is how many runs may be between quick tries at once. Each is for about a second.
+const mostRetrying = 80
+
 // throttle limits the runs while the arbiters are short of CPU, or the worker of memory. The node then finds dark hosts only as fast as their
 // rounds are decided, or as others make room.
 type throttle struct {
 	runs     int       // because of the arbiters; 0: no limit
 	fitting  int       // how many runs there were when the worker became too large; 0: it is not
 	late     time.Time // the latest late round that counted
-	retrying int       // runs whose latest try has failed at once; they wait for no host, and don't count
+	retrying int       // runs whose latest try has failed at once
 }
 
 // RoundBegan records how long after a DOWN of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
-// node gives up a third of its runs each second, down to the number of its slots. The runs that hang are stopped first, and take turns.
+// node gives up a third of its runs each second, down to leastWindow. The runs that hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
 	sinceLate := now.Sub(t.late)
@@ -27,12 +30,17 @@ func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 		return
 	}
 	t.late = now
-	runs := min(q.all.slots, q.everyRun().size()) - t.retrying
-	least := q.limits.Slots + q.limits.Reserve
-	calm := t.runs == 0 && runs <= least // Then this node isn't the cause.
+	runs := min(q.all.slots, q.everyRun().size())
+	calm := t.runs == 0 && runs <= q.limits.Slots+q.limits.Reserve // Then this node isn't the cause.
 	if sinceLate < stillLate && !calm {
-		t.runs = max(runs*2/3, least)
+		t.runs = max(runs*2/3, leastWindow)
 	}
+}
+
+// HasRoomForRetries reports whether a run that has failed may be tried again. If hundreds of checks fail in a second, that is no chance, and
+// their retries would take the CPU that their rounds need.
+func (q *Queue) HasRoomForRetries() bool {
+	return q.throttle.runs == 0 && q.throttle.retrying <= mostRetrying
 }
 
 // WorkerHas records the worker's memory. A stalled page takes several times runMemory, so fewer runs may fit than Limits.Runs.
@@ -71,8 +79,8 @@ func (q *Queue) everyRun() pool {
 	if t.fitting > 0 && t.fitting < p.size() {
 		p = poolOf(t.fitting, RunMemory)
 	}
-	if t.runs > 0 && t.runs+t.retrying < p.size() {
-		p = poolOf(t.runs+t.retrying, Rounds)
+	if t.runs > 0 && t.runs < p.size() {
+		p = poolOf(t.runs, Rounds)
 	}
 	return p
 }

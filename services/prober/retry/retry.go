@@ -44,6 +44,7 @@ type Try struct {
 	Elapsed time.Duration
 	Advice  Advice
 	Silent  bool // no packet came from the host. That is a timeout, although a ping gives up much sooner
+	Storm   bool // so many checks fail that the node has no room for retries
 }
 
 // Verdict is what follows a try.
@@ -103,7 +104,7 @@ func (h *History) Tried(r *Run, t Try, now time.Time) Verdict {
 		r.fail(t, now)
 		retries := allowed(r.check, t.Advice)
 		isDown := h.failed(r.check, retries, now)
-		if !isDown && r.mayRetry(retries, now) {
+		if !isDown && !t.Storm && r.mayRetry(retries, now) {
 			return Again
 		}
 	case r.failed > 0:
