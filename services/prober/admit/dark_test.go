@@ -88,7 +88,7 @@ func TestThrottle(t *testing.T) {
 		least, most int
 	}{
 		"rounds in time": {func(n *node) { n.RoundBegan(lateRound-1, n.now) }, 490, 520},
-		"late rounds":    {func(n *node) { n.RoundBegan(lateRound, n.now) }, 10, 20},
+		"late rounds":    {func(n *node) { n.RoundBegan(lateRound, n.now) }, 60, 90},
 		"a large worker": {func(n *node) { n.WorkerHas(n.limits.Memory) }, 150, 220},
 	} {
 		healthy := &kind{plugin: "http", checks: 100, wait: 40 * ms}
@@ -131,13 +131,14 @@ func TestRemedyForIncludedPluginsWithoutSlots(t *testing.T) {
 	}
 }
 
-func TestNoRetriesWhileRoundsAreLate(t *testing.T) {
+func TestLateRoundsInAStormOfRefusals(t *testing.T) {
 	q := smallNode(1 << 19).Queue
-	batch{n: 100}.run(q)
-	q.RoundBegan(lateRound, noon)
-	q.RoundBegan(lateRound, noon.Add(time.Second))
-	if q.HasRoomForRetries() {
-		t.Error("a throttled node retries")
+	q.Done(batch{n: 100}.run(q)[0], Outcome{Status: events.Fail}, noon)
+	for second := range time.Duration(10) {
+		q.RoundBegan(lateRound, noon.Add(second*time.Second))
+	}
+	if room := q.everyRun().size(); room != leastWindow || q.HasRoomForRetries() {
+		t.Errorf("there is room for %d runs, and for retries: %v", room, q.HasRoomForRetries())
 	}
 	for range 90 {
 		q.Expire(noon)

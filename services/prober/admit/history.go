@@ -107,6 +107,9 @@ func (q *Queue) Tried(r *Request, o Outcome, now time.Time) (starved bool) {
 	default:
 		h.pace = hanging
 	}
+	if o.Status.Vote() == events.Down {
+		q.throttle.refused = h.pace == quick
+	}
 	return starved
 }
 

@@ -19,10 +19,11 @@ type throttle struct {
 	fitting  int       // how many runs there were when the worker became too large; 0: it is not
 	late     time.Time // the latest late round that counted
 	retrying int       // runs whose latest try has failed at once
+	refused  bool      // the latest try that has failed did so at once
 }
 
 // RoundBegan records how long after a DOWN of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
-// node gives up a third of its runs each second, down to leastWindow. The runs that hang are stopped first, and take turns.
+// node gives up a third of its runs each second, down to the number of its slots. The runs that hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
 	sinceLate := now.Sub(t.late)
@@ -31,9 +32,13 @@ func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	}
 	t.late = now
 	runs := min(q.all.slots, q.everyRun().size())
-	calm := t.runs == 0 && runs <= q.limits.Slots+q.limits.Reserve // Then this node isn't the cause.
+	least := q.limits.Slots + q.limits.Reserve
+	calm := t.runs == 0 && runs <= least // Then this node isn't the cause.
+	if t.refused {                       // Each slot then starts several rounds a second.
+		least = min(least, leastWindow)
+	}
 	if sinceLate < stillLate && !calm {
-		t.runs = max(runs*2/3, leastWindow)
+		t.runs = max(runs*2/3, least)
 	}
 }
 
