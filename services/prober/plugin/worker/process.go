@@ -76,10 +76,11 @@ type process struct {
 
 // run is a run of a plugin in a worker.
 type run struct {
-	number uint32
-	done   chan answer // has room for the only one
-	end    time.Time   // its timeout
-	late   int         // checks of the worker since then
+	number   uint32
+	done     chan answer // has room for the only one
+	end      time.Time   // its timeout
+	late     int         // checks of the worker since then
+	mostLate int         // the patience when it began. A worker that catches up has fewer runs, but its last ones are still late.
 }
 
 type answer struct {
@@ -145,6 +146,7 @@ func (p *process) send(c frames.Call) (*run, error) {
 	defer p.mu.Unlock()
 	p.last++
 	r.number = p.last
+	r.mostLate = p.patience()
 	frame, err := frames.AppendCall(room[:0], r.number, c)
 	if err == nil {
 		err = p.write(frame)
@@ -319,7 +321,7 @@ func (p *process) ask(now time.Time) bool {
 	for _, r := range p.runs {
 		if now.After(r.end) {
 			r.late++
-			lost = lost || r.late > p.patience()
+			lost = lost || r.late > r.mostLate
 		}
 	}
 	if lost {
