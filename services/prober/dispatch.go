@@ -18,7 +18,7 @@ func (p *Prober) handleJob(ctx context.Context, j events.Job) {
 
 func (p *Prober) handleConfirmation(ctx context.Context, c events.Confirmation) {
 	if !slices.Contains(c.Nodes, p.o.Node) {
-		if sent, ok := p.last.takeFailure(c.Check, c.ID); ok {
+		if sent, ok := p.last.takeStarter(c.Check, c.ID); ok {
 			p.dispatch(ctx, func(now time.Time) { p.queue.RoundBegan(now.Sub(sent), now) })
 		}
 		return

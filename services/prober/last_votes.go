@@ -29,11 +29,15 @@ type lastVote struct {
 	interval    time.Duration // of its jobs
 	until       time.Time     // the next job arrives before that
 	failedTries int           // since the first job
-	failure     *failure      // the latest, until a round begins for it
+	unsettled   int           // so many more results may start a round
+	starter     *starter      // the latest of those, until a round begins for it
 }
 
-// failure is a result that may start a round.
-type failure struct {
+// settledAfter is how many results after a change a check is taken to start no more rounds.
+const settledAfter = 5
+
+// starter is a result that may start a round.
+type starter struct {
 	id   string
 	sent time.Time
 }
@@ -81,6 +85,9 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 	case !known:
 		return news
 	case last.status != s:
+		if last.status != "" {
+			last.unsettled = settledAfter
+		}
 		last.status = s
 		l.checks[c] = last
 		return news
@@ -90,30 +97,30 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 	return repeated
 }
 
-// recordFailure records a result with failed tries that is sent now.
-func (l *lastVotes) recordFailure(r *events.Result) {
-	if r.FailedTries == 0 {
-		return
-	}
+// recordSent records a result that is sent now: its failed tries, and its time if it may start a round. Recoveries do that, too.
+func (l *lastVotes) recordSent(r *events.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if last, known := l.checks[r.Check]; known {
-		last.failedTries += r.FailedTries
-		last.failure = &failure{r.ID, time.Now()}
-		l.checks[r.Check] = last
+	last, known := l.checks[r.Check]
+	if !known || r.FailedTries == 0 && last.unsettled == 0 {
+		return
 	}
+	last.failedTries += r.FailedTries
+	last.unsettled = max(last.unsettled-1, 0)
+	last.starter = &starter{r.ID, time.Now()}
+	l.checks[r.Check] = last
 }
 
-// takeFailure returns when this node sent the result that has started a round. Several arbiters ask for each round, and only the first counts.
-func (l *lastVotes) takeFailure(c events.Check, round string) (sent time.Time, ok bool) {
+// takeStarter returns when this node sent the result that has started a round. Several arbiters ask for each round, and only the first counts.
+func (l *lastVotes) takeStarter(c events.Check, round string) (sent time.Time, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last := l.checks[c]
-	if last.failure == nil || last.failure.id != round {
+	if last.starter == nil || last.starter.id != round {
 		return time.Time{}, false
 	}
-	sent = last.failure.sent
-	last.failure = nil
+	sent = last.starter.sent
+	last.starter = nil
 	l.checks[c] = last
 	return sent, true
 }

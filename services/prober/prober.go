@@ -251,7 +251,7 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 // publish publishes a result. It may wait a moment if it only repeats that a check is up.
 func (p *Prober) publish(r events.Result) {
 	u := p.last.recordStatus(r.Check, r.Status)
-	p.last.recordFailure(&r)
+	p.last.recordSent(&r)
 	if r.Confirms != "" || r.Status.Vote() != events.Up {
 		u = news
 	}

@@ -53,7 +53,7 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		r.FailedOutput = run.failure
 	}
 	if outdated { // The host is back, while this try still hung. Its vote would open the outage again.
-		p.last.recordFailure(&r)
+		p.last.recordSent(&r)
 		return
 	}
 	p.publish(r)
@@ -92,7 +92,7 @@ func (p *Prober) try(ctx, own context.Context, run *checkRun) retry.Verdict {
 	ended := retry.Try{Vote: a.Status.Vote(), Elapsed: a.Elapsed, Advice: a.Retry, Silent: a.Probe.Unreached()}
 
 	p.mu.Lock()
-	ended.Storm = !p.queue.HasRoomForRetries()
+	ended.Storm = !p.queue.HasRoomForRetries(time.Now())
 	verdict := p.tries.Tried(&run.tries, ended, time.Now())
 	p.mu.Unlock()
 

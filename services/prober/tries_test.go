@@ -193,9 +193,11 @@ func TestLateRoundThrottlesTheNode(t *testing.T) {
 				time.Sleep(time.Second)
 			}
 			begin(0, checks/2)
-			for _, id := range []string{"first", "second"} {
-				p.publish(events.Result{ID: id, Check: check.Check, Status: events.Fail, FailedTries: 1})
-				asked := events.Confirmation{ID: id, Nodes: []string{"fra"}, Run: check}
+			failure := events.Result{ID: "down", Check: check.Check, Status: events.Fail, FailedTries: 1}
+			recovery := events.Result{ID: "up", Check: check.Check, Status: events.OK}
+			for _, vote := range []events.Result{failure, recovery} {
+				p.publish(vote)
+				asked := events.Confirmation{ID: vote.ID, Nodes: []string{"fra"}, Run: check}
 				if !firstArbiterIsLate {
 					p.handleConfirmation(t.Context(), asked)
 				}

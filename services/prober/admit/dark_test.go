@@ -131,19 +131,24 @@ func TestRemedyForIncludedPluginsWithoutSlots(t *testing.T) {
 	}
 }
 
-func TestLateRoundsInAStormOfRefusals(t *testing.T) {
-	q := smallNode(1 << 19).Queue
-	q.Done(batch{n: 100}.run(q)[0], Outcome{Status: events.Fail}, noon)
-	for second := range time.Duration(10) {
-		q.RoundBegan(lateRound, noon.Add(second*time.Second))
-	}
-	if room := q.everyRun().size(); room != leastWindow || q.HasRoomForRetries() {
-		t.Errorf("there is room for %d runs, and for retries: %v", room, q.HasRoomForRetries())
-	}
-	for range 90 {
-		q.Expire(noon)
-	}
-	if !q.HasRoomForRetries() {
-		t.Error("it doesn't retry after 90 calm seconds")
+// Dark hosts keep their slots, unless the node starts many rounds. Retries come back when the rounds are in time again.
+func TestLateRoundsInAStorm(t *testing.T) {
+	for rounds, want := range map[int]int{manyRounds: 80, manyRounds + 1: leastWindow} {
+		q := smallNode(1 << 19).Queue
+		batch{n: 200}.run(q)
+		now := noon
+		for range 10 {
+			now = now.Add(time.Second)
+			q.Expire(now)
+			for range rounds {
+				q.RoundBegan(lateRound, now)
+			}
+		}
+		if room := q.everyRun().size(); room != want {
+			t.Errorf("with %d rounds a second, there is room for %d runs", rounds, room)
+		}
+		if q.HasRoomForRetries(now) || !q.HasRoomForRetries(now.Add(stillLate)) {
+			t.Error("want no retries while rounds are late, and only then")
+		}
 	}
 }

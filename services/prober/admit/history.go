@@ -73,7 +73,7 @@ func (q *Queue) Tried(r *Request, o Outcome, now time.Time) (starved bool) {
 	if r.need.included { // It leaves the window.
 		r.awake = false
 		q.countComputing(r, false)
-		q.throttle.setRetrying(r, o.Elapsed < quickRun)
+		q.throttle.setRetrying(r, o.Status.Vote() == events.Down && o.Elapsed < quickRun)
 	}
 	if o.Status == "" || o.Status == events.Unknown && o.CPU == 0 { // A plugin that couldn't start isn't cheap.
 		return false
@@ -106,9 +106,6 @@ func (q *Queue) Tried(r *Request, o Outcome, now time.Time) (starved bool) {
 		h.pace = slow
 	default:
 		h.pace = hanging
-	}
-	if o.Status.Vote() == events.Down {
-		q.throttle.refused = h.pace == quick
 	}
 	return starved
 }

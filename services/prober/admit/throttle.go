@@ -2,15 +2,19 @@ package admit
 
 import "time"
 
-// lateRound is how long the arbiters may take to answer a DOWN with a confirmation. If they take half a second more, the votes about a host that
+// lateRound is how long the arbiters may take to answer a vote with a confirmation. If they take half a second more, the votes about a host that
 // hangs miss their round, and each late vote starts another round.
 const lateRound = 1500 * time.Millisecond
 
 // stillLate is how soon after a late round another one shows that the arbiters are behind. A single one may be a lost packet.
 const stillLate = 5 * time.Second
 
-// mostRetrying is how many runs may be between quick tries at once. Each is for about a second.
-const mostRetrying = 80
+const (
+	// mostRetrying is how many runs may be between quick tries at once. Each is for about a second.
+	mostRetrying = 80
+	// manyRounds is more rounds than a node starts in a second if its slots wait for dark hosts.
+	manyRounds = 40
+)
 
 // throttle limits the runs while the arbiters are short of CPU, or the worker of memory. The node then finds dark hosts only as fast as their
 // rounds are decided, or as others make room.
@@ -19,13 +23,15 @@ type throttle struct {
 	fitting  int       // how many runs there were when the worker became too large; 0: it is not
 	late     time.Time // the latest late round that counted
 	retrying int       // runs whose latest try has failed at once
-	refused  bool      // the latest try that has failed did so at once
+
+	rounds, roundsBefore int // that this node's votes have started, in this second and the one before
 }
 
-// RoundBegan records how long after a DOWN of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
+// RoundBegan records how long after a vote of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
 // node gives up a third of its runs each second, down to the number of its slots. The runs that hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
+	t.rounds++
 	sinceLate := now.Sub(t.late)
 	if after < lateRound || sinceLate < time.Second {
 		return
@@ -33,10 +39,10 @@ func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t.late = now
 	runs := min(q.all.slots, q.everyRun().size())
 	least := q.limits.Slots + q.limits.Reserve
-	calm := t.runs == 0 && runs <= least // Then this node isn't the cause.
-	if t.refused {                       // Each slot then starts several rounds a second.
+	if max(t.rounds, t.roundsBefore) > manyRounds { // Hosts refuse or recover, so each slot starts several rounds a second.
 		least = min(least, leastWindow)
 	}
+	calm := t.runs == 0 && runs <= least // Then this node isn't the cause.
 	if sinceLate < stillLate && !calm {
 		t.runs = max(runs*2/3, least)
 	}
@@ -44,8 +50,10 @@ func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 
 // HasRoomForRetries reports whether a run that has failed may be tried again. If hundreds of checks fail in a second, that is no chance, and
 // their retries would take the CPU that their rounds need.
-func (q *Queue) HasRoomForRetries() bool {
-	return q.throttle.runs == 0 && q.throttle.retrying <= mostRetrying
+func (q *Queue) HasRoomForRetries(now time.Time) bool {
+	t := &q.throttle
+	behind := t.runs > 0 && now.Sub(t.late) < stillLate
+	return !behind && t.retrying <= mostRetrying
 }
 
 // WorkerHas records the worker's memory. A stalled page takes several times runMemory, so fewer runs may fit than Limits.Runs.
@@ -61,6 +69,8 @@ func (q *Queue) WorkerHas(memory uint64) {
 
 // relax raises the limit by a tenth. It is called each second.
 func (t *throttle) relax() {
+	t.roundsBefore = t.rounds
+	t.rounds = 0
 	t.runs += t.runs / 10
 	if t.runs > mostRuns {
 		t.runs = 0

@@ -62,6 +62,13 @@ func (h *History) failed(check events.Run, retries int, now time.Time) bool {
 	return bits.OnesCount32(t.failures) > retries
 }
 
+// skipRetries counts the retries of a check as failed. So it needs none while it stays down, and its recovery begins the count anew.
+func (h *History) skipRetries(check events.Check) {
+	if t := h.checks[check]; t != nil {
+		t.failures |= 1<<(t.retries+1) - 1
+	}
+}
+
 func (t *tries) isEdited(check events.Run, retries int) bool {
 	sameCall := t.check.Plugin == check.Plugin && slices.Equal(t.check.Args, check.Args)
 	return !sameCall || t.check.Timeout != check.Timeout || t.retries != retries

@@ -104,7 +104,9 @@ func (h *History) Tried(r *Run, t Try, now time.Time) Verdict {
 		r.fail(t, now)
 		retries := allowed(r.check, t.Advice)
 		isDown := h.failed(r.check, retries, now)
-		if !isDown && !t.Storm && r.mayRetry(retries, now) {
+		if t.Storm {
+			h.skipRetries(r.check.Check)
+		} else if !isDown && r.mayRetry(retries, now) {
 			return Again
 		}
 	case r.failed > 0:

@@ -14,15 +14,16 @@ func shop(timeout time.Duration, retries *int) events.Run {
 	return events.Run{Check: events.Check{Host: "shop", Test: "http"}, Plugin: "http", Timeout: events.Millis(timeout), Retries: retries}
 }
 
-// play returns the tries with a blank after each run. A try works (o), fails (x), times out (T), gets no packet (S) or can't be judged (?).
-// A "<" follows if the try before it counts.
+// play returns the tries with a blank after each run. A try works (o), fails (x), times out (T), gets no packet (S), fails in a storm (M)
+// or can't be judged (?). A "<" follows if the try before it counts.
 func play(h *History, check events.Run, advice Advice, tries string) string {
 	var out strings.Builder
 	now := start
 	run := Job(check, now, time.Minute)
 	for _, c := range strings.NewReplacer(" ", "", "<", "").Replace(tries) {
-		t := Try{Vote: map[rune]events.Vote{'o': events.Up, 'x': events.Down, 'T': events.Down, 'S': events.Down, '?': events.None}[c], Advice: advice}
+		t := Try{Vote: map[rune]events.Vote{'o': events.Up, 'x': events.Down, 'T': events.Down, 'S': events.Down, 'M': events.Down, '?': events.None}[c], Advice: advice}
 		t.Silent = c == 'S'
+		t.Storm = c == 'M'
 		if c == 'T' {
 			t.Elapsed = check.Timeout.Duration() * 9 / 10
 		}
@@ -51,6 +52,7 @@ func TestRuns(t *testing.T) {
 		"the eighth try still counts":             {Harmless, nil, "xxo o o o o x o"},
 		"a timeout is repeated once":              {Harmless, nil, "TT T T o To"},
 		"and so is a ping without a reply":        {Harmless, nil, "SS S o So"},
+		"a storm has none, and uses none up":      {Harmless, nil, "M x o xxo"},
 		"an abstention hides no failure":          {Harmless, nil, "? x?< xx ? x o"},
 		"a plugin of one's own has none":          {IfAsked, nil, "x o x x"},
 		"unless its check asks":                   {IfAsked, new(1), "xx x o xo o o x o"},
