@@ -80,7 +80,7 @@ type run struct {
 	done     chan answer // has room for the only one
 	end      time.Time   // its timeout
 	late     int         // checks of the worker since then
-	mostLate int         // the patience when it began. A worker that catches up has fewer runs, but its last ones are still late.
+	mostLate int         // the most patience since it began. A worker that catches up has fewer runs, but its last ones are still late.
 }
 
 type answer struct {
@@ -146,7 +146,6 @@ func (p *process) send(c frames.Call) (*run, error) {
 	defer p.mu.Unlock()
 	p.last++
 	r.number = p.last
-	r.mostLate = p.patience()
 	frame, err := frames.AppendCall(room[:0], r.number, c)
 	if err == nil {
 		err = p.write(frame)
@@ -319,6 +318,7 @@ func (p *process) ask(now time.Time) bool {
 	defer p.mu.Unlock()
 	lost := false
 	for _, r := range p.runs {
+		r.mostLate = max(r.mostLate, p.patience())
 		if now.After(r.end) {
 			r.late++
 			lost = lost || r.late > r.mostLate
