@@ -109,8 +109,9 @@ func TestRunsAreTheLatestOfTheNodesThatAreUp(t *testing.T) {
 	round.Apply(s, probed("2", "c", events.OK, nil), start) // That node isn't up.
 	round.Apply(s, probed("3", "b", events.OK, nil), start)
 	round.Apply(s, probed("4", "b", events.Fail, nil), start.Add(time.Second))
-	want := []round.LatestRun{{Node: "a", Status: events.OK}, {Node: "b", Status: events.Fail}}
-	if got := slices.Collect(standingOf(t, s).Runs()); !slices.Equal(got, want) {
+	later, _ := round.StandingOf(s, standingOf(t, s).Check, start.Add(3*time.Second))
+	want := []round.LatestRun{{Node: "a", Status: events.OK, Age: 3 * time.Second}, {Node: "b", Status: events.Fail, Age: 2 * time.Second}}
+	if got := slices.Collect(later.Runs()); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
