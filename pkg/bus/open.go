@@ -306,6 +306,9 @@ func (b *Bus) Close(ctx context.Context) error {
 	if b.nc.IsConnected() {
 		flush, stop := context.WithTimeout(ctx, connectWait)
 		_ = b.nc.FlushWithContext(flush) // nobody waits for what is lost here
+		if b.stores != b.nc {
+			_ = b.stores.FlushWithContext(flush) // The member must know all requests when it stops.
+		}
 		stop()
 	}
 	b.disconnect()

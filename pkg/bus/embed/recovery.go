@@ -21,6 +21,19 @@ func (s *Server) awaitRecovery() {
 	}
 }
 
+// awaitAnswers is called before the server ends. A worker for JetStream's API that first runs during the end panics if a request still
+// waits. On a busy machine, that happens to a server that has only just started. So such a server first answers what it was asked.
+func (s *Server) awaitAnswers() {
+	for time.Since(s.started) < recoveryWait && s.hasRequests() {
+		<-time.After(startTry)
+	}
+}
+
+func (s *Server) hasRequests() bool {
+	z, err := s.ns.Jsz(nil)
+	return err == nil && z.API.Inflight > 0
+}
+
 // recovering reports whether the server has not yet set up what it had before its start. Only this text says so.
 func (s *Server) recovering() bool {
 	return strings.Contains(s.ns.Healthz(&server.HealthzOptions{JSMetaOnly: true}).Error, "still recovering")

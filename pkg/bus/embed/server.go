@@ -71,7 +71,8 @@ type Server struct {
 	discard    atomic.Bool // see Discard
 	compacting sync.WaitGroup
 
-	o Options // the options at the start
+	o       Options // the options at the start
+	started time.Time
 
 	mu    sync.Mutex
 	nodes []string            // the members, as they are known now
@@ -174,6 +175,7 @@ func (s *Server) start(ctx context.Context, conf *server.Options, client, cluste
 	s.gate.ns, s.crossing.id = ns, ns.ID()
 	ns.SetLoggerV2(s.serverLog, false, false, false)
 	withAllProcessors(ns.Start)
+	s.started = time.Now()
 	if err := s.listening(ctx); err != nil {
 		ns.Shutdown()
 		ns.WaitForShutdown()
@@ -252,6 +254,7 @@ func (s *Server) Stop(ctx context.Context) error {
 		defer close(done)
 		s.compacting.Wait()
 		s.awaitRecovery()
+		s.awaitAnswers()
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()
 	}()
