@@ -33,7 +33,7 @@ type lastVote struct {
 	starter     *starter      // the latest of those, until a round begins for it
 }
 
-// settledAfter is how many results after a change a check is taken to start no more rounds.
+// settledAfter is how many results may start a round after a check has changed. If a round ends too soon, the next result starts another.
 const settledAfter = 5
 
 // starter is a result that may start a round.
@@ -97,7 +97,20 @@ func (l *lastVotes) recordStatus(c events.Check, s events.Status) urgency {
 	return repeated
 }
 
-// recordSent records a result that is sent now: its failed tries, and its time if it may start a round. Recoveries do that, too.
+// recordFailedTries counts the failed tries of a result, whether it is sent or not.
+func (l *lastVotes) recordFailedTries(r *events.Result) {
+	if r.FailedTries == 0 {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if last, known := l.checks[r.Check]; known {
+		last.failedTries += r.FailedTries
+		l.checks[r.Check] = last
+	}
+}
+
+// recordSent records that a result leaves this node now, if it may start a round. Recoveries do that, too.
 func (l *lastVotes) recordSent(r *events.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -105,7 +118,6 @@ func (l *lastVotes) recordSent(r *events.Result) {
 	if !known || r.FailedTries == 0 && last.unsettled == 0 {
 		return
 	}
-	last.failedTries += r.FailedTries
 	last.unsettled = max(last.unsettled-1, 0)
 	last.starter = &starter{r.ID, time.Now()}
 	l.checks[r.Check] = last

@@ -251,7 +251,6 @@ func (p *Prober) subscribe(ctx context.Context, giveUp context.CancelCauseFunc) 
 // publish publishes a result. It may wait a moment if it only repeats that a check is up.
 func (p *Prober) publish(r events.Result) {
 	u := p.last.recordStatus(r.Check, r.Status)
-	p.last.recordSent(&r)
 	if r.Confirms != "" || r.Status.Vote() != events.Up {
 		u = news
 	}
@@ -259,6 +258,7 @@ func (p *Prober) publish(r events.Result) {
 }
 
 func (p *Prober) send(r events.Result) {
+	p.last.recordSent(&r) // Not earlier, or its time in the outbox would look like late arbiters.
 	if err := p.o.Bus.Publish(&r); err != nil {
 		p.sampled.lost.Warn().Err(err).Str("check", r.Check.String()).Msg("can't publish a result; it is lost")
 		return

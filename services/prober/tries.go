@@ -49,11 +49,11 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 		return
 	}
 	r.FailedTries = run.tries.Failed()
+	p.last.recordFailedTries(&r)
 	if a.Status.Vote() == events.Up {
 		r.FailedOutput = run.failure
 	}
 	if outdated { // The host is back, while this try still hung. Its vote would open the outage again.
-		p.last.recordSent(&r)
 		return
 	}
 	p.publish(r)

@@ -179,10 +179,9 @@ func (dark) Run(ctx context.Context, _ events.Run, _ ...plugin.Secret) plugin.An
 
 func TestLateRoundThrottlesTheNode(t *testing.T) {
 	const checks = 200
-	for _, firstArbiterIsLate := range []bool{false, true} {
+	for _, late := range []string{"the first arbiter", "the second arbiter", "the outbox"} {
 		synctest.Test(t, func(t *testing.T) {
 			p, _ := New(Options{Bus: &bus.Bus{}, Node: "tokyo", PluginDirs: []string{t.TempDir()}})
-			p.outbox.send = func(events.Result) {}
 			p.runner = dark{}
 			check := run(events.WebPlugin)
 			begin := func(from, to int) {
@@ -195,21 +194,28 @@ func TestLateRoundThrottlesTheNode(t *testing.T) {
 			begin(0, checks/2)
 			failure := events.Result{ID: "down", Check: check.Check, Status: events.Fail, FailedTries: 1}
 			recovery := events.Result{ID: "up", Check: check.Check, Status: events.OK}
-			for _, vote := range []events.Result{failure, recovery} {
+			votes := []events.Result{failure, recovery}
+			if late == "the outbox" { // Only a result that repeats an UP waits there.
+				p.publish(failure)
+				p.publish(recovery)
+				votes = []events.Result{recovery, recovery}
+			}
+			for _, vote := range votes {
 				p.publish(vote)
 				asked := events.Confirmation{ID: vote.ID, Nodes: []string{"fra"}, Run: check}
-				if !firstArbiterIsLate {
+				if late == "the second arbiter" {
 					p.handleConfirmation(t.Context(), asked)
 				}
 				time.Sleep(3 * time.Second)
+				p.outbox.flush()
 				p.handleConfirmation(t.Context(), asked)
 			}
 			begin(checks/2, checks)
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			p.closed = true
-			if throttled := p.queue.Running() < checks; throttled != firstArbiterIsLate {
-				t.Errorf("the first arbiter is late: %v; %d checks run", firstArbiterIsLate, p.queue.Running())
+			if throttled := p.queue.Running() < checks; throttled != (late == "the first arbiter") {
+				t.Errorf("%s is late, and %d checks run", late, p.queue.Running())
 			}
 		})
 	}

@@ -10,7 +10,7 @@ const lateRound = 1500 * time.Millisecond
 const stillLate = 5 * time.Second
 
 const (
-	// mostRetrying is how many runs may be between quick tries at once. Each is for about a second.
+	// mostRetrying is how many runs may retry quick failures at once. That takes a run about a second.
 	mostRetrying = 80
 	// manyRounds is more rounds than a node starts in a second if its slots wait for dark hosts.
 	manyRounds = 40
@@ -28,7 +28,8 @@ type throttle struct {
 }
 
 // RoundBegan records how long after a vote of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
-// node gives up a third of its runs each second, down to the number of its slots. The runs that hang are stopped first, and take turns.
+// node gives up a third of its runs each second. It keeps as many as it has slots, or leastWindow if it starts manyRounds. The runs that
+// hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
 	t.rounds++
