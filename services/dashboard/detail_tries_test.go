@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -26,4 +27,16 @@ func TestAFailedTryIsShownAfterLaterRuns(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTheFormSaysThatATryTookARetry(t *testing.T) {
+	retried := events.Result{Node: "fra", Status: events.OK, FailedTries: 1, FailedOutput: "FAIL status 502"}
+	e := editData{Tried: &editor.Tried{Results: []events.Result{retried}}}
+	if got := e.Worst(); got != "It took a retry, after: status 502" {
+		t.Errorf("the form says %q", got)
+	}
+	e.Tried.Results = append(e.Tried.Results, events.Result{Node: "nyc", Status: events.Fail, Output: "FAIL refused"})
+	if got := e.Worst(); got != "nyc: refused" {
+		t.Errorf("beside a node that fails, the form says %q", got)
+	}
 }

@@ -6,9 +6,12 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func TestChecksByAPI(t *testing.T) {
@@ -100,6 +103,23 @@ func TestWhatGetReturnsCanBePut(t *testing.T) {
 			body, _ := json.Marshal(u)
 			s.expect("admin", fmt.Sprintf("PUT /incidents/%s/updates/%s", i.ID, u["id"]), string(body), code)
 		}
+	})
+}
+
+func TestATrySaysThatItTookARetry(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		present := time.AfterFunc(time.Second, func() {
+			_ = s.bus.Publish(&events.Presence{Node: "a", Site: "a", Version: "1", Instance: "i"}) // Without it, the try is refused.
+		})
+		defer present.Stop()
+		_, err := bus.Subscribe(s.bus, events.AllConfirm, func(c events.Confirmation) {
+			_ = s.bus.Publish(&events.Result{ // Without it, the reply has no result.
+				ID: "1", Confirms: c.ID, Node: "a", Site: "a", Check: c.Check, Status: events.OK, Started: time.Now(), FailedTries: 1, FailedOutput: "reset",
+			})
+		})
+		s.must(err)
+		s.expect("operator", "POST /try/db1/ssh", "", http.StatusOK, `"failed_tries":1,"failed_output":"reset"`)
 	})
 }
 
