@@ -86,6 +86,10 @@ const (
 	maxAnswers    = 1 << 10         // answers that wait to be read: each request allocates room for them, by default for 65,536
 )
 
+// justOpened is how long a member must know all requests before it stops, so that it can answer them (see embed's awaitAnswers). Later, that
+// would only delay the stop if a disk hangs.
+const justOpened = 10 * time.Second
+
 // Bus is the connection of this process to the bus. Its methods may be called from any goroutine.
 type Bus struct {
 	o   Options
@@ -98,6 +102,7 @@ type Bus struct {
 	formed     atomic.Bool // the cluster has all its streams; see awaitsStreams
 
 	process string // distinguishes this opening of the bus from all others
+	opened  time.Time
 
 	kind events.CredentialKind // the kind of this process's credential; empty: it has none
 	name string                // the name in that credential
@@ -161,6 +166,7 @@ func Open(ctx context.Context, o Options) (*Bus, error) {
 	if err := open(ctx); err != nil {
 		return nil, err
 	}
+	b.opened = time.Now()
 	return b, nil
 }
 
@@ -306,8 +312,8 @@ func (b *Bus) Close(ctx context.Context) error {
 	if b.nc.IsConnected() {
 		flush, stop := context.WithTimeout(ctx, connectWait)
 		_ = b.nc.FlushWithContext(flush) // nobody waits for what is lost here
-		if b.stores != b.nc {
-			_ = b.stores.FlushWithContext(flush) // The member must know all requests when it stops.
+		if b.o.embeds() && time.Since(b.opened) < justOpened {
+			_ = b.stores.FlushWithContext(flush)
 		}
 		stop()
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 )
@@ -12,8 +13,9 @@ import (
 // Old is the store of a cluster member from the time when it was alone, opened by a separate server that listens nowhere. It is
 // only read, so that its content can be carried over into the cluster.
 type Old struct {
-	dir string
-	ns  *server.Server
+	dir     string
+	ns      *server.Server
+	started time.Time
 }
 
 // openOld opens the store in dir. The caller has locked the data folder.
@@ -34,6 +36,7 @@ func (o Options) openOld(ctx context.Context, dir string) (*Old, error) {
 		}
 	}, nil), false, false, false)
 	ns.Start()
+	old.started = time.Now()
 	ctx, stop := context.WithTimeout(ctx, startWait)
 	defer stop()
 	for !ns.ReadyForConnections(startTry) {
@@ -59,6 +62,7 @@ func (s *Old) Dir() string { return s.dir }
 
 // Close closes the store and leaves it where it is.
 func (s *Old) Close() {
+	awaitAnswers(s.ns, s.started)
 	s.ns.Shutdown()
 	s.ns.WaitForShutdown()
 }

@@ -21,16 +21,16 @@ func (s *Server) awaitRecovery() {
 	}
 }
 
-// awaitAnswers is called before the server ends. A worker for JetStream's API that first runs during the end panics if a request still
+// awaitAnswers is called before a server ends. A worker for JetStream's API that first runs during the end panics if a request still
 // waits. On a busy machine, that happens to a server that has only just started. So such a server first answers what it was asked.
-func (s *Server) awaitAnswers() {
-	for time.Since(s.started) < recoveryWait && s.hasRequests() {
+func awaitAnswers(ns *server.Server, started time.Time) {
+	for time.Since(started) < recoveryWait && hasRequests(ns) {
 		<-time.After(startTry)
 	}
 }
 
-func (s *Server) hasRequests() bool {
-	z, err := s.ns.Jsz(nil)
+func hasRequests(ns *server.Server) bool {
+	z, err := ns.Jsz(nil)
 	return err == nil && z.API.Inflight > 0
 }
 

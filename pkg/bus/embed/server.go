@@ -254,7 +254,7 @@ func (s *Server) Stop(ctx context.Context) error {
 		defer close(done)
 		s.compacting.Wait()
 		s.awaitRecovery()
-		s.awaitAnswers()
+		awaitAnswers(s.ns, s.started)
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()
 	}()
