@@ -110,7 +110,7 @@ func (l *lastVotes) recordFailedTries(r *events.Result) {
 	}
 }
 
-// recordSent records that a result leaves this node now, if it may start a round. Recoveries do that, too.
+// recordSent records that a result leaves this node now, if it may start a round. A recovery may start one, too.
 func (l *lastVotes) recordSent(r *events.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -28,8 +28,8 @@ type throttle struct {
 }
 
 // RoundBegan records how long after a vote of this node the first arbiter asked the other nodes. While rounds keep beginning late, the
-// node gives up a third of its runs each second. It keeps as many as it has slots, or leastWindow if it starts manyRounds. The runs that
-// hang are stopped first, and take turns.
+// node gives up a third of its runs each second. It keeps its slots and reserve, or leastWindow if it starts more than manyRounds a second.
+// The runs that hang are stopped first, and take turns.
 func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 	t := &q.throttle
 	t.rounds++
