@@ -113,7 +113,7 @@ func TestStutteringLinkThrottlesNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		runs  int
 		apart time.Duration
-	}{"a calm node": {5, time.Second}, "one burst": {100, ms}, "now and then": {100, stillLate}} {
+	}{"a calm node": {80, time.Second}, "one burst": {100, ms}, "now and then": {100, stillLate}} {
 		q := smallNode(1 << 19).Queue
 		batch{n: c.runs}.run(q)
 		q.RoundBegan(lateRound, noon)
@@ -149,6 +149,16 @@ func TestLateRoundsInAStorm(t *testing.T) {
 		}
 		if q.HasRoomForRetries(now) || !q.HasRoomForRetries(now.Add(stillLate)) {
 			t.Error("want no retries while rounds are late, and only then")
+		}
+	}
+}
+
+func TestRetriesEndWhenTooManyRunsFailAtOnce(t *testing.T) {
+	q := smallNode(1 << 19).Queue
+	for i, r := range (batch{n: mostRetrying + 1}).run(q) {
+		q.Tried(r, Outcome{Status: events.Fail}, noon)
+		if q.HasRoomForRetries(noon) != (i < mostRetrying) {
+			t.Fatalf("wrong after %d failures", i+1)
 		}
 	}
 }

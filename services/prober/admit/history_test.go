@@ -154,3 +154,14 @@ func TestWhatWasUsedLatelyIsHalvedWithEachSweep(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyALaterGoodTryOvertakesARun(t *testing.T) {
+	for status, overtakes := range map[events.Status]bool{events.OK: true, events.Fail: false} {
+		r := job("a")
+		runOnce(t, newQueue(4, 1, 10), r, Outcome{Status: status, Elapsed: time.Second})
+		began := r.Arrived.Add(-time.Second)
+		if r.HasPassedSince(began.Add(-ms)) != overtakes || r.HasPassedSince(began.Add(ms)) {
+			t.Errorf("a try with %s overtakes the wrong runs", status)
+		}
+	}
+}

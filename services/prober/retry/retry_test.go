@@ -122,10 +122,20 @@ func TestHealthyAndRemovedChecksAreForgotten(t *testing.T) {
 	}
 	play(&h, check, Harmless, "xxx")
 	check.Host = "other"
-	for i, after := range []time.Duration{events.MaxInterval, 3 * events.MaxInterval} {
+	for i, after := range []time.Duration{keep, keep + time.Hour} {
 		h.failed(check, Default, start.Add(after))
 		if len(h.checks) != 2-i {
 			t.Errorf("after %v, %d checks are remembered", after, len(h.checks))
+		}
+	}
+}
+
+func TestThreeQuartersOfTheTimeoutAreAHang(t *testing.T) {
+	for elapsed, want := range map[time.Duration]bool{3*time.Second - 1: false, 3 * time.Second: true} {
+		run := Job(shop(4*time.Second, nil), start, time.Minute)
+		new(History).Tried(&run, Try{Vote: events.Down, Elapsed: elapsed}, start.Add(elapsed))
+		if run.Hung() != want {
+			t.Errorf("after %v, hung is %v", elapsed, !want)
 		}
 	}
 }
