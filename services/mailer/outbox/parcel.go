@@ -15,7 +15,8 @@ type parcel struct {
 	rows   []*row
 	since  time.Time
 	byTurn bool
-	ready  bool // it waits in its lane for its message to begin
+	yields time.Time // when it first waited for another mailer's turn; zero: never
+	ready  bool      // it waits in its lane for its message to begin
 	alarm  alarm
 
 	endsPause bool // it has waited in a storm
@@ -189,13 +190,14 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		if r.final() || !isEvent || r.corrects != "" {
 			continue
 		}
-		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
+		about := e.told().About
+		patient := p.yields.IsZero() || s.now.Sub(p.yields) < told.ClaimFor
 		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
 		other := slices.ContainsFunc(otherSubjects(r.story.topic, about), claimed)
 		if p.byTurn || r.remark != "" {
 			turnSaysSame := !p.byTurn && r.isFirstReminder() && claimed(about) && patient // Afterwards it may be needless: see isRepeated.
 			if turnSaysSame || saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
-				until = moment.Sooner(until, s.now.Add(turnTick))
+				until = moment.Sooner(until, s.yield(p))
 			}
 			continue
 		}
@@ -207,10 +209,18 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 			until = moment.Sooner(until, s.answered)
 		}
 		if !s.adopt(e, *r) && (claimed(about) || other) && patient {
-			until = moment.Sooner(until, s.now.Add(turnTick))
+			until = moment.Sooner(until, s.yield(p))
 		}
 	}
 	return until, until.IsZero()
+}
+
+// yield notes that a parcel waits for another mailer's turn, and returns when to look again.
+func (s *State) yield(p *parcel) time.Time {
+	if p.yields.IsZero() {
+		p.yields = s.now
+	}
+	return s.now.Add(turnTick)
 }
 
 // otherSubjects returns on which subjects but one there may be turns about a topic.
