@@ -1090,6 +1090,7 @@ components:
         swaps: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Swap'}, description: In the order in which they were made.}
         absences: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Absence'}, description: Those that are in no person's file.}
         revoked: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/Revocation'}, description: Revoked credentials.}
+        known: {type: array, items: {$ref: '#/components/schemas/KnownNode'}, description: 'The nodes that run checks, also while they are down. Only dmonitor-revoked has them.'}
         secrets: {type: array, maxItems: 4096, items: {$ref: '#/components/schemas/Secret'}, description: The files in secrets.d.}
         logins: {$ref: '#/components/schemas/Logins'}
         cluster: {$ref: '#/components/schemas/Cluster'}
@@ -1178,7 +1179,7 @@ components:
         secret: {type: string, description: 'The secret that has client_secret. It is cluster.yaml if the value stands in the file.'}
     Cluster:
       type: object
-      description: The file cluster.yaml. Of several copies, the newest is in force as a whole.
+      description: The file cluster.yaml. Of several copies, the newest check_from is in force, and the other settings of the newest copy that has any.
       required: [edited]
       properties:
         smtp_url: {type: string, description: 'The mail server, without a password. It may name secrets.'}
@@ -1192,7 +1193,22 @@ components:
         heartbeat_names: {type: array, maxItems: 256, items: {type: string}, description: The secrets that heartbeat_url names.}
         public_listen: {type: string, description: 'The address, as host:port, at which each node serves what needs no login.'}
         public_url: {type: string, description: 'The address for jobs, senders of alerts and readers of status pages. Without it, url counts.'}
+        check_from: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/CheckFrom'}}
         edited: {type: string, format: date-time}
+    CheckFrom:
+      type: object
+      description: Only these nodes can reach these hosts.
+      required: [hosts, nodes]
+      properties:
+        hosts: {type: array, maxItems: 256, items: {type: string}, description: 'Globs, groups as @NAME, IP addresses and networks.'}
+        nodes: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/Node'}}
+    KnownNode:
+      type: object
+      required: [node, site]
+      properties:
+        node: {$ref: '#/components/schemas/Node'}
+        site: {type: string}
+        prober: {type: boolean, description: It can't run heartbeat checks.}
     Person:
       type: object
       required: [name, role, edited]
@@ -1286,7 +1302,11 @@ components:
         retries: *retries
         interval_ms: {$ref: '#/components/schemas/Millis'}
         agree: {type: integer, minimum: 1, maximum: 64}
+        own_agree: {type: boolean, description: The check's text has agree.}
+        auto_agree: {type: boolean, description: 'agree is from the default auto. It counts as 1 if only one known site may run the check.'}
         nodes: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/Node'}, description: Only these nodes run the check.}
+        check_from: {type: boolean, description: 'nodes is from check_from in cluster.yaml; in no contribution.'}
+        alone: {type: array, items: {$ref: '#/components/schemas/Node'}, description: 'The nodes of the only site that may run the check; in no contribution.'}
         sites: {type: integer, minimum: 1, maximum: 256, description: 'Only so many sites run the check regularly. Missing: all.'}
         recipients: {type: array, maxItems: 256, items: {type: string}, description: 'Mail addresses. Only these and the next field are notified.'}
         channels: {type: array, maxItems: 256, items: {type: string}, description: 'Recipients of other channels, as CHANNEL/NAME.'}

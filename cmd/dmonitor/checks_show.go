@@ -165,6 +165,7 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 		if s.Key == "timeout" && one.Line == 0 && one.Source != "default" && d.Timeout == d.Interval {
 			one.Source = "no longer than the interval"
 		}
+		one.Source = cmp.Or(bySites(s.Key, &d), one.Source)
 		if s.Default != "" {
 			all = append(all, one)
 		} else if one.Value != "" {
@@ -192,6 +193,24 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 		all = append(all, checkSetting{Name: "maintenance", Value: windowText(w), Source: planned, Line: at[strconv.Itoa(n+1)]})
 	}
 	return all
+}
+
+// bySites returns the source of a setting that follows from auto or check_from; empty for any other.
+func bySites(key string, d *events.Definition) string {
+	switch {
+	case key == "nodes" && d.CheckFrom:
+		return "check_from in " + confdir.ClusterFile
+	case key != "agree" || d.OwnAgree:
+		return ""
+	case d.CheckFrom && d.Agree == 1:
+		return "check_from leaves one site, which decides alone"
+	case d.AutoAgree && d.Agree == 1:
+		return "auto: one site runs this check, and decides alone"
+	case d.AutoAgree:
+		return "auto: several sites run this check"
+	default:
+		return ""
+	}
 }
 
 // windowText writes a maintenance window as its file has it.

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"context"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/newsite"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -44,7 +47,18 @@ type credsProberCmd struct {
 }
 
 // Run creates credentials for a remote prober.
-func (c credsProberCmd) Run(a *app) error { return c.mint(a, events.CredentialProber, c.Node, c.Site) }
+func (c credsProberCmd) Run(a *app) error {
+	if err := c.mint(a, events.CredentialProber, c.Node, c.Site); err != nil {
+		return err
+	}
+	e, _ := a.env()                                                                  // It has worked for mint.
+	_ = a.askAs(events.CredentialNode, func(ctx context.Context, b *bus.Bus) error { // The credentials are good without advice.
+		advice, err := newsite.Read(ctx, b)
+		fmt.Fprint(a.stderr, advice.Text(e.Config))
+		return err
+	})
+	return nil
+}
 
 type credsReaderCmd struct {
 	Name string `arg:"" help:"A name for the tool: lower-case letters, digits and -."`

@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/rights"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/newsite"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -20,7 +21,8 @@ import (
 
 type nodesCmd struct {
 	List   nodesListCmd `cmd:"" default:"withargs" help:"List the nodes, and whether they are up."`
-	Forget forgetCmd    `cmd:"" help:"Remove the configuration of a node that is gone for good."`
+	Advice adviceCmd    `cmd:"" help:"Say which checks a new site might not be able to run."`
+	Forget forgetCmd    `cmd:"" help:"Remove the vote and the configuration of a node that is gone for good."`
 	Repair repairCmd    `cmd:"" help:"Replace a node's copy of the history if it differs from the others."`
 }
 
@@ -77,6 +79,9 @@ func printNodeList(w io.Writer, v *view.Nodes) {
 	for _, node := range v.Retired {
 		fmt.Fprintf(w, "\n  %s is gone, but its configuration still counts; if it is gone for good: dmonitor nodes forget %s\n", node, node)
 	}
+	for _, node := range v.Absent {
+		fmt.Fprintf(w, "\n  %s is gone, but still counts as a site; if it is gone for good: dmonitor nodes forget %s\n", node, node)
+	}
 }
 
 func roleOf(r view.Node) string {
@@ -95,6 +100,29 @@ func roleOf(r view.Node) string {
 		what = append(what, "scheduler")
 	}
 	return cmp.Or(strings.Join(what, ", "), "-")
+}
+
+type adviceCmd struct{}
+
+// Run prints only advice on the standard output, which setup shows.
+func (adviceCmd) Run(a *app) error {
+	b, e, err := a.connect()
+	if err != nil {
+		return err
+	}
+	defer closeBus(b)
+	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
+	defer cancel()
+	advice, err := newsite.Read(ctx, b)
+	if err != nil {
+		return logGone(err)
+	}
+	text := advice.Text(e.Config)
+	if text == "" {
+		fmt.Fprintln(a.stderr, "No check that every node runs has a private address, a secret or your own plugin.")
+	}
+	fmt.Fprint(a.stdout, text)
+	return nil
 }
 
 type forgetCmd struct {

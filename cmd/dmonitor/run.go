@@ -79,7 +79,7 @@ func (c runCmd) Run(a *app) error {
 	} else if hint := single.InitHint("/", &e); hint != "" {
 		log.Warn().Msg(hint)
 	}
-	return single.Serve(ctx, e, a.environ, log, parts)
+	return proc.Serve(ctx, e, log, parts)
 }
 
 // initNode creates what a single node lacks. Checks also run without the secret for cron jobs, so its lack is only a warning.

@@ -37,6 +37,9 @@ func ReadInventory(ctx context.Context, b *bus.Bus) (Inventory, error) {
 // InventoryOf pairs what is published with the stored files.
 func InventoryOf(published []events.Contribution, histories []store.History) (all Inventory) {
 	for i := range published {
+		if c := &published[i]; c.Node == events.RevokedName && len(c.Revoked) == 0 { // It has only the known nodes.
+			continue
+		}
 		name := published[i].Name()
 		all = append(all, Entry{Name: name, Published: &published[i], History: store.History{Source: name}})
 	}
@@ -134,7 +137,7 @@ func (all Inventory) Rows() []Row {
 			for i := range c.Checks {
 				r.Agree = max(r.Agree, c.Checks[i].Agree)
 			}
-			r.ClusterFile = cluster != nil && cluster.From == e.Name
+			r.ClusterFile = cluster != nil && cluster.HasSettings() && cluster.From == e.Name
 			r.Heartbeat = r.ClusterFile && cluster.Heartbeat != ""
 		}
 		rows = append(rows, r)

@@ -170,6 +170,12 @@ func (s *Checks) Audit(ctx context.Context, c Check) error {
 	return nil // Whoever was first has done the same, or has kept the entries.
 }
 
+// Restate stores another definition for the text of a check that came from All. Nobody has edited the check, so its revision stays.
+func (s *Checks) Restate(ctx context.Context, c Check, d events.Definition) error {
+	c.Definition = d
+	return s.put(ctx, c)
+}
+
 func (s *Checks) put(ctx context.Context, c Check) error {
 	return c.notStored(s.record(c.Definition.Check).Put(ctx, c, c.seq))
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -109,7 +110,7 @@ func ReadLogs(ctx context.Context, b *bus.Bus) (k Known, err error) {
 	if lastErr != nil {
 		return k, fmt.Errorf("read the outages: %w", lastErr)
 	}
-	k.Catalog, k.Several = events.Merge(k.Contributions), len(k.Contributions) > 1
+	k.Catalog, k.Several = events.Merge(k.Contributions), len(source.InventoryOf(k.Contributions, nil)) > 1
 	k.Catalog = openAlerts(k.Last).In(k.Catalog)
 	return k, nil
 }

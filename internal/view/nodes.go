@@ -23,6 +23,7 @@ type Nodes struct {
 	Retired  []string `json:"retired"`  // nodes that are gone, but whose configuration still counts
 	Trouble  string   `json:"trouble,omitempty"`
 
+	Absent  []string     `json:"-"` // nodes that are in no other list, but whose site still counts
 	Links   copies.Links `json:"-"`
 	members []bus.Member // those that answered
 }
@@ -80,6 +81,13 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 	}
 	slices.Sort(v.Retired)
 	v.addGone(goneProbers(ctx, b, &v, contributions))
+	for _, c := range contributions {
+		for _, n := range c.Known {
+			if isListed := slices.ContainsFunc(v.Nodes, func(r Node) bool { return r.Node == n.Node }); !isListed && !slices.Contains(v.Retired, n.Node) {
+				v.Absent = append(v.Absent, n.Node)
+			}
+		}
+	}
 	return v, nil
 }
 

@@ -206,7 +206,7 @@ func (s *Status) blindFinding(b board.BlindCheck) Finding {
 	case s.lacksOthers():
 		f.Remedy = board.JoinFirst
 	case len(b.Why) == 0 && b.Agree > 1:
-		f.Remedy = "add a node, or set DMONITOR_AGREE=1 to trust a single node"
+		f.Remedy = events.TroubleKey{Kind: events.TroubleBlind}.Remedy(events.RoleUnknown)
 	}
 	return f
 }

@@ -190,7 +190,7 @@ func (b *Bus) shareRemembered(all []events.Contribution) *events.Catalog {
 	defer b.merging.Unlock()
 	cat := b.catalogInForce()
 	if cat == nil {
-		cat, _ = b.share(events.Merge(all), configVersion{}, 0)
+		cat, _ = b.share(events.Merge(b.withUnheard(all)), configVersion{}, 0)
 	}
 	return cat
 }

@@ -30,8 +30,8 @@ type Forgotten struct {
 	Missed  bool                 // the node was reported missing, which has ended
 }
 
-// Forget removes a node for good: it ends the trouble that the node is missing, and deletes the node's configuration. It returns
-// ErrNotFound if there was neither. Its revocations stay in force. If a scheduler runs on that node, it stores the configuration again.
+// Forget removes a node for good: its site no longer counts, the trouble that it is missing ends, and its configuration is deleted. It returns
+// ErrNotFound if there was none of these. Its revocations stay in force. If a scheduler runs on that node, it stores the configuration again.
 //
 // An operator may not write to the bus. So a member does it, which takes two seconds more. It returns ErrThere if the node is up.
 // Otherwise an operator could stop checks by removing the nodes that have them in their configuration.
@@ -45,7 +45,11 @@ func (b *Bus) Forget(ctx context.Context, node string) (Forgotten, error) {
 	if b.kind == events.CredentialOperator {
 		return b.askForget(ctx, node)
 	}
-	missed, err := b.endMissing(ctx, node, time.Now())
+	counted, err := RawOf(b).forgetKnown(ctx, node)
+	if err != nil {
+		return Forgotten{}, fmt.Errorf("forget the site of %s: %w", node, err)
+	}
+	missed, err := b.endMissing(ctx, node, counted, time.Now())
 	if err != nil {
 		return Forgotten{}, err
 	}
@@ -59,17 +63,22 @@ func (b *Bus) Forget(ctx context.Context, node string) (Forgotten, error) {
 	return Forgotten{Dropped: &dropped, Missed: missed}, nil
 }
 
-// endMissing ends the trouble that a node is missing, and reports whether there was one.
-func (b *Bus) endMissing(ctx context.Context, node string, now time.Time) (bool, error) {
+// endMissing ends the trouble that a node is missing, and reports whether there was one. For a known node that isn't reported yet, it writes
+// only the end, so that no arbiter begins the trouble later.
+func (b *Bus) endMissing(ctx context.Context, node string, known bool, now time.Time) (bool, error) {
 	troubles, err := b.LastTroubles(ctx)
 	if err != nil {
 		return false, fmt.Errorf("read whether node %s is missed: %w", node, err)
 	}
-	last := troubles[events.TroubleKey{Kind: events.TroubleNode, Node: node}]
-	if last.Event == "" || last.Event == events.Ended {
-		return false, nil
-	}
+	key := events.TroubleKey{Kind: events.TroubleNode, Node: node}
+	last := troubles[key]
 	t := last.Trouble
+	if last.Event == "" || last.Event == events.Ended {
+		if !known {
+			return false, nil
+		}
+		t = events.Trouble{Trouble: events.TroubleID(key, now), TroubleKey: key, Step: 1, Began: now}
+	}
 	t.Event, t.Step, t.Time, t.Retired, t.By = events.Ended, t.Step+1, now, true, b.o.Node
 	t.ID = events.TroubleEventID(t.Trouble, t.Step)
 	t.Reason = fmt.Sprintf("node %s was taken away: somebody had it forgotten", node)

@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
-
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -63,23 +60,11 @@ func (r Raw) drop(ctx context.Context, key string, may func(*events.Contribution
 
 // keepRevoked adds revocations to the contribution events.RevokedName.
 func (r Raw) keepRevoked(ctx context.Context, revoked []events.Revocation) error {
-	for len(revoked) > 0 {
-		var kept events.Contribution
-		last, err := r.b.lastFromLeader(ctx, kvStream+events.BucketConfig, rootMessage(events.RevokedName, nil).Subject)
-		if err == nil && !last.deleted() {
-			kept, err = events.Decode[events.Contribution](events.RevokedName, last.data)
-		}
-		if err != nil && !errors.Is(err, ErrNotFound) {
-			return err
-		}
-		all := events.Merge([]events.Contribution{{Revoked: slices.Concat(kept.Revoked, revoked)}}).Revocations
-		data, err := events.Encode(&events.Contribution{Node: events.RevokedName, Revoked: all, Time: time.Now()})
-		if err == nil {
-			_, err = r.b.store(ctx, rootMessage(events.RevokedName, data), jetstream.WithExpectLastSequencePerSubject(last.seq))
-		}
-		if !errors.Is(err, ErrConflict) {
-			return err
-		}
+	if len(revoked) == 0 {
+		return nil
 	}
-	return nil
+	return r.changeKept(ctx, func(kept *events.Contribution) bool {
+		kept.Revoked = events.Merge([]events.Contribution{{Revoked: slices.Concat(kept.Revoked, revoked)}}).Revocations
+		return true
+	})
 }

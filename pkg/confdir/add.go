@@ -112,7 +112,7 @@ func withoutGrouped(dir string, checks []events.Check) (rest []events.Check, gro
 	if _, err := os.Stat(filepath.Join(dir, GroupsDir)); err != nil {
 		return checks, nil
 	}
-	s, _ := Read(os.DirFS(dir), Defaults{})
+	s, _ := Read(os.DirFS(dir), Defaults{Agree: 1})
 	files := map[events.Check]string{}
 	for _, d := range s.Checks {
 		if d.Group != "" {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -57,6 +58,11 @@ func (p *checkParser) together() {
 	if ownTimeout && p.def.Timeout > p.def.Interval {
 		p.report(timeoutLine, fmt.Sprintf("timeout: %s is longer than the interval, %s",
 			Duration(p.def.Timeout.Duration()), Duration(p.def.Interval.Duration())), "use a shorter timeout or a longer interval")
+	}
+	_, p.def.OwnAgree = p.at["agree"]
+	p.def.AutoAgree = p.def.AutoAgree && !p.def.OwnAgree
+	if p.def.AutoAgree {
+		p.def.Agree = setting.MostForAuto(&p.def)
 	}
 	if n := p.def.Sites; n > 0 && n < p.def.Agree {
 		p.report(p.at["sites"], fmt.Sprintf("sites: %d run the check, but %d have to agree", n, p.def.Agree), "write a higher number, or lower agree")

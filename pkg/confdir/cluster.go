@@ -15,7 +15,7 @@ import (
 // ClusterFile has the settings that are the same on all nodes. It may be in any one source.
 const ClusterFile = "cluster.yaml"
 
-var clusterKeys = append([]string{"smtp_url", "smtp_password", oauthKey, "mail_from", "url", "public_url", "public_listen", "heartbeat_url"}, httpsKeys...)
+var clusterKeys = append([]string{"smtp_url", "smtp_password", oauthKey, "mail_from", "url", "public_url", "public_listen", "heartbeat_url", checkFromKey}, httpsKeys...)
 
 // ReadCluster reads only ClusterFile. The snapshot has Cluster, unless the file is missing, empty or bad, and the secrets in the file.
 func ReadCluster(fsys fs.FS) (Snapshot, Problems) {
@@ -38,7 +38,7 @@ func (r *reader) cluster() {
 	if len(problems) > 0 {
 		return
 	}
-	if c.SMTPURL+c.MailFrom+c.URL+c.PublicURL+c.PublicListen+c.Heartbeat == "" && c.HTTPS == nil { // An empty file on a new node must not take the settings from all others.
+	if !c.HasSettings() && len(c.CheckFrom) == 0 { // An empty file on a new node must not take the settings from all others.
 		return
 	}
 	if len(r.snapshot.Secrets)+len(own) > events.MaxSecrets { // All or none: half of them would go with the previous file.
@@ -59,6 +59,10 @@ func parseCluster(data []byte, mode fs.FileMode, edited time.Time) (events.Clust
 	var server, password scalar
 	fields := l.fields(data, clusterKeys)
 	for _, f := range fields {
+		if f.key == checkFromKey {
+			c.CheckFrom = l.checkFrom(f)
+			continue
+		}
 		if f.key == oauthKey || slices.Contains(httpsKeys, f.key) {
 			continue
 		}

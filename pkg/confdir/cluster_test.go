@@ -218,6 +218,7 @@ func TestBadClusterFileIsKept(t *testing.T) {
 
 // No password is in a problem or in what is published in the clear, and every node can read the result.
 func FuzzClusterFile(f *testing.F) {
+	f.Add(withCheckFrom)
 	for _, s := range []string{
 		"smtp_url: smtp://a:%s@mail?tls=required\nurl: https://a.example.com/x", "smtp_url: smtps://a@mail\nsmtp_password: %s{{secret.a}}\nmail_from: a@b",
 		"smtp_url: \"smtp://{{secret.u}}:%s@[::1]:25\"", "smtp_password: [%s",

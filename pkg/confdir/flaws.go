@@ -28,6 +28,7 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 			f.recipient(r, notified[strings.ToLower(r.Address)])
 		}
 	}
+	f.checkFrom(nodes)
 	f.groups()
 	f.pages()
 	f.people()
@@ -66,17 +67,13 @@ func (f *flaws) reportLine(file string, line int, message, remedy string) {
 
 func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 	file := FileOf(d)
-	for _, n := range d.Nodes {
-		if nodes == nil || slices.Contains(nodes, n) {
-			continue
-		}
-		remedy := "the nodes are " + strings.Join(nodes, ", ")
-		if meant := Nearest(n, nodes); meant != "" {
-			remedy = "did you mean " + meant + "?"
-		}
-		f.report(file, fmt.Sprintf("nodes: no node is known by the name %s", n), remedy)
+	if !d.CheckFrom {
+		f.unknownNodes(file, "nodes", d.Nodes, nodes)
 	}
-	if sites > 0 && d.Agree > sites {
+	if _, able := f.catalog.Voters(&d); d.CheckFrom && able < d.Agree {
+		f.report(file, fmt.Sprintf("agree: %d sites have to report DOWN, and check_from in %s leaves %d: no outage is ever reported", d.Agree, ClusterFile, able),
+			"name more nodes there, or lower agree")
+	} else if sites > 0 && d.Agree > sites && !d.AutoAgree {
 		f.report(file, fmt.Sprintf("agree: %d nodes have to report DOWN, and this cluster has %s: no outage is ever reported", d.Agree, events.Count(sites, "node")),
 			"add nodes, or lower agree (DMONITOR_AGREE)")
 	}
@@ -87,6 +84,20 @@ func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 			"rename its folder, or write its address into the file _host there")
 	}
 	f.missingRecipients(file, 0, d.Recipients)
+}
+
+// unknownNodes reports the names that no node has. Nodes is nil if their names aren't known.
+func (f *flaws) unknownNodes(file, key string, names, nodes []string) {
+	for _, n := range names {
+		if nodes == nil || slices.Contains(nodes, n) || f.catalog.Knows(n) {
+			continue
+		}
+		remedy := "the nodes are " + strings.Join(nodes, ", ")
+		if meant := Nearest(n, nodes); meant != "" {
+			remedy = "did you mean " + meant + "?"
+		}
+		f.report(file, fmt.Sprintf("%s: no node is known by the name %s", key, n), remedy)
+	}
 }
 
 func (f *flaws) recipient(r events.Recipient, notified bool) {

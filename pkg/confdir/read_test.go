@@ -56,8 +56,10 @@ func TestRead(t *testing.T) {
 	}
 	quick := check("10.0.0.1", "http")
 	quick.Interval, quick.Timeout, quick.Agree, quick.Nodes = events.Millis(time.Second), events.Millis(time.Second), 1, []string{"tokyo-1"}
+	quick.OwnAgree = true
 	full := check("www.example.com", "ssh")
 	full.Interval, full.Timeout, full.Agree = events.Millis(5*time.Minute), events.Millis(2500*time.Millisecond), 3
+	full.OwnAgree = true
 	full.Plugin, full.Args = "tcp", []string{"-p", "2222", "0x10", "1_000", "yes", "~", "a b", "www.example.com"}
 	full.Nodes, full.Recipients, full.Note = []string{"a", "b", "c"}, []string{"ops@example.com"}, "Call Bob.\nHe knows."
 	want := Snapshot{

@@ -52,7 +52,7 @@ func FromGroups(dir, host string) []events.Definition {
 	if _, err := os.Stat(filepath.Join(dir, GroupsDir)); err != nil {
 		return nil
 	}
-	s, _ := Read(os.DirFS(dir), Defaults{})
+	s, _ := Read(os.DirFS(dir), Defaults{Agree: 1})
 	return slices.DeleteFunc(s.Checks, func(d events.Definition) bool { return d.Group == "" || !events.SameHost(d.Host, host) })
 }
 

@@ -78,6 +78,8 @@ type Defaults struct {
 	Remind   time.Duration // negative: never
 	Zone     string        // time zone of maintenance windows without one, such as Europe/Berlin; empty: UTC
 	Programs Programs      // runs the programs that list the hosts of groups; nil: these lists aren't known
+
+	AutoAgree bool // a check needs only one site if no other known site may run it
 }
 
 // Off means that people are never reminded, in a check's file and in DMONITOR_REMIND.
@@ -98,6 +100,8 @@ func (d Defaults) filled() Defaults {
 		Timeout:  cmp.Or(d.Timeout, events.DefaultTimeout),
 		Agree:    cmp.Or(d.Agree, events.DefaultAgree),
 		Remind:   max(cmp.Or(d.Remind, events.DefaultRemind), 0),
+
+		AutoAgree: d.AutoAgree,
 	}
 }
 
@@ -110,6 +114,8 @@ func (d Defaults) definition(c events.Check, edited time.Time) events.Definition
 		Agree:    d.Agree,
 		Remind:   events.Millis(d.Remind),
 		Edited:   edited,
+
+		AutoAgree: d.AutoAgree,
 	}
 }
 

@@ -232,7 +232,7 @@ var startsWithSecret = regexp.MustCompile(`(?m)^[^"'#\n]*: +\{\{ *secret\.`)
 
 // value fills in f.vals and reports whether the value has the form of a setting.
 func (l *lines) value(f *field, n ast.Node) bool {
-	if _, empty := n.(*ast.NullNode); !empty && slices.Contains([]string{"headers", "json", "steps", "capture", "components", "rules", "labels", "smtp_oauth"}, f.key) {
+	if _, empty := n.(*ast.NullNode); !empty && slices.Contains([]string{"headers", "json", "steps", "capture", "components", "rules", "labels", oauthKey, checkFromKey}, f.key) {
 		f.node = n
 		return true
 	}

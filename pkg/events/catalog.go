@@ -30,6 +30,7 @@ type Catalog struct {
 	Inbound  map[string]Inbound // by name; nil if there are none
 	Swaps    []Swap             // in the order in which they were made
 	Absences []Absence          // from people's files and from the cluster, the earliest first
+	Known    []KnownNode        // nil until a check needs them for auto or check_from
 
 	// Alerts has checks that other tools or people report on. Merge leaves it nil. Whoever reads events gives their copy of the catalog
 	// a new map with those that matter to them.
@@ -68,6 +69,7 @@ func Merge(contributions []Contribution) Catalog {
 	recipients, newest := map[string]Recipient{}, map[string]time.Time{}
 	for _, c := range sorted {
 		cat.Revocations = append(cat.Revocations, c.Revoked...)
+		cat.Known = append(cat.Known, c.Known...)
 		for _, r := range c.AllRecipients() {
 			key := fold(r.Address)
 			at := editTime(r.Edited, c.Time)
@@ -95,7 +97,7 @@ func Merge(contributions []Contribution) Catalog {
 // place is a definition in one of the contributions.
 type place struct{ contribution, check int32 }
 
-// mergeChecks fills Checks, Off and Conflicts. Hosts must be there.
+// mergeChecks fills Checks, Off and Conflicts. Hosts, Groups, Cluster and Known must be there.
 func (c *Catalog) mergeChecks(sorted []Contribution) {
 	if c.takeChecks(sorted) {
 		return
@@ -173,7 +175,7 @@ func (c *Catalog) put(def *Definition, by *Contribution) {
 	if len(c.Hosts) > 0 {
 		d.Run = d.Run.At(c.Hosts[d.Host].Address)
 	}
-	c.Checks[d.Check] = d
+	c.Checks[d.Check] = c.Resolved(d)
 }
 
 // switchOff fills Off. The function counts reports whether a check is off, if its newest file that says so was edited at a time.

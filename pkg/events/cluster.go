@@ -35,6 +35,9 @@ type Cluster struct {
 	PublicListen string `json:"public_listen,omitempty"` // host:port, with only what needs no login
 	PublicURL    string `json:"public_url,omitempty"`    // as in the file; see CommonURL
 
+	CheckFrom   []CheckFrom `json:"check_from,omitempty"`
+	CheckFromIn string      `json:"-"` // the source whose check_from is in force; set by Merge
+
 	From   string `json:"-"` // the source whose file is in force; set by Merge
 	Sealed string `json:"-"` // ClusterSecret of that source, so that no server gets the password in another copy of the file; set by Merge
 
@@ -96,7 +99,8 @@ func (c *Cluster) validate() error {
 	}
 	err := cmp.Or(validateText("smtp_url", c.SMTPURL, maxGlob), validateText("mail_from", c.MailFrom, maxGlob), validateText("url", c.URL, maxGlob),
 		validateText("public_listen", c.PublicListen, maxGlob), validateText("public_url", c.PublicURL, maxGlob),
-		validateNamed(c.Secrets), validateNamed(c.HeartbeatNames), validateTime("edited", c.Edited), c.HTTPS.validate(), c.OAuth.validate())
+		validateNamed(c.Secrets), validateNamed(c.HeartbeatNames), validateTime("edited", c.Edited), c.HTTPS.validate(), c.OAuth.validate(),
+		validateCheckFrom(c.CheckFrom))
 	if err == nil && c.Password != "" {
 		err = ValidateSecret(c.Password)
 	}
@@ -131,6 +135,8 @@ func (c *Cluster) tidied() *Cluster {
 	out.Secrets, out.Edited, out.From, out.Sealed = omitEmpty(c.Secrets), stamp(c.Edited), "", ""
 	out.HeartbeatNames = omitEmpty(c.HeartbeatNames)
 	out.SealedHeartbeat = ""
+	out.CheckFrom = omitEmpty(c.CheckFrom)
+	out.CheckFromIn = ""
 	if c.OAuth != nil {
 		out.OAuth = new(*c.OAuth)
 	}
@@ -141,11 +147,28 @@ func (c *Cluster) tidied() *Cluster {
 	return &out
 }
 
-// mergeCluster returns the newest copy of the file as a whole; nil if there is none.
-func mergeCluster(sorted []Contribution) (newest *Cluster) {
+// HasSettings reports whether the file has more than check_from.
+func (c *Cluster) HasSettings() bool {
+	return c.SMTPURL+c.MailFrom+c.URL+c.PublicURL+c.PublicListen+c.Heartbeat != "" || c.HTTPS != nil
+}
+
+// mergeCluster returns the newest check_from, and the other settings from the newest copy that has any; nil if there is no file.
+func mergeCluster(sorted []Contribution) *Cluster {
+	settings := newestCluster(sorted, func(c *Cluster) bool { return c.HasSettings() || len(c.CheckFrom) == 0 })
+	from := newestCluster(sorted, func(c *Cluster) bool { return len(c.CheckFrom) > 0 })
+	merged := cmp.Or(settings, from)
+	if from != nil {
+		merged.CheckFrom = from.CheckFrom
+		merged.CheckFromIn = from.From
+	}
+	return merged
+}
+
+// newestCluster returns the newest of the copies that count; nil if there is none.
+func newestCluster(sorted []Contribution, counts func(*Cluster) bool) (newest *Cluster) {
 	for i := range sorted {
 		source := &sorted[i]
-		if source.Cluster == nil {
+		if source.Cluster == nil || !counts(source.Cluster) {
 			continue
 		}
 		c := *source.Cluster

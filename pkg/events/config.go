@@ -43,6 +43,14 @@ type Definition struct {
 
 	NoRecipients bool   `json:"no_recipients,omitempty"` // recipients: none. Nobody is wanted, whatever alert.d says
 	For          Millis `json:"for_ms,omitempty"`        // people are notified when an outage has lasted so long; 0: at once
+
+	OwnAgree  bool `json:"own_agree,omitempty"`  // its text has the key agree; format 8 and older don't say that
+	AutoAgree bool `json:"auto_agree,omitempty"` // Agree is from the default auto, and Merge lowers it to 1 if only one site may run the check
+	CheckFrom bool `json:"check_from,omitempty"` // Nodes are from check_from; set by Merge
+
+	// Alone has the nodes of that one site, unless Nodes has them; set by Merge. A new node would be a second site, so it must not run the
+	// check before Agree has followed.
+	Alone []string `json:"alone,omitempty"`
 }
 
 var errNoneAndSome = errors.New("recipients and no_recipients: want only one of the two")
@@ -103,6 +111,7 @@ func (d *Definition) tidy() {
 	d.Recipients, d.Channels, d.OnCall = splitRecipients(slices.Concat(d.Recipients, d.Channels, d.OnCall), func(r string) string { return r })
 	d.Interval, d.Remind, d.Edited = d.Interval.round(), d.Remind.round(), stamp(d.Edited)
 	d.For = d.For.round()
+	d.Alone = omitEmpty(d.Alone)
 }
 
 // Joined returns the definition with all its recipients in one list, as a catalog has it.
@@ -130,6 +139,9 @@ func splitRecipients[T any](all []T, name func(T) string) (mail, channels, rotas
 
 // LooksFrom reports whether the node runs the check.
 func (d *Definition) LooksFrom(node string) bool {
+	if len(d.Alone) > 0 {
+		return slices.Contains(d.Alone, node)
+	}
 	return len(d.Nodes) == 0 || slices.Contains(d.Nodes, node)
 }
 

@@ -45,7 +45,8 @@ func (c *Catalog) findConflicts(sorted []Contribution, recipients map[string]Rec
 			c.conflictIf(!reflect.DeepEqual(used.meaning(), p.meaning()), ProviderSecret, used.From, source)
 		}
 		if file := source.Cluster; file != nil {
-			c.conflictIf(!reflect.DeepEqual(c.Cluster.meaning(), file.meaning()), ClusterSecret, c.Cluster.From, source)
+			c.conflictIf(file.HasSettings() && !reflect.DeepEqual(c.Cluster.meaning(), file.meaning()), ClusterSecret, c.Cluster.From, source)
+			c.conflictIf(len(file.CheckFrom) > 0 && !reflect.DeepEqual(c.Cluster.CheckFrom, file.CheckFrom), ClusterSecret, c.Cluster.CheckFromIn, source)
 		}
 		for _, p := range source.Pages {
 			used := c.Pages[slices.IndexFunc(c.Pages, func(o StatusPage) bool { return o.Name == p.Name })]

@@ -30,6 +30,7 @@ type Contribution struct {
 	Inbound    []Inbound    `json:"inbound,omitempty"`  // the files in inbound.d
 	Swaps      []Swap       `json:"swaps,omitempty"`    // in the order in which they were made; only StoreName has them
 	Absences   []Absence    `json:"absences,omitempty"` // only StoreName has them
+	Known      []KnownNode  `json:"known,omitempty"`    // sorted by name; only RevokedName has them
 	Time       time.Time    `json:"time"`               // when the node read its folder
 }
 
@@ -74,7 +75,7 @@ func (c *Contribution) Validate() error {
 			return err
 		}
 	}
-	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets), c.Logins.validate(), c.Cluster.validate()); err != nil {
+	if err := cmp.Or(validateRevocations(c.Revoked), validateSecrets(c.Secrets), c.Logins.validate(), c.Cluster.validate(), validateKnown(c.Known)); err != nil {
 		return err
 	}
 	if err := cmp.Or(validatePieces(c.Node, c.Pieces), validatePages(c.Pages), validateInbound(c.Inbound), validateChanges(c.Swaps, c.Absences)); err != nil {
@@ -132,6 +133,7 @@ func (c *Contribution) tidy() {
 		c.Secrets[i] = Secret{Name: s.Name, Sealed: s.Sealed, Edited: stamp(s.Edited)}
 	}
 	c.Source.Since = stamp(c.Source.Since)
+	c.Known = omitEmpty(c.Known)
 	c.Pieces, c.Pages, c.Logins = omitEmpty(c.Pieces), tidyPages(c.Pages), c.Logins.tidied()
 	c.Cluster, c.Inbound, c.Swaps, c.Absences = c.Cluster.tidied(), tidyInbound(c.Inbound), tidySwaps(c.Swaps), tidyAbsences(c.Absences)
 }

@@ -59,6 +59,8 @@ func (c Cluster) meaning() Cluster {
 	c.Secrets, c.Edited, c.From, c.Sealed = asSet(c.Secrets), time.Time{}, "", "" // The password is compared among the secrets.
 	c.HeartbeatNames = asSet(c.HeartbeatNames)
 	c.SealedHeartbeat = ""
+	c.CheckFrom = nil // It is merged, and so compared, by itself.
+	c.CheckFromIn = ""
 	return c
 }
 

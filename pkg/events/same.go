@@ -19,7 +19,7 @@ func (c Catalog) Equal(o Catalog) bool {
 		reflect.DeepEqual(c.Recipients, o.Recipients) && reflect.DeepEqual(c.Secrets, o.Secrets) && reflect.DeepEqual(c.Logins, o.Logins) &&
 		reflect.DeepEqual(c.Rotas, o.Rotas) && reflect.DeepEqual(c.Revocations, o.Revocations) && slices.Equal(c.Sources, o.Sources) &&
 		reflect.DeepEqual(c.Cluster, o.Cluster) && reflect.DeepEqual(c.Inbound, o.Inbound) && slices.Equal(c.Swaps, o.Swaps) && slices.Equal(c.Absences, o.Absences) &&
-		reflect.DeepEqual(c.Alerts, o.Alerts)
+		slices.Equal(c.Known, o.Known) && reflect.DeepEqual(c.Alerts, o.Alerts)
 }
 
 // SameEntries reports whether two contributions have the same checks, hosts and switched-off checks, in the same order.
@@ -45,7 +45,8 @@ func sameEntries[T any](a, b []T, same func(a, b *T) bool) bool {
 func (d *Definition) Equal(o *Definition) bool {
 	return d.sameValues(o, true) && slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) &&
 		slices.Equal(d.Channels, o.Channels) && slices.Equal(d.OnCall, o.OnCall) && d.Group == o.Group && d.Edited.Equal(o.Edited) &&
-		d.From == o.From && d.Editor == o.Editor
+		d.From == o.From && d.Editor == o.Editor && d.OwnAgree == o.OwnAgree && d.AutoAgree == o.AutoAgree && d.CheckFrom == o.CheckFrom &&
+		slices.Equal(d.Alone, o.Alone)
 }
 
 // sameValues compares the fields that Equal and sameAs treat alike. A new field needs no line here: it is among laterFields. Unless the
@@ -59,7 +60,8 @@ func (d *Definition) sameValues(o *Definition, exact bool) bool {
 
 // laterFields are the fields of a definition that no comparison names. Reflection is quick enough for a few fields, but not for all.
 var laterFields = fieldsBut[Definition](
-	"Host Test Plugin Args Timeout Interval Agree Sites Remind Target Note Nodes Recipients NoRecipients For Channels OnCall Group Edited From Editor")
+	"Host Test Plugin Args Timeout Interval Agree Sites Remind Target Note Nodes Recipients NoRecipients For Channels OnCall Group Edited From Editor " +
+		"OwnAgree AutoAgree CheckFrom Alone")
 
 func fieldsBut[T any](names string) []reflect.StructField {
 	return slices.DeleteFunc(reflect.VisibleFields(reflect.TypeFor[T]()), func(f reflect.StructField) bool {

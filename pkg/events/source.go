@@ -9,7 +9,8 @@ import (
 // doesn't say is of format 3 or older.
 const Format = 9
 
-// RevokedName is the name under which the revocations of dropped sources stay published. No node may have it.
+// RevokedName is the name under which the cluster publishes what no folder has: the revocations of dropped sources, and the known nodes.
+// No node may have it.
 const RevokedName = "dmonitor-revoked"
 
 // SourceKind is where a contribution comes from. Newer versions may add kinds: they count like all others.

@@ -27,6 +27,9 @@ const (
 	maxGrace = time.Hour
 )
 
+// auto is the value of DMONITOR_AGREE that follows the number of sites.
+const auto = "auto"
+
 // Prefix of every environment variable of dmonitor.
 const Prefix = "DMONITOR_"
 
@@ -48,7 +51,7 @@ type Env struct {
 	MailFrom     string        `env:"MAIL_FROM" help:"sender of the mails (default: mail_from in cluster.yaml, or dmonitor@ the domain in /etc/mailname, or the host's full name)"`
 	Interval     time.Duration `env:"INTERVAL" envDefault:"60s" help:"how often every node runs a check"`
 	Timeout      time.Duration `env:"TIMEOUT" envDefault:"10s" help:"how long a plugin may take"`
-	Agree        int           `env:"AGREE" envDefault:"2" help:"sites that must report DOWN before an outage is declared"`
+	Agree        int           `env:"AGREE" envDefault:"2" help:"sites that must report DOWN before an outage is declared; auto: 2, or 1 if only one site may run the check"`
 	Remind       string        `env:"REMIND" envDefault:"4h" help:"how often people are reminded of a check that is still down; off: never"`
 	Flapping     int           `env:"FLAPPING" envDefault:"4" help:"number of outages of one check within an hour after which it counts as flapping: one notification then, and no more until it is stable; 0: a notification for each outage"`
 	Grace        time.Duration `env:"GRACE" envDefault:"30s" help:"operators hear of a node that is gone after twice this time, of one that was stopped after 20 times, and of a lost majority after 1.5 times; if it is set, they hear of blind checks (too few nodes can run them) after this time instead of 5m"`
@@ -75,6 +78,7 @@ type Env struct {
 	publicOff    bool    // DMONITOR_PUBLIC_LISTEN is off, which wins over cluster.yaml
 	lan          bool    // see LoadForLAN
 	graceSet     bool    // see GraceIsSet
+	autoAgree    bool    // DMONITOR_AGREE is auto, and Agree has its default
 
 	// What WithCluster and FollowEnv add.
 	commonURL string // at which jobs reach any node; empty: none
@@ -104,6 +108,10 @@ func load(environ []string, host string, lan bool) (Env, error) {
 		}
 	}
 	e := Env{lan: lan, graceSet: vars[Prefix+"GRACE"] != ""}
+	if strings.EqualFold(vars[Prefix+"AGREE"], auto) {
+		e.autoAgree = true
+		delete(vars, Prefix+"AGREE")
+	}
 	parsers := map[reflect.Type]env.ParserFunc{reflect.TypeFor[time.Duration](): func(s string) (any, error) { return confdir.ParseDuration(s) }}
 	errs, unread := explain(vars, env.ParseWithOptions(&e, env.Options{Prefix: Prefix, Environment: vars, FuncMap: parsers}))
 	e.fill(host, vars)
@@ -165,7 +173,7 @@ func (e *Env) validate(unread []string) []error {
 		fail("TIMEOUT", "%v: want %v to %v", e.Timeout, events.MinTimeout, events.MaxTimeout)
 	}
 	if e.Agree < 1 || e.Agree > events.MaxAgree {
-		fail("AGREE", "%d: want 1 to %d", e.Agree, events.MaxAgree)
+		fail("AGREE", "%d: want 1 to %d, or %s", e.Agree, events.MaxAgree, auto)
 	}
 	if _, err := e.remind(); err != nil {
 		fail("REMIND", "%v", err)
@@ -214,7 +222,7 @@ func (e *Env) validate(unread []string) []error {
 // Defaults returns the values for settings that files omit.
 func (e *Env) Defaults() confdir.Defaults {
 	remind, _ := e.remind() // Load has validated it
-	return confdir.Defaults{Interval: e.Interval, Timeout: e.Timeout, Agree: e.Agree, Remind: remind, Zone: zone()}
+	return confdir.Defaults{Interval: e.Interval, Timeout: e.Timeout, Agree: e.Agree, AutoAgree: e.autoAgree, Remind: remind, Zone: zone()}
 }
 
 // Limits returns the limits of programs that aren't ours: these, unless the environment sets others.
@@ -327,7 +335,11 @@ func explain(vars map[string]string, err error) (errs []error, unread []string) 
 			field, _ := reflect.TypeFor[Env]().FieldByName(parse.Name)
 			name := field.Tag.Get("env")
 			unread = append(unread, name)
-			one = fmt.Errorf("%s%s: %q: want %s", Prefix, name, vars[Prefix+name], kind(parse.Type))
+			want := kind(parse.Type)
+			if name == "AGREE" {
+				want += ", or " + auto
+			}
+			one = fmt.Errorf("%s%s: %q: want %s", Prefix, name, vars[Prefix+name], want)
 		}
 		errs = append(errs, one)
 	}

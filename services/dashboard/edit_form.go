@@ -183,7 +183,11 @@ func (e *editData) Agrees() []editChoice {
 	for n := range e.Nodes {
 		usual = append(usual, strconv.Itoa(n+1))
 	}
-	return editChoices(e.Agree, strconv.Itoa(e.Defaults.Agree), usual, func(v string) string { return fmt.Sprintf("%s of %d", v, len(e.Nodes)) })
+	all := editChoices(e.Agree, strconv.Itoa(e.Defaults.Agree), usual, func(v string) string { return fmt.Sprintf("%s of %d", v, len(e.Nodes)) })
+	if e.Defaults.AutoAgree {
+		all[0].Name = "2, or 1 if only one site checks it (default)"
+	}
+	return all
 }
 
 // fileLine is a line of a check's file.

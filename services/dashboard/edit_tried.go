@@ -31,7 +31,7 @@ type sideBySide struct {
 
 // Conditions returns what each node found for each condition; nil if the check has none, or a node had no result.
 func (e *editData) Conditions() *sideBySide {
-	parsed, _ := confdir.ParseCheckText(e.Tried.Check, []byte(e.File()), confdir.Defaults{})
+	parsed, _ := confdir.ParseCheckText(e.Tried.Check, []byte(e.File()), confdir.Defaults{Agree: 1})
 	parsed.Run, _ = parsed.Unwrap()
 	d := board.Detail{Definition: &parsed.Definition}
 	for _, r := range e.Tried.Results {

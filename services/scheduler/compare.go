@@ -24,6 +24,7 @@ func reflects(cat events.Catalog, c events.Contribution) bool {
 		if len(cat.Hosts) > 0 {
 			d.Run = d.Run.At(cat.Hosts[d.Host].Address)
 		}
+		d = cat.Resolved(d)
 		if !ok || got.From == c.Node && !got.Equal(&d) {
 			return false
 		}

@@ -61,6 +61,7 @@ type Scheduler struct {
 	dropped     chan struct{} // closed when the bus has nothing under this node's former names any more
 	leading     atomic.Bool   // this node holds the lease
 	groups      atomic.Pointer[events.Groups]
+	known       atomic.Pointer[[]events.KnownNode] // as published; nil until they are needed
 	versions    store.Versions
 	formats     *feature.Watch
 	merged      chan struct{}        // the merged configuration has changed
@@ -144,6 +145,8 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	group.Go(func() error { return s.removeSilentNodes(ctx) })
 	group.Go(func() error { return s.renewAbsent(ctx) })
 	group.Go(func() error { return s.follow(ctx) })
+	group.Go(func() error { return s.keepKnown(ctx) })
+	group.Go(func() error { return s.reportLone(ctx) })
 	group.Go(func() error { return s.formats.Run(ctx) })
 	group.Go(func() error { return s.runFirst(ctx) })
 	group.Go(func() error { return s.recordShifts(ctx) })
@@ -165,14 +168,13 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	return nil
 }
 
-// lead does what only one node needs to do: it publishes the jobs, removes old entries from the logs, and reports lone checks.
+// lead does what only one node needs to do: it publishes the jobs, and removes old entries from the logs.
 func (s *Scheduler) lead(ctx context.Context) error {
 	var sweeping sync.WaitGroup
 	defer sweeping.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	sweeping.Go(func() { store.NewSweeper(s.o.Bus, s.log).Run(ctx, s.o.Clock) })
-	sweeping.Go(func() { s.reportLone(ctx) })
 	return s.publisher().run(ctx)
 }
 
@@ -222,6 +224,9 @@ func (s *Scheduler) follow(ctx context.Context) error {
 		cat = s.withoutFormer(ctx, cat)
 		s.groups.Store(new(cat.Groups))
 		s.state.setChecks(cat.Definitions())
+		if s.o.Defaults.AutoAgree || s.known.Load() != nil || needsKnown(&cat) {
+			s.known.Store(new(cat.Known))
+		}
 		replaceLatest(s.rotas, &cat)
 		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Msg("using the merged configuration of all nodes")
 		s.logConflicts(&conflicts, cat.Conflicts)

@@ -21,7 +21,10 @@ type initNode struct {
 	t *testing.T
 }
 
-const cronJob = "expect: every 1h\n"
+const (
+	cronJob = "expect: every 1h\n"
+	rare    = "plugin: tcp\nargs: [-H, 127.0.0.1, -p, \"8080\"]\nrecipients: none\ninterval: 24h\n" // A remote prober may run it.
+)
 
 func startWithInit(t *testing.T, node *rig.Node) initNode {
 	t.Helper()
@@ -89,48 +92,88 @@ func (n initNode) save(check, text string) {
 	}
 }
 
-// With three nodes, the checks in files need two of them. Status names the checks that one node still decides by accident, until they are saved again.
+// startWithoutMajority starts the node while the others are away, and wants that it needs a second vote. No command works then.
+func (n initNode) startWithoutMajority() {
+	n.t.Helper()
+	const blind = "blind: 1 of 2 needed nodes"
+	before := strings.Count(n.Log(), blind)
+	n.Start()
+	rig.Until(n.t, "the node says that it is blind", func() bool { return strings.Count(n.Log(), blind) > before })
+}
+
+// With three nodes, the checks from all sources need two of them, and nobody saves one again. A node that waits for the others, or has lost
+// them, never decides alone.
 func TestInitGrowsToThree(t *testing.T) {
 	t.Parallel()
 	nodes := rig.NewNodes(t, 3, nil)
 	n := startWithInit(t, nodes[0])
 	n.save("db/stored", cronJob)
 	n.save("db/wanted", cronJob+"agree: 1\n")
+	n.awaitAgree("db/stored", "1")
+	shown, _ := n.Run("checks", "db/usual")
+	path := regexp.MustCompile(`/ping/\w+/usual`).FindString(shown)
+	n.Stop()
 	rig.Write(t, filepath.Join(n.Etc(), "nodes.txt"), initNode{nodes[1], t}.read("nodes.txt"))
+	n.startWithoutMajority()
+
 	for _, other := range nodes[1:] {
 		other.WriteKey(n.read(rig.KeyFile))
 		other.Command = n.Command
 		other.Start()
 	}
-	n.awaitAgree("db/usual", "2")
-	n.await(`(?s)3 of 3 nodes up.*still decides 1 check, .*: db/stored, `, "status")
-	n.save("db/stored", cronJob)
-	n.awaitAgree("db/stored", "2")
-	rig.Until(t, "status has no more objection", func() bool {
+	rig.Until(t, "status has no objection", func() bool {
 		out, code := n.Run("status")
-		return code == 0 && !strings.Contains(out, "AGREE")
+		return code == 0 && strings.Contains(out, "3 of 3 nodes up") && !strings.Contains(out, "AGREE")
 	})
+	for check, agree := range map[string]string{"db/usual": "2", "db/stored": "2", "db/wanted": "1", "db/asked": "1"} {
+		n.awaitAgree(check, agree)
+	}
+	backup := filepath.Join(t.TempDir(), "backup")
+	run(t, n.Node, "backup", "-o", backup)
+	for _, node := range nodes {
+		node.Stop()
+	}
+	n.startWithoutMajority()
+	n.Stop()
+
+	restored := initNode{rig.NewNodes(t, 1, map[string]string{rig.KeyFile: n.read(rig.KeyFile)})[0], t}
+	restored.remove("nodes.txt")
+	run(t, restored.Node, "restore", backup)
+	restored.Command = n.Command
+	restored.Start()
+	rig.Until(t, "the job reports a failure", func() bool { return rig.Beat("http://"+restored.Addr+":8080"+path+"/fail", "") })
+	restored.await(`(?im)^db/usual: (suspected|blind)[\s\S]*^agree +2 `, "checks", "db/usual")
+	for _, other := range nodes[1:] {
+		restored.await(other.Name+" is gone, but still counts as a site", "nodes")
+		run(t, restored.Node, "nodes", "forget", other.Name)
+	}
+	restored.await(`(?m)^db/usual: DOWN`, "checks", "db/usual")
 }
 
-// A remote prober is another site, too, and the node remembers it. A variable wins, and status says what follows.
+// A remote prober is another site, except for heartbeat checks, and the node remembers it. A variable wins, and status says what follows.
 func TestInitMeetsAnotherSite(t *testing.T) {
 	t.Parallel()
 	n := startWithInit(t, rig.NewNodes(t, 1, nil)[0])
+	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/www/port"), rare)
+	n.awaitAgree("www/port", "1")
 	creds, _ := rig.Mint(t, n.read(rig.KeyFile), events.CredentialProber, "far")
 	prober := rig.NewRemote(t, "nats://"+n.Addr+":4222", creds)
 	prober.Start()
-	n.awaitAgree("db/usual", "2")
+	n.awaitAgree("www/port", "2")
+	n.awaitAgree("db/usual", "1")
 	prober.Stop()
 	n.Stop()
-	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/db/later"), cronJob)
+	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/www/later"), rare)
 	n.Start()
-	n.awaitAgree("db/later", "2")
+	n.awaitAgree("www/later", "2")
+	run(t, n.Node, "nodes", "forget", "far")
+	n.awaitAgree("www/later", "1")
 
 	n.Stop()
 	n.Set("DMONITOR_AGREE", "1")
 	n.Start()
 	prober.Start()
-	n.await(`still decides 2 checks, .*: db/later, db/usual, `, "status")
+	n.await(`still decides 2 checks, .*: www/later, www/port`, "status")
 }
 
 // The data of an ordinary node needs its key, even without any secret. Data that was written without a key gets one.

@@ -42,22 +42,26 @@ func TestLoad(t *testing.T) {
 		vars, want string
 	}{
 		"an ordinary node":  {nil, Command, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
-		"the first start":   {nil, RunInit, "", "host 1 :8080 http://localhost:8080"},
-		"a new container":   {used, RunInit, "DMONITOR_NODE= DMONITOR_AGREE=", "first 1 :8080 http://localhost:8080"},
-		"a command":         {used, Command, "", "first 1 :8080 http://localhost:8080"},
-		"without --init":    {used, Run, "", "first 1 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"the first start":   {nil, RunInit, "", "host auto :8080 http://localhost:8080"},
+		"a new container":   {used, RunInit, "DMONITOR_NODE= DMONITOR_AGREE=", "first auto :8080 http://localhost:8080"},
+		"a command":         {used, Command, "", "first auto :8080 http://localhost:8080"},
+		"without --init":    {used, Run, "", "first auto 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"variables":         {used, RunInit, "DMONITOR_NODE=fra DMONITOR_AGREE=2 DMONITOR_HTTP_LISTEN=:90", "fra 2 :90 http://localhost:90"},
-		"other nodes":       {files{"etc/nodes.txt": threeNodes}, RunInit, "", "host 2 :8080 http://localhost:8080"},
-		"a restore":         {restored, RunInit, "", "old 1 :8080 http://localhost:8080"},
+		"other nodes":       {files{"etc/nodes.txt": threeNodes}, RunInit, "", "host auto :8080 http://localhost:8080"},
+		"a restore":         {restored, RunInit, "", "old auto :8080 http://localhost:8080"},
 		"an ordinary one":   {restored, Run, "", "old 2 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"with a new name":   {restored, Run, "DMONITOR_NODE=fra", "fra 2 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"into a cluster":    {files{"var/names.json": old, "etc/nodes.txt": threeNodes}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"no restore":        {files{"var/names.json": `{"node":"old"}`}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
-		"another site once": {files{"var/init.json": `{"node":"first","grown":true}`}, RunInit, "", "first 2 :8080 http://localhost:8080"},
+		"another site once": {files{"var/init.json": `{"node":"first","grown":true}`}, RunInit, "", "first auto :8080 http://localhost:8080"},
 	} {
 		_, environ := newMachine(t, c.files)
 		e, err := Load(append(environ, strings.Fields(c.vars)...), "host", c.use)
-		if got := fmt.Sprintf("%s %d %s %s", e.Node, e.Agree, e.HTTPListen, e.PageURL()); err != nil || got != c.want || e.Site != e.Node {
+		agree := fmt.Sprint(e.Agree)
+		if e.Defaults().AutoAgree {
+			agree = "auto"
+		}
+		if got := fmt.Sprintf("%s %s %s %s", e.Node, agree, e.HTTPListen, e.PageURL()); err != nil || got != c.want || e.Site != e.Node {
 			t.Errorf("%s: %s at %s (%v); want %s", name, got, e.Site, err, c.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/machine"
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -25,8 +26,7 @@ const homeName = "home"
 
 // state is the content of stateFile. The zero value stands for a node without that file.
 type state struct {
-	Node  string `json:"node"`
-	Grown bool   `json:"grown,omitempty"` // it has known another site
+	Node string `json:"node"`
 }
 
 func (s state) exists() bool { return s.Node != "" }
@@ -49,14 +49,6 @@ func (s state) store(data string) error {
 		return err
 	}
 	return folder.Replace(filepath.Join(data, stateFile), append(text, '\n'))
-}
-
-// agree returns the default for agree.
-func (s state) agree(e *proc.Env) int {
-	if s.Grown || HasOtherNodes(e) {
-		return events.DefaultAgree
-	}
-	return 1
 }
 
 // Use says who needs the settings.
@@ -91,7 +83,7 @@ func Load(environ []string, host string, use Use) (proc.Env, error) {
 	if !s.exists() && use != RunInit {
 		return proc.Load(environ, host)
 	}
-	environ = withDefault(environ, "AGREE", fmt.Sprint(s.agree(&e)))
+	environ = withDefault(environ, "AGREE", setting.Auto)
 	if use == Run {
 		return proc.Load(environ, host)
 	}

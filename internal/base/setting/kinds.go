@@ -94,6 +94,30 @@ func count(field func(*def) *int, things string, most int) Kind {
 	})
 }
 
+// Auto is the value of DMONITOR_AGREE that means two sites, or one if only one known site may run a check.
+const Auto = "auto"
+
+// MostForAuto returns the number that a check with the default Auto is published with.
+func MostForAuto(d *events.Definition) int {
+	if d.Sites == 1 || len(d.Nodes) == 1 {
+		return 1
+	}
+	return events.DefaultAgree
+}
+
+// agree is a count. The audit has Auto instead of its number, because a new site edits no file.
+func agree() Kind {
+	k := count(func(d *def) *int { return &d.Agree }, "sites", events.MaxAgree)
+	number := k.Plain
+	k.Plain = func(d *def) string {
+		if d.AutoAgree {
+			return Auto
+		}
+		return number(d)
+	}
+	return k
+}
+
 // retries is a count whose 0 differs from a missing line, which leaves the number to the prober.
 func retries() Kind {
 	format := func(n *int) string {

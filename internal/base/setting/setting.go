@@ -43,7 +43,7 @@ var All = []Setting{
 	},
 	{
 		Key: "agree", Default: strconv.Itoa(events.DefaultAgree), Variable: "AGREE",
-		Kind: count(func(d *def) *int { return &d.Agree }, "sites", events.MaxAgree),
+		Kind: agree(),
 	},
 	{
 		Key: "nodes", Default: "all",

@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strconv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -24,6 +26,8 @@ type Defaults struct {
 	Agree    int           `json:"agree"`
 	Remind   events.Millis `json:"remind_ms"` // 0: never
 	Zone     string        `json:"zone"`
+
+	AutoAgree bool `json:"auto_agree,omitempty"`
 }
 
 // String returns the values as people write them.
@@ -32,8 +36,12 @@ func (d Defaults) String() string {
 	if d.Remind > 0 {
 		remind = confdir.Duration(d.Remind.Duration())
 	}
-	return fmt.Sprintf("interval %s, timeout %s, agree %d, remind %s, time zone %s",
-		confdir.Duration(d.Interval.Duration()), confdir.Duration(d.Timeout.Duration()), d.Agree, remind, d.Zone)
+	agree := strconv.Itoa(d.Agree)
+	if d.AutoAgree {
+		agree = setting.Auto
+	}
+	return fmt.Sprintf("interval %s, timeout %s, agree %s, remind %s, time zone %s",
+		confdir.Duration(d.Interval.Duration()), confdir.Duration(d.Timeout.Duration()), agree, remind, d.Zone)
 }
 
 // Node is what the settings of a node add to a folder.
@@ -46,12 +54,14 @@ type Node struct {
 	Zone     string        `json:"zone"`
 	Config   string        `json:"config"`  // with Plugins, where its programs are
 	Plugins  []string      `json:"plugins"` // see Config
+
+	AutoAgree bool `json:"auto_agree,omitempty"`
 }
 
 // NodeOf returns the settings of this process.
 func NodeOf(e *proc.Env) Node {
 	d := e.Defaults()
-	n := Node{Name: e.Node, Interval: d.Interval, Timeout: d.Timeout, Agree: d.Agree, Remind: d.Remind, Zone: d.Zone}
+	n := Node{Name: e.Node, Interval: d.Interval, Timeout: d.Timeout, Agree: d.Agree, AutoAgree: d.AutoAgree, Remind: d.Remind, Zone: d.Zone}
 	absolute := func(dir string) string {
 		abs, _ := filepath.Abs(dir) // It fails only without a working directory.
 		return cmp.Or(abs, dir)
@@ -65,11 +75,11 @@ func NodeOf(e *proc.Env) Node {
 
 // ForFiles returns the values for what the files leave out.
 func (n Node) ForFiles() confdir.Defaults {
-	return confdir.Defaults{Interval: n.Interval, Timeout: n.Timeout, Agree: n.Agree, Remind: n.Remind, Zone: n.Zone}
+	return confdir.Defaults{Interval: n.Interval, Timeout: n.Timeout, Agree: n.Agree, AutoAgree: n.AutoAgree, Remind: n.Remind, Zone: n.Zone}
 }
 
 func (n Node) shown() *Defaults {
-	return &Defaults{n.Name, events.Millis(n.Interval), events.Millis(n.Timeout), n.Agree, events.Millis(max(n.Remind, 0)), cmp.Or(n.Zone, "UTC")}
+	return &Defaults{n.Name, events.Millis(n.Interval), events.Millis(n.Timeout), n.Agree, events.Millis(max(n.Remind, 0)), cmp.Or(n.Zone, "UTC"), n.AutoAgree}
 }
 
 const (

@@ -62,7 +62,7 @@ func New(o Options) *Editor {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	publisher := publish.New(publish.Options{Bus: o.Bus, Now: o.Now, Problems: o.Problems, Metrics: o.Metrics})
+	publisher := publish.New(publish.Options{Bus: o.Bus, Now: o.Now, Defaults: o.Defaults, Problems: o.Problems, Metrics: o.Metrics})
 	return &Editor{o: o, store: publisher.Checks(), publisher: publisher, trying: make(chan struct{}, triesAtOnce)}
 }
 

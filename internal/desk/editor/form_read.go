@@ -16,7 +16,7 @@ import (
 // FormOf returns the form for a check's file. If the fields would lose anything, even a comment, the form is the text itself.
 func FormOf(c events.Check, text string) Form {
 	asText := Form{Kind: KindText, Host: c.Host, Test: c.Test, Text: text}
-	parsed, problems := confdir.ParseCheckText(c, []byte(text), confdir.Defaults{})
+	parsed, problems := confdir.ParseCheckText(c, []byte(text), confdir.Defaults{Agree: 1})
 	if len(problems) > 0 || strings.Contains("\n"+text, "\n#") || strings.Contains(text, " #") {
 		return asText
 	}
@@ -41,7 +41,7 @@ func FormOf(c events.Check, text string) Form {
 			f.Port = parsed.Args[1]
 		}
 	}
-	again, problems := confdir.ParseCheckText(c, []byte(f.File()), confdir.Defaults{})
+	again, problems := confdir.ParseCheckText(c, []byte(f.File()), confdir.Defaults{Agree: 1})
 	if len(problems) > 0 || !again.Equal(&parsed.Definition) || len(again.Lines) != len(parsed.Lines) {
 		return asText
 	}

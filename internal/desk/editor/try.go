@@ -69,7 +69,7 @@ func (e *Editor) TryText(ctx context.Context, who access.Person, c events.Check,
 	if beat.Is(parsed.Run) {
 		return Tried{}, refusal.New(refusal.Invalid, "a heartbeat check can't be tried: it waits for its job; save it, and send a beat")
 	}
-	return e.run(ctx, publish.Restricted(parsed.Definition, cat), tryTest)
+	return e.run(ctx, cat.Resolved(publish.Restricted(parsed.Definition, cat)), tryTest)
 }
 
 // run runs a definition under the name of a test.

@@ -41,13 +41,17 @@ func (e *Editor) vet(ctx context.Context, cat events.Catalog, c events.Check, te
 		return confdir.CheckText{}, mistakes(problems)
 	}
 	v := vetting{CheckText: parsed, catalog: cat}
+	v.Definition = cat.Resolved(parsed.Definition)
 	if e.o.Config != "" {
 		v.allowed, _ = confdir.ReadEditors(os.DirFS(e.o.Config)) // The scheduler reports its mistakes.
 	}
-	if parsed.Lines["nodes"]+parsed.Lines["agree"] > 0 {
+	if parsed.Lines["nodes"]+parsed.Lines["agree"] > 0 || v.CheckFrom {
 		var err error
 		if v.sites, err = e.sites(ctx); err != nil {
 			return confdir.CheckText{}, err
+		}
+		for _, n := range cat.Known { // A remote prober may be down.
+			v.sites[n.Node] = n.Site
 		}
 	}
 	if problems := v.judge(); len(problems) > 0 {
@@ -61,7 +65,7 @@ type vetting struct {
 	confdir.CheckText
 	catalog  events.Catalog
 	allowed  confdir.Editors
-	sites    map[string]string // of all nodes, also of those that are down; nil: the text names neither nodes nor agree
+	sites    map[string]string // of all nodes, also of those that are down; nil: the check has neither nodes nor its own agree
 	problems confdir.Problems
 }
 
@@ -154,9 +158,14 @@ func (v *vetting) voters() {
 		}
 	}
 	slices.Sort(names)
+	from, remedy := "nodes", "lower agree"
+	if v.CheckFrom {
+		from = "check_from in " + confdir.ClusterFile
+		remedy += ", or ask an admin to name more nodes for this host in " + from
+	}
 	for _, node := range v.Nodes {
 		if !slices.Contains(names, node) {
-			v.report("nodes", fmt.Sprintf("nodes: there is no node %q", node), "the nodes are "+strings.Join(names, ", "))
+			v.report("nodes", fmt.Sprintf("%s: there is no node %q", from, node), "the nodes are "+strings.Join(names, ", "))
 		}
 	}
 	if len(v.problems) == before && len(sites) < v.Agree {
@@ -164,7 +173,7 @@ func (v *vetting) voters() {
 		if v.Lines[key] == 0 {
 			key = "nodes"
 		}
-		v.report(key, fmt.Sprintf("%s: %d sites have to agree, but %d can run the check, so it could never be down", key, v.Agree, len(sites)), "lower agree")
+		v.report(key, fmt.Sprintf("%s: %d sites have to agree, but %d can run the check, so it could never be down", key, v.Agree, len(sites)), remedy)
 	}
 }
 

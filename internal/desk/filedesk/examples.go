@@ -4,6 +4,7 @@ import (
 	"embed"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,6 +20,9 @@ const (
 	exampleZone = "Europe/Berlin"
 )
 
+// checkFromID is the second example for cluster.yaml, and its file in the folder examples.
+const checkFromID = "check_from"
+
 // Example is a file that works as it is, once it has the reader's own addresses and tokens.
 type Example struct {
 	ID    string
@@ -32,6 +36,7 @@ func Examples() []Example {
 		{"status-page", "Status page", "status.d/shop/page"},
 		{"maintenance", "Maintenance window", "hosts.d/" + exampleHost + "/" + confdir.MaintenanceFile},
 		{"mail-server", "Mail server", confdir.ClusterFile},
+		{checkFromID, "Hosts in a private network", confdir.ClusterFile},
 		{"person", "Person", "people.d/ann"},
 		{"rota", "Rota", "oncall.d/ops"},
 	}
@@ -59,7 +64,11 @@ func ExampleOf(id string) (Example, bool) {
 
 // Text returns the example as the manual shows it.
 func (e Example) Text() string {
-	text, _ := examples.ReadFile("examples/" + e.Name) // A test reads them all.
+	file := e.Name
+	if e.ID == checkFromID {
+		file = checkFromID
+	}
+	text, _ := examples.ReadFile("examples/" + file) // A test reads them all.
 	return string(text)
 }
 
@@ -76,8 +85,11 @@ func (e Example) For(host, zone string) File {
 	return File{Name: hers.Replace(e.Name), Text: hers.Replace(text)}
 }
 
+// firstKey finds the first key of an example, after its comment.
+var firstKey = regexp.MustCompile(`\n\w+`)
+
 // Beside returns what to edit if the name of an example is taken. Most files can have any name, so the example stays a new file. A host has
-// only one file for its windows, and the mail server shares its file with other settings.
+// only one file for its windows, and all settings of the cluster share one file.
 func (f File) Beside(existing File) File {
 	if path.Base(f.Name) == confdir.MaintenanceFile {
 		return existing
@@ -85,7 +97,7 @@ func (f File) Beside(existing File) File {
 	if f.Name != confdir.ClusterFile {
 		return f
 	}
-	if hasMailServer := strings.Contains("\n"+existing.Text, "\nsmtp_url"); !hasMailServer {
+	if hasIt := strings.Contains("\n"+existing.Text, firstKey.FindString(f.Text)); !hasIt {
 		existing.Text = strings.TrimLeft(strings.TrimRight(existing.Text, "\n")+"\n\n", "\n") + f.Text
 	}
 	return existing

@@ -26,6 +26,10 @@ func TestEachExampleCanBeSaved(t *testing.T) {
 	withStage(t, map[string]string{"hosts.d/nas/ping": ""}, func(t *testing.T, s *stage) {
 		for _, e := range allExamples() {
 			f := e.For("nas", "Asia/Tokyo")
+			if e.ID == checkFromID { // The mail server has that file already.
+				s.save(s.edit(f.Name, s.onDisk(f.Name)+f.Text))
+				continue
+			}
 			s.save(Change{Name: strings.Replace(f.Name, "people.d/ann", "people.d/bob", 1), Text: f.Text})
 		}
 		now, err := s.present(t.Context())
@@ -51,6 +55,22 @@ func TestTheMailServerJoinsOtherSettings(t *testing.T) {
 	joined := example.Beside(File{Text: "url: http://nas", Revision: "1"})
 	if joined.Text != "url: http://nas\n\n"+example.Text || joined.Revision != "1" || example.Beside(joined).Text != joined.Text {
 		t.Errorf("%+v", joined)
+	}
+}
+
+func TestCheckFromJoinsTheMailServer(t *testing.T) {
+	t.Parallel()
+	mail, _ := ExampleOf("mail-server")
+	private, _ := ExampleOf(checkFromID)
+	example := private.For("", "UTC")
+	joined := example.Beside(mail.For("", "UTC"))
+	if joined.Text != mail.Text()+"\n"+private.Text() || example.Beside(joined).Text != joined.Text {
+		t.Errorf("%+v", joined)
+	}
+	guide, err := os.ReadFile("../../../docs/guides/second-site.md")
+	must(t, err)
+	if !strings.Contains(string(guide), private.Text()) {
+		t.Error("the guide has another example")
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -41,6 +42,7 @@ const (
 type Options struct {
 	Bus      *bus.Bus
 	Now      func() time.Time
+	Defaults confdir.Defaults // of this node, for source.WithAuto
 	Problems problem.Reporter
 	Metrics  prometheus.Registerer
 }
@@ -149,7 +151,7 @@ func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
 	if err != nil {
 		return err, nil
 	}
-	all, err := p.checks.All(ctx)
+	all, err := p.withAuto(ctx)
 	if err != nil {
 		return err, nil
 	}
@@ -175,6 +177,24 @@ func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
 		}
 	}
 	return err, duties.Tidy(ctx, book, seq, want.Time)
+}
+
+// withAuto returns the stored checks, after it has stored what source.WithAuto makes of them.
+func (p *Publisher) withAuto(ctx context.Context) ([]store.Check, error) {
+	all, err := p.checks.All(ctx)
+	changed := false
+	for _, c := range all {
+		if d := source.WithAuto(c.Definition, []byte(c.Text), p.o.Defaults); c.Exists() && !d.Equal(&c.Definition) {
+			changed = true
+			if err := p.checks.Restate(ctx, c, d); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if changed {
+		return p.checks.All(ctx)
+	}
+	return all, err
 }
 
 // contribution returns what is to be published: the stored checks that no file defines. Released nodes would call the others conflicts.
@@ -230,10 +250,9 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 	}
 	wanted, has := events.Merge([]events.Contribution{want}), 0
 	for c, d := range cat.Checks {
-		w := wanted.Checks[c]
 		if d.Stored() {
 			has++
-			if !d.Equal(&w) {
+			if w := cat.Resolved(wanted.Checks[c]); !d.Equal(&w) {
 				return false
 			}
 		}

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -79,4 +82,35 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// A check that was stored with a single node's default gets auto. What Merge makes of it is no reason to publish it again.
+func TestStoredCheckGetsAuto(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		p := New(Options{Bus: b, Now: time.Now, Defaults: confdir.Defaults{AutoAgree: true}})
+		check := events.Check{Host: "web1", Test: "ssh"}
+		stored, err := p.Checks().Update(t.Context(), check, func(c *store.Check) (store.AuditEntry, error) {
+			run := events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+			c.Definition = events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1}
+			return store.AuditEntry{Time: time.Now(), By: "ann", Action: "added"}, nil
+		})
+		must(t, err)
+		must(t, p.Publish(t.Context()))
+		first, err := store.LastOfSource(t.Context(), b, events.StoreName)
+		must(t, err)
+		for sites, known := range [][]events.KnownNode{1: {{Node: "a", Site: "a"}}, 2: {{Node: "a", Site: "a"}, {Node: "b", Site: "b"}}} {
+			must(t, bus.RawOf(b).ChangeKnown(t.Context(), func([]events.KnownNode) []events.KnownNode { return known }))
+			must(t, p.Publish(t.Context()))
+			cat, err := b.Catalog(t.Context())
+			if want := cmp.Or(sites, 2); err != nil || cat.Checks[check].Agree != want {
+				t.Errorf("with %d sites: %+v, %v", sites, cat.Checks[check], err)
+			}
+		}
+		last, _ := store.LastOfSource(t.Context(), b, events.StoreName)
+		now, _ := p.Checks().Get(t.Context(), check)
+		if last.Seq != first.Seq || now.Revision != stored.Revision {
+			t.Errorf("it was published again (%d, %d), or has a new revision", first.Seq, last.Seq)
+		}
+	})
 }

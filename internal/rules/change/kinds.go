@@ -214,7 +214,7 @@ func cluster(c *events.Catalog) map[string]File {
 		{"mail_from", f.MailFrom, ByValue},
 		{"url", f.URL, ByValue},
 		{"secrets", set(f.Secrets), ByValue},
-	}, oauth(f), https(f.HTTPS), heartbeat(f), public(f)), f.From, f.Edited, ""}}
+	}, oauth(f), https(f.HTTPS), heartbeat(f), public(f), checkFrom(f)), f.From, f.Edited, ""}}
 }
 
 // oauth returns nothing for a file without the key, as heartbeat does.
@@ -258,6 +258,14 @@ func public(f *events.Cluster) []Setting {
 		return nil
 	}
 	return []Setting{{"public_listen", f.PublicListen, ByValue}, {"public_url", f.PublicURL, ByValue}}
+}
+
+// checkFrom returns nothing for a file without the key, as heartbeat does.
+func checkFrom(f *events.Cluster) []Setting {
+	if len(f.CheckFrom) == 0 {
+		return nil
+	}
+	return []Setting{{"check_from", fmt.Sprint(f.CheckFrom), ByName}}
 }
 
 func https(h *events.HTTPS) []Setting {

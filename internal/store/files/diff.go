@@ -74,7 +74,7 @@ func hides(f *File) bool {
 		test = words[i+1]
 	}
 	runs := []events.Run{{Plugin: test, Args: words}, {Args: strings.Split(string(f.Data), "\n")}} // also in comments
-	if check, problems := confdir.ParseCheckText(events.Check{Host: "host", Test: path.Base(f.Path)}, f.Data, confdir.Defaults{}); len(problems) == 0 {
+	if check, problems := confdir.ParseCheckText(events.Check{Host: "host", Test: path.Base(f.Path)}, f.Data, confdir.Defaults{Agree: 1}); len(problems) == 0 {
 		run, _ := check.Definition.Unwrap()
 		runs = append(runs, run.Restricted()) // Restricted: all headers and bodies are masked.
 		if check.Lines["id"] > 0 {

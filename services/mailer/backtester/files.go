@@ -25,6 +25,7 @@ func timeless(c events.Catalog, begins, ends time.Time) events.Catalog {
 		backdate(&def.Edited)
 		def.Agree = 1
 		def.Nodes = nil
+		def.Alone = nil
 		c.Checks[check] = def
 	}
 	for name, sender := range c.Inbound {

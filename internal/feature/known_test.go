@@ -1,0 +1,30 @@
+package feature
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func TestKnownHasThoseThatAreDown(t *testing.T) {
+	t.Parallel()
+	s := signs{
+		members: []bus.Member{{Name: "home"}, {Name: "witness"}},
+		present: []events.Presence{{Node: "home", Site: "cellar", Plugins: []string{events.BeatPlugin}, Arbiter: true}},
+		troubles: map[string]events.Trouble{
+			"gone":      {Event: events.Began},
+			"forgotten": {Event: events.Ended, Retired: true},
+		},
+	}
+	sources := []events.Contribution{{Node: "restored"}, {Node: "home"}, {Node: events.StoreName}}
+	known := s.known(s.probers([]string{"silent", "forgotten"}), sources)
+	slices.SortFunc(known, func(a, b events.KnownNode) int { return strings.Compare(a.Node, b.Node) })
+	const want = "[{gone gone false} {home cellar false} {restored restored false} {silent silent true}]"
+	if got := fmt.Sprint(known); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}

@@ -1,0 +1,72 @@
+package confdir
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+
+	"github.com/goccy/go-yaml/ast"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+const (
+	checkFromKey   = "check_from"
+	writeCheckFrom = `write each entry as "- hosts: [192.168.0.0/16]", with "nodes: [home]" below hosts`
+)
+
+// checkFrom reads the entries of check_from.
+func (l *lines) checkFrom(f field) (all []events.CheckFrom) {
+	list, isList := f.node.(*ast.SequenceNode)
+	if !isList || len(list.Values) > events.MaxList {
+		l.report(f.line, fmt.Sprintf("%s: want a list of at most %d entries", f.key, events.MaxList), writeCheckFrom)
+		return nil
+	}
+	for _, item := range list.Values {
+		var entry events.CheckFrom
+		before := len(l.problems)
+		if m, ok := item.(*ast.MappingNode); ok {
+			for _, key := range l.mapping(m, []string{"hosts", "nodes"}) {
+				if key.key == "hosts" {
+					entry.Hosts = l.names(key, events.MaxList, "its entry, too", validHostsOrNetwork)
+				} else {
+					entry.Nodes = l.names(key, events.MaxVotes, "its entry, too", events.ValidateNode)
+				}
+			}
+		}
+		if len(l.problems) == before && (entry.Hosts == nil || entry.Nodes == nil) {
+			l.report(max(lineOf(item), f.line), f.key+": an entry needs both hosts and nodes", writeCheckFrom)
+		}
+		all = append(all, entry)
+	}
+	return all
+}
+
+func validHostsOrNetwork(s string) error {
+	switch _, err := netip.ParsePrefix(s); {
+	case err == nil:
+		return nil
+	case strings.Contains(s, "/"):
+		return errors.New("a value with / must be a network, such as 192.168.0.0/16; an entry is for all checks of a host")
+	case strings.ContainsAny(s, " ,"):
+		return errors.New("want one name or pattern in each value; write several as [a.lan, b.lan]")
+	default:
+		return validGlob(s)
+	}
+}
+
+// checkFrom reports the nodes and groups in check_from that don't exist.
+func (f *flaws) checkFrom(nodes []string) {
+	if f.catalog.Cluster == nil {
+		return
+	}
+	for _, entry := range f.catalog.Cluster.CheckFrom {
+		f.unknownNodes(ClusterFile, checkFromKey, entry.Nodes, nodes)
+		for _, pattern := range entry.Hosts {
+			if group := events.GroupOf(pattern); group != "" && f.catalog.Groups[group] == nil && !f.isEmptyGroup(group) {
+				f.report(ClusterFile, fmt.Sprintf("%s: there is no group %s", checkFromKey, quoted(group)), f.otherGroup(group))
+			}
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package events
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// KnownNode is a node or a remote prober that runs checks. It stays known while it is down, until somebody has it forgotten.
+type KnownNode struct {
+	Node   string `json:"node"`
+	Site   string `json:"site"`
+	Prober bool   `json:"prober,omitempty"` // it can't run heartbeat checks
+}
+
+// CheckFrom is an entry of check_from in cluster.yaml: only these nodes can reach these hosts.
+type CheckFrom struct {
+	Hosts []string `json:"hosts"` // globs, groups as @NAME, IP addresses and networks
+	Nodes []string `json:"nodes"`
+}
+
+func validateKnown(all []KnownNode) error {
+	for _, n := range all {
+		if err := cmp.Or(ValidateNode(n.Node), ValidateSite(n.Site)); err != nil {
+			return fmt.Errorf("known: %w", err)
+		}
+	}
+	return nil
+}
+
+func validateCheckFrom(all []CheckFrom) error {
+	for _, entry := range all {
+		if len(all) > MaxList || len(entry.Hosts) > MaxList || len(entry.Hosts) == 0 || len(entry.Nodes) == 0 {
+			return fmt.Errorf("check_from: want at most %d entries, each with nodes, and with 1 to %[1]d hosts", MaxList)
+		}
+		err := validateNodes(entry.Nodes)
+		for _, pattern := range entry.Hosts {
+			err = cmp.Or(err, validateText("hosts", pattern, maxGlob))
+		}
+		if err != nil {
+			return fmt.Errorf("check_from: %w", err)
+		}
+	}
+	return nil
+}
+
+// Resolved returns a definition as it is in force in this catalog: with its nodes from check_from, and with the number that auto means.
+func (c *Catalog) Resolved(d Definition) Definition {
+	if len(d.Nodes) == 0 && d.Plugin != BeatPlugin {
+		d.Nodes = c.checkedFrom(d.Host)
+		d.CheckFrom = len(d.Nodes) > 0
+	}
+	if mayDecideAlone := d.AutoAgree || d.CheckFrom && !d.OwnAgree; !mayDecideAlone {
+		return d
+	}
+	nodes, sites := c.Voters(&d)
+	if sites != 1 { // If no node is known yet, there may be any number.
+		return d
+	}
+	d.Agree = 1
+	if len(d.Nodes) == 0 {
+		d.Alone = nodes
+	}
+	return d
+}
+
+// Voters returns the known nodes that may run a check, and the number of their sites. A node that the check names and that was never heard
+// is a site of its own.
+func (c *Catalog) Voters(d *Definition) (nodes []string, sites int) {
+	all := make([]string, 0, 8)
+	for _, n := range c.Known {
+		if cannot := n.Prober && d.Plugin == BeatPlugin; !cannot && d.LooksFrom(n.Node) {
+			nodes = append(nodes, n.Node)
+			all = append(all, n.Site)
+		}
+	}
+	for _, name := range d.Nodes {
+		if !c.Knows(name) {
+			all = append(all, name)
+		}
+	}
+	slices.Sort(all)
+	return nodes, len(slices.Compact(all))
+}
+
+// Knows reports whether a node is among Known.
+func (c *Catalog) Knows(node string) bool {
+	return slices.ContainsFunc(c.Known, func(n KnownNode) bool { return n.Node == node })
+}
+
+// checkedFrom returns the nodes of the first entry of check_from that fits a host; nil if none does.
+func (c *Catalog) checkedFrom(host string) []string {
+	if c.Cluster == nil || len(c.Cluster.CheckFrom) == 0 {
+		return nil
+	}
+	ips := []netip.Addr{ipOf(host), ipOf(c.Hosts[host].Address)}
+	fits := func(pattern string) bool {
+		return c.Groups.Has(GroupOf(pattern), host) || anyHost([]string{pattern}, host) || inNetwork(pattern, ips)
+	}
+	for _, entry := range c.Cluster.CheckFrom {
+		if slices.ContainsFunc(entry.Hosts, fits) {
+			return entry.Nodes
+		}
+	}
+	return nil
+}
+
+// ipOf returns the IP address that a host's name is, with or without a port; zero if it is none.
+func ipOf(host string) netip.Addr {
+	if strings.Count(host, ":") == 1 {
+		host, _, _ = strings.Cut(host, ":")
+	}
+	ip, _ := netip.ParseAddr(host)
+	return ip.Unmap().WithZone("")
+}
+
+// inNetwork reports whether a pattern is one of the addresses, or a network with one of them.
+func inNetwork(pattern string, ips []netip.Addr) bool {
+	return slices.ContainsFunc(ips, func(ip netip.Addr) bool {
+		if !ip.IsValid() {
+			return false
+		}
+		if network, err := netip.ParsePrefix(pattern); err == nil {
+			return network.Contains(ip)
+		}
+		one, _ := netip.ParseAddr(pattern) // zero for a name
+		return one == ip
+	})
+}

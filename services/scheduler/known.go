@@ -1,0 +1,73 @@
+package scheduler
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The default auto and check_from depend on which sites there are. The scheduler for all nodes adds each node that it hears to the
+// configuration, so a restart and a backup have it, too. Only "dmonitor nodes forget" takes one out.
+
+// needsKnown reports whether a check depends on the known nodes. Once they are published, they are kept up to date.
+func needsKnown(cat *events.Catalog) bool {
+	return len(cat.Known) > 0 || slices.ContainsFunc(cat.Definitions(), func(d events.Definition) bool { return d.AutoAgree || d.CheckFrom })
+}
+
+// keepKnown publishes the known nodes until ctx ends. After a failure, the node's next presence is the next attempt.
+func (s *Scheduler) keepKnown(ctx context.Context) error {
+	heard := make(chan events.KnownNode, 1)
+	sub, err := bus.Subscribe(s.o.Bus, events.AllPresence, func(p events.Presence) {
+		known := s.known.Load()
+		if known == nil || p.Leaving || !s.leading.Load() {
+			return
+		}
+		if n := feature.KnownFrom(&p); !slices.Contains(*known, n) {
+			replaceLatest(heard, n)
+		}
+	})
+	if err != nil {
+		return fmt.Errorf("listen for nodes: %w", err)
+	}
+	defer sub.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case n := <-heard:
+			if err := s.addKnown(ctx, n); err != nil {
+				s.log.Debug().Err(err).Msgf("can't publish that %s runs checks; trying again", n.Node)
+			}
+		}
+	}
+}
+
+// addKnown adds a node to the known ones, in place of this node's former names. The first list also gets those that are down.
+func (s *Scheduler) addKnown(ctx context.Context, n events.KnownNode) (err error) {
+	ctx, stop := context.WithTimeout(ctx, callTimeout)
+	defer stop()
+	var first []events.KnownNode
+	if len(*s.known.Load()) == 0 {
+		if first, err = feature.Known(ctx, s.o.Bus); err != nil {
+			return err
+		}
+	}
+	former := s.o.Bus.Former()
+	return bus.RawOf(s.o.Bus).ChangeKnown(ctx, func(all []events.KnownNode) []events.KnownNode {
+		if len(all) == 0 {
+			all = slices.Clone(first)
+		}
+		all = slices.DeleteFunc(all, func(old events.KnownNode) bool {
+			_, renamed := former[old.Node]
+			return renamed || old.Node == n.Node
+		})
+		all = append(all, n)
+		slices.SortFunc(all, func(a, b events.KnownNode) int { return strings.Compare(a.Node, b.Node) })
+		return all
+	})
+}

@@ -1,0 +1,55 @@
+package scheduler
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
+)
+
+// A site counts from its first presence until it is forgotten. The node's own contribution never seems to be missing meanwhile.
+func TestAgreeFollowsTheKnownSites(t *testing.T) {
+	t.Parallel()
+	r := &rig{T: t, cluster: bustest.New(t, 1), parts: []*part{{dir: t.TempDir()}}}
+	r.write(0, "hosts.d/www/ssh", "")
+	r.write(0, "hosts.d/nas.lan/ssh", "")
+	r.write(0, "cluster.yaml", "check_from: [{hosts: '*.lan', nodes: n0}]")
+	b := r.cluster.Bus(0)
+	s, err := New(Options{Bus: b, Node: "n0", Dir: r.parts[0].dir, Defaults: confdir.Defaults{AutoAgree: true}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { _ = s.Run(t.Context()) })
+	await := func(what, want, heard string) {
+		t.Helper()
+		var cat events.Catalog
+		testkit.Eventually(t, what+", agree is "+want, func() bool {
+			_ = b.Publish(&events.Presence{Node: heard, Site: heard, Instance: "a", Format: events.Format})
+			cat, _ = b.Catalog(t.Context())
+			agree := func(host string) int { return cat.Checks[events.Check{Host: host, Test: "ssh"}].Agree }
+			return fmt.Sprint(agree("www"), agree("nas.lan")) == want && slices.Equal(cat.Known, *cmp.Or(s.known.Load(), new([]events.KnownNode)))
+		})
+		all, _ := b.Contributions(t.Context())
+		if at := slices.IndexFunc(all, func(c events.Contribution) bool { return c.Node == "n0" }); at < 0 || !reflects(cat, all[at]) {
+			t.Errorf("%s, the node would publish its files again", what)
+		}
+	}
+	await("alone", "1 1", "n0")
+	await("with a prober", "2 1", "far")
+	s.state.handlePresence(events.Presence{Node: "far", Site: "far", Instance: "a", Leaving: true}, time.Now())
+	await("while it is down", "2 1", "n0")
+	if done, err := b.Forget(t.Context(), "far"); err != nil || !done.Missed {
+		t.Fatal(done, err)
+	}
+	await("when it is forgotten", "1 1", "n0")
+	await("when it comes back", "2 1", "far")
+}
