@@ -165,6 +165,9 @@ func (c setupCmd) run(a *app, s *setup.Setup) error {
 		}
 	}
 	printSetupPlan(a.stdout, p, network)
+	if advice := s.Advice(a.ctx, p); advice != "" {
+		fmt.Fprintf(a.stdout, "\n%s\n\n", advice)
+	}
 	if len(network.Blocked) > 0 {
 		return hintError{errors.New(strings.Join(network.Blocked, "\n")), "nothing was changed; correct that, and run the command again"}
 	}

@@ -21,6 +21,16 @@ func pager(p *plan.Plan) *plan.Place {
 	return p.Nodes[max(slices.IndexFunc(p.Nodes, func(n *plan.Place) bool { return n.Service == plan.NodeUnit }), 0)]
 }
 
+// Advice returns what a running node says about the checks that a new site might not be able to run; empty if the plan adds none.
+func (s *Setup) Advice(ctx context.Context, p *plan.Plan) string {
+	at := slices.IndexFunc(p.Nodes, func(n *plan.Place) bool { return n.View != nil && n.KnowsAuto && len(n.View.Sources) > 0 })
+	if at < 0 || !p.Grows() {
+		return ""
+	}
+	a, _ := s.at(p.Nodes[at]).run(ctx, `tell advice timeout 30 dmonitor nodes advice`) // The plan is good without it.
+	return printable(a["advice"])
+}
+
 // TestMail lets every node send a test to the recipients of the command line, since any node may have to notify them.
 func (s *Setup) TestMail(ctx context.Context, p *plan.Plan) (rows []events.TrialRow, err error) {
 	err = s.showing("Sending a test mail from each node", func() error {

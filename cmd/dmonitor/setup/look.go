@@ -164,6 +164,7 @@ func (m *machine) read(a answer, o Options) error {
 	}
 	m.View = readView(a)
 	m.Older = a["older"] != ""
+	m.KnowsAuto = a["auto"] != ""
 	return m.readFiles(a, o)
 }
 

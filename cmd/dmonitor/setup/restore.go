@@ -108,7 +108,7 @@ func openBackup(ctx context.Context, name string, ring *key.Ring) (b *plan.Backu
 	b = &plan.Backup{Sum: fmt.Sprintf("%x", sum.Sum(nil)), Time: view.Moment(info.Time), Files: map[string]plan.Folder{}}
 	for _, s := range contents.Sources {
 		b.Sources = append(b.Sources, plan.Source{
-			Name: s.Name, Kind: string(s.Kind), Checks: s.Checks, Recipients: s.Recipients, NoFiles: s.NoFiles, BeatSecret: &s.BeatSecret, Agree: s.Agree,
+			Name: s.Name, Kind: string(s.Kind), Checks: s.Checks, Recipients: s.Recipients, NoFiles: s.NoFiles, BeatSecret: &s.BeatSecret,
 		})
 		b.Files[s.Name] = folderOf(s)
 	}

@@ -98,9 +98,9 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 	case plan.CopyVariables:
 		return m.copyVariables(ctx, s.at(step.From), step.Values)
 	case plan.SetAgree:
-		return m.edit(ctx, defaultsFile, withAgree)
+		return m.setAgree(ctx, withAgree)
 	case plan.UnsetAgree:
-		return m.edit(ctx, defaultsFile, withoutAgree)
+		return m.setAgree(ctx, withoutAgree)
 	case plan.CopyFiles:
 		return s.copyFiles(ctx, m, s.at(step.From), step.Values[0])
 	case plan.RestoreFiles:

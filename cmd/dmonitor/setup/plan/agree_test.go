@@ -40,10 +40,9 @@ func TestOwnAgreeStaysAtItsSite(t *testing.T) {
 	t.Parallel()
 	for had, w := range map[string]*world{"a": running("a"), "a, b, c": oneSite(t)} {
 		byPeople(w, strings.Split(had, ", ")...)
-		w.sources["git"] = Source{Name: "git", Kind: "applied", Checks: 3, Agree: 1}
 		for range 2 {
 			p := mustCarryOut(t, w, "a b c d")
-			named := len(p.Todo) == 2 && strings.Contains(p.Todo[0], " on "+had+", and restart") && strings.HasPrefix(p.Todo[1], "then apply the source git again")
+			named := len(p.Todo) == 1 && strings.Contains(p.Todo[0], " on "+had+", and restart")
 			if !named || w.at("d").Env[AgreeVar] != "" || strings.Contains(strings.Join(p.Notes, ""), AgreeVar) {
 				t.Errorf("from %s: d has %v; notes %q; left to do %q", had, w.at("d").Env, p.Notes, p.Todo)
 			}
@@ -114,23 +113,27 @@ func TestSiteOfLostNode(t *testing.T) {
 	}
 }
 
-func TestWhichSourcesMustBeStoredAgain(t *testing.T) {
+// A program of 1.3 gets auto, which new nodes inherit. The marked line of an upgraded node must go before a second site can vote.
+func TestAuto(t *testing.T) {
 	t.Parallel()
-	agrees := func(n int) func(*world) { return applied(Source{Checks: 3, Agree: n}) }
-	withoutLine := func(w *world) { w.at("a").MarkedAgree, w.at("a").Env = false, map[string]string{} }
+	upgraded := func(w *world) { w.at("a").KnowsAuto = true }
+	written := func(w *world) {
+		upgraded(w)
+		w.take(w.at("a"), Step{Do: SetAgree}, Want{})
+	}
+	hasAuto := all(written, func(w *world) { w.at("a").Running[AgreeVar] = Auto })
 	wantPlans(t, []scene{
-		{rule: "none that is right for several sites", before: "a b c", change: agrees(2), line: "a b c", not: "again"},
-		{rule: "or for one", before: "a", change: agrees(1), line: "a", not: "again"},
-		{rule: "none that doesn't say, if nothing changes", before: "a", change: agrees(0), line: "a", not: "again"},
-		{rule: "but if the node begins to decide alone", before: "a", change: all(agrees(0), withoutLine), line: "a", steps: "agree:a", says: "are blind"},
-		{rule: "unless it is right", before: "a", change: all(agrees(1), withoutLine), line: "a", steps: "agree:a", not: "again"},
+		{rule: "one machine keeps its marked line", before: "a", change: upgraded, line: "a"},
 		{
-			rule: "none if people's line takes over at one site", before: "a", line: "a", steps: "unagree:a restart:a!", not: "again",
-			change: all(agrees(2), func(w *world) { w.at("a").OwnAgree = "2" }),
+			rule: "it gets auto before its prober starts", before: "a", change: upgraded, line: "a +p",
+			steps: "set:a agree:a restart:a! install:p creds:p set:p start:p",
 		},
+		{rule: "an interrupted run still restarts it", before: "a", change: written, line: "a", steps: "restart:a!"},
+		{rule: "then nothing is left", before: "a", change: hasAuto, line: "a"},
+		{rule: "new nodes get it, too", before: "a", change: hasAuto, line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a", not: "remove"},
 		{
-			rule: "the checks of the web page are saved again", before: "a b c", line: "a b c", says: "save the checks from the web page or the API again",
-			change: func(w *world) { w.sources["page"] = Source{Name: "page", Kind: "page", Checks: 1, Agree: 1} },
+			rule: "people's line takes over from the marked one", before: "a", line: "a", steps: "unagree:a restart:a!",
+			change: all(upgraded, func(w *world) { w.at("a").OwnAgree = "2" }),
 		},
 	})
 }

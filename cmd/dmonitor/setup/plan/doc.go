@@ -11,6 +11,5 @@
 // not 10.0.0.5:8081. It doesn't get the address of the web page from only one node. The plan also leaves out a setting that wouldn't work
 // there, such as DMONITOR_SMTP_URL without its password file, and says why.
 //
-// If the cluster has one site, and setup has written DMONITOR_AGREE=1, a replacement gets that site and that line. A node at a second site
-// doesn't get the line.
+// If the cluster has one site and setup's line DMONITOR_AGREE=1 for 1.2, a replacement gets that site and that line.
 package plan

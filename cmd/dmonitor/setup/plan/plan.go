@@ -211,7 +211,7 @@ func (m *maker) restarts() {
 		if m.Upgrade && m.outdated(p) && p.Active {
 			return Upgrade, true
 		}
-		lacksVariables := len(m.variables(p, p.Running)) > 0 || m.decidesAlone(p) && p.Running[AgreeVar] != "1"
+		lacksVariables := len(m.variables(p, p.Running)) > 0 || m.lacksAgree(p)
 		return Restart, !m.joins(p) && (m.Upgrade && p.Stale || lacksVariables)
 	})
 }

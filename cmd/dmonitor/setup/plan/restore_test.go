@@ -13,7 +13,7 @@ func backupOf() *Backup {
 		Sources: []Source{
 			{Name: "a", Kind: "node", BeatSecret: new(true)},
 			{Name: "b", Kind: "node", BeatSecret: new(false)},
-			{Name: "git", Kind: "applied", BeatSecret: new(false), Checks: 2, Agree: 2},
+			{Name: "git", Kind: "applied", BeatSecret: new(false), Checks: 2},
 		},
 		Files: map[string]Folder{"a": {BeatSecretFile: "1"}, "b": {"alert.d/you@example.com": "2"}, "git": {"hosts.d/www/ping": "3"}},
 	}
@@ -38,7 +38,7 @@ func TestRestore(t *testing.T) {
 			rule: "a new name gets the files of a lost one", line: "a x",
 			steps: "install:a key:a files:a install:x key:x files:x data:a list:a start:a list:x start:x forget:a",
 		},
-		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a agree:a files:a files:a data:a start:a forget:a", says: "git again: until then, the checks that need two sites are blind"},
+		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a agree:a files:a files:a data:a start:a forget:a"},
 		{
 			rule: "files that clash stay in force", line: "a", change: func(_ *world, b *Backup) { b.Files["b"][BeatSecretFile] = "other" },
 			steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
@@ -85,8 +85,7 @@ func TestRestore(t *testing.T) {
 			rule: "an address that the backup doesn't know names nobody", line: "a x", change: func(w *world, _ *Backup) { w.at("x").Hostname = "y" },
 			steps: "install:a key:a files:a install:y key:y files:y data:a list:a start:a list:y start:y forget:a",
 		},
-		{rule: "a backup of one machine is applied again on two", line: "a b", change: func(_ *world, b *Backup) { b.Sources[2].Agree = 1 }, steps: whole, says: "one site is enough"},
-		{rule: "one without the secret of jobs gets it", line: "a b", change: func(_ *world, b *Backup) { b.Sources[0].BeatSecret = new(false) }, steps: whole + " ping:a"},
+		{rule: "a backup without the secret of jobs gets it", line: "a b", change: func(_ *world, b *Backup) { b.Sources[0].BeatSecret = new(false) }, steps: whole + " ping:a"},
 		{
 			rule: "a remote prober has survived", line: "a +p", steps: "install:a key:a set:a files:a files:a data:a start:a forget:a",
 			change: func(w *world, _ *Backup) { w.machines["p"] = running("a", "+p").at("p") },

@@ -22,6 +22,9 @@ const (
 	AgreeVar  = "DMONITOR_AGREE"
 )
 
+// Auto is the value of AgreeVar that follows the number of sites.
+const Auto = "auto"
+
 // CredsFile is where a remote prober gets its credentials.
 const CredsFile = "/etc/dmonitor/prober.creds"
 
@@ -59,8 +62,9 @@ type Machine struct {
 	Active, Enabled bool
 	Stale           bool              // the process runs a program that has been replaced
 	Env, Running    map[string]string // in /etc/default/dmonitor, and in the process
-	MarkedAgree     bool              // the file has the line for AgreeVar that setup has written
-	OwnAgree        string            // the value that people have given AgreeVar, in the file or in the unit
+	MarkedAgree     bool              // the file has the line AgreeVar=1 that setup writes for 1.2
+	OwnAgree        string            // the value of AgreeVar without that line, in the file or in the unit
+	KnowsAuto       bool              // its program is of 1.3 or later
 
 	Keys       []string // the names of its cluster keys, the one in use first
 	List       []string // nodes.txt
@@ -155,7 +159,6 @@ type Source struct {
 	ClusterFile        bool   `json:"cluster_file"` // its cluster.yaml is in force
 	Heartbeat          bool   // and has heartbeat_url
 	BeatSecret         *bool  `json:"beat_secret"` // it has secrets.d/ping; nil: the node's release doesn't say
-	Agree              int    // the highest of its checks; 0: not known
 }
 
 // Program is something that can be installed.

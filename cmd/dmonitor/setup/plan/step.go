@@ -29,8 +29,8 @@ const (
 	ForgetProber              // [remote prober], which works only when it has been reported as gone
 	WriteHeartbeat            // heartbeat_url in cluster.yaml, and its secret
 	CopyVariables             // [NAME…]: their lines on Step.From
-	SetAgree                  // AgreeVar=1, with a mark
-	UnsetAgree                // only the marked line
+	SetAgree                  // AgreeVar=auto; for 1.2 the marked line
+	UnsetAgree                // only the marked line; a node that was upgraded meanwhile gets auto
 	CopyFiles                 // [source]: Step.From reads its files in the cluster, for a node that hasn't started yet
 	WriteBeatSecret           // unless a source has it by then
 	RestoreFiles              // [source]: from the backup
@@ -77,7 +77,7 @@ func (s Step) String() string {
 	case CopyVariables:
 		return "copy " + strings.Join(s.Values, ", ") + " from " + s.From.Name
 	case SetAgree:
-		return "set " + AgreeVar + "=1, so that one site decides"
+		return "set " + AgreeVar + ", so that one site decides while there is no other"
 	case UnsetAgree:
 		return "remove setup's line " + AgreeVar + "=1, so that two sites must agree"
 	case WriteBeatSecret:

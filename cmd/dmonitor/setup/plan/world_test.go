@@ -155,6 +155,9 @@ func (w *world) take(m *Machine, s Step, want Want) {
 		m.OwnAgree = m.Env[AgreeVar]
 	case SetAgree:
 		m.Env[AgreeVar], m.MarkedAgree = "1", true
+		if m.KnowsAuto {
+			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
+		}
 	case UnsetAgree:
 		delete(m.Env, AgreeVar)
 		m.MarkedAgree = false

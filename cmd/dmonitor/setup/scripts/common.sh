@@ -86,3 +86,6 @@ copies() { tell copies timeout 30 dmonitor status --json; }
 
 # knows_heartbeat reports whether the installed program accepts heartbeat_url. An older one would refuse all of cluster.yaml.
 knows_heartbeat() { dmonitor setup --help 2>&1 </dev/null | grep -q -e --heartbeat-url-file; }
+
+# knows_auto reports whether the installed program accepts DMONITOR_AGREE=auto, which came with this command. An older one would not start.
+knows_auto() { dmonitor nodes --help 2>&1 </dev/null | grep -q "nodes advice"; }
