@@ -1268,6 +1268,12 @@ components:
         test: {$ref: '#/components/schemas/Test'}
         by: {type: string, description: Who paused the check.}
         since: {type: string, format: date-time}
+        job: {$ref: '#/components/schemas/PausedJob'}
+    PausedJob:
+      type: object
+      properties:
+        id: {type: string, description: The hash of a heartbeat check's id.}
+        methods: {type: string}
     Piece:
       type: object
       required: [key, sum]
@@ -1328,6 +1334,7 @@ components:
         host: {$ref: '#/components/schemas/Host'}
         test: {$ref: '#/components/schemas/Test'}
         edited: {type: string, format: date-time}
+        job: {$ref: '#/components/schemas/PausedJob'}
     Recipient:
       type: object
       required: [address, operator, edited]

@@ -24,6 +24,7 @@ type Book struct {
 	node      string
 	entries   map[events.Check]*entry
 	down      map[events.Check]time.Time
+	paused    map[events.Check]time.Time // since when
 	listening Listening
 	nodes     map[string]time.Time // the other nodes that take beats, and when each was last heard
 	forgotten map[string]time.Time // when nodes were removed for good
@@ -64,7 +65,7 @@ func NewBook(node string, off bool) *Book {
 	}
 }
 
-// Configured is a heartbeat check.
+// Configured is a heartbeat check. Without Spec.Expect, it is paused since Edited.
 type Configured struct {
 	events.Check
 	Spec   Spec
@@ -78,7 +79,12 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 			e.spec, e.edited = Spec{}, now
 		}
 	}
+	b.paused = map[events.Check]time.Time{}
 	for _, c := range checks {
+		if c.Spec.Expect == nil {
+			b.paused[c.Check] = c.Edited
+			continue
+		}
 		e := b.entry(c.Check, now)
 		if e.edited.Before(now) {
 			e.away = &Span{e.edited, now}
@@ -101,10 +107,15 @@ func (b *Book) entry(c events.Check, now time.Time) *entry {
 	return e
 }
 
-// Expire drops the records of checks that were removed long ago, and reports whether there were any.
+// Expire drops the records of checks that were removed long ago, and reports whether there were any. A paused check counts as removed
+// unless its job has reported during the pause.
 func (b *Book) Expire(now time.Time) bool {
 	before := len(b.entries)
-	maps.DeleteFunc(b.entries, func(_ events.Check, e *entry) bool { return e.spec.Expect == nil && now.Sub(e.edited) > keptRemoved })
+	maps.DeleteFunc(b.entries, func(c events.Check, e *entry) bool {
+		since, paused := b.paused[c]
+		ranInPause := paused && e.newest().After(since)
+		return e.spec.Expect == nil && !ranInPause && now.Sub(e.edited) > keptRemoved
+	})
 	maps.DeleteFunc(b.nodes, func(_ string, heard time.Time) bool { return now.Sub(heard) > keptNodes })
 	return len(b.entries) < before
 }

@@ -225,6 +225,23 @@ func TestRemovedCheck(t *testing.T) {
 	}
 }
 
+// A long pause forgets the runs before it, unless the job goes on reporting.
+func TestPausedCheck(t *testing.T) {
+	for _, reports := range []bool{false, true} {
+		now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
+		b.Configure([]Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 24h")}.Filled()}}, now)
+		b.Receive(backup, Beat{Kind: Failed}, now)
+		now = now.Add(time.Minute)
+		b.Configure([]Configured{{Check: backup, Edited: now}}, now)
+		if reports {
+			b.Receive(backup, Beat{Kind: Succeeded}, now.Add(time.Minute))
+		}
+		if expired := b.Expire(now.Add(2 * time.Hour)); expired == reports {
+			t.Errorf("the job reports: %v; its record has expired: %v", reports, expired)
+		}
+	}
+}
+
 // Crontabs contain the address.
 func TestAddressNeverChanges(t *testing.T) {
 	if got := Path([]byte("0123456789abcdef"), events.Check{Host: "DB.example.com", Test: "backup"}); got != "/ping/739ab80c0ead0cc5c7c0113b0e706f64/backup" {

@@ -59,6 +59,15 @@ type Specs map[string]*Schedule
 // SpecOf reads the arguments of a run.
 func SpecOf(r events.Run) (Spec, error) { return Specs{}.Of(r) }
 
+// WhilePaused returns what nodes must know of a run while its check is paused. That is nothing unless it is a heartbeat check.
+func WhilePaused(r events.Run) events.PausedJob {
+	if !Is(r) {
+		return events.PausedJob{}
+	}
+	spec, _ := SpecOf(r) // If this version can't read it, the job keeps the address with its name.
+	return events.PausedJob{ID: spec.ID, Methods: spec.Methods}
+}
+
 // Of reads the arguments of a run. An unknown one is an error: it may change the verdict.
 func (known Specs) Of(r events.Run) (s Spec, err error) {
 	for _, arg := range r.Args {

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -136,7 +137,7 @@ func (r *reader) check(c events.Check) {
 	switch {
 	case len(p.problems) > 0:
 	case p.off:
-		r.snapshot.Off = append(r.snapshot.Off, events.OffCheck{Check: c, Edited: edited})
+		r.snapshot.Off = append(r.snapshot.Off, events.OffCheck{Check: c, Edited: edited, Job: beat.WhilePaused(p.def.Run)})
 	default:
 		r.snapshot.Checks = append(r.snapshot.Checks, p.def)
 	}

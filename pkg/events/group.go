@@ -69,6 +69,7 @@ func groupsOf(hosts map[string]HostFile) Groups {
 type OffCheck struct {
 	Check
 	Edited time.Time `json:"edited"` // when the file was last changed
+	Job    PausedJob `json:"job,omitzero"`
 }
 
 // MaxGroupHosts is how many hosts the list of a group may have.

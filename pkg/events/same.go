@@ -19,14 +19,14 @@ func (c Catalog) Equal(o Catalog) bool {
 		reflect.DeepEqual(c.Recipients, o.Recipients) && reflect.DeepEqual(c.Secrets, o.Secrets) && reflect.DeepEqual(c.Logins, o.Logins) &&
 		reflect.DeepEqual(c.Rotas, o.Rotas) && reflect.DeepEqual(c.Revocations, o.Revocations) && slices.Equal(c.Sources, o.Sources) &&
 		reflect.DeepEqual(c.Cluster, o.Cluster) && reflect.DeepEqual(c.Inbound, o.Inbound) && slices.Equal(c.Swaps, o.Swaps) && slices.Equal(c.Absences, o.Absences) &&
-		reflect.DeepEqual(c.Alerts, o.Alerts)
+		reflect.DeepEqual(c.Alerts, o.Alerts) && maps.Equal(c.Stopped, o.Stopped)
 }
 
 // SameEntries reports whether two contributions have the same checks, hosts and switched-off checks, in the same order.
 func (c Contribution) SameEntries(o Contribution) bool {
 	return len(c.Checks) == len(o.Checks) && len(c.Hosts) == len(o.Hosts) && len(c.Off) == len(o.Off) &&
 		sameEntries(c.Checks, o.Checks, (*Definition).Equal) && sameEntries(c.Hosts, o.Hosts, (*HostFile).equal) &&
-		sameEntries(c.Off, o.Off, func(a, b *OffCheck) bool { return a.Check == b.Check && a.Edited.Equal(b.Edited) })
+		sameEntries(c.Off, o.Off, func(a, b *OffCheck) bool { return a.Check == b.Check && a.Edited.Equal(b.Edited) && a.Job == b.Job })
 }
 
 func sameEntries[T any](a, b []T, same func(a, b *T) bool) bool {

@@ -32,6 +32,13 @@ type Pause struct {
 	Check
 	By    string    `json:"by"`
 	Since time.Time `json:"since"`
+	Job   PausedJob `json:"job,omitzero"` // empty in Catalog.Paused, which people may read
+}
+
+// PausedJob is what nodes need to receive the beats of a heartbeat check that is paused or switched off.
+type PausedJob struct {
+	ID      string `json:"id,omitempty"`      // the hash of its own address
+	Methods string `json:"methods,omitempty"` // the only HTTP methods that count, with commas between them
 }
 
 func validatePauses(all []Pause) error {
@@ -48,12 +55,22 @@ func (c *Catalog) mergePauses(sorted []Contribution) (all []Pause) {
 	for i := range sorted {
 		for _, p := range sorted[i].Paused {
 			if _, runs := c.Checks[p.Check]; !runs {
+				c.stop(p)
+				p.Job = PausedJob{}
 				all = append(all, p)
 			}
 		}
 	}
 	slices.SortFunc(all, func(a, b Pause) int { return a.Check.Compare(b.Check) })
 	return all
+}
+
+// stop adds a check to Stopped.
+func (c *Catalog) stop(p Pause) {
+	if c.Stopped == nil {
+		c.Stopped = map[Check]Pause{}
+	}
+	c.Stopped[p.Check] = p
 }
 
 // PausedMatching returns the paused checks that match a pattern (Groups.Match), sorted.

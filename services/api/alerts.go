@@ -58,7 +58,11 @@ func (k *Keeper) readAlerts(d *door, b *beat.Beat, body []byte) {
 		}
 		return err
 	}})
-	ordinary := slices.DeleteFunc(slices.Clone(all), func(a alert) bool { return !a.isOrdinary(all, d.spec.Expect.Period()) })
+	var period time.Duration
+	if !d.paused {
+		period = d.spec.Expect.Period()
+	}
+	ordinary := slices.DeleteFunc(slices.Clone(all), func(a alert) bool { return !a.isOrdinary(all, period) })
 	switch {
 	case status != "resolved" || len(all) == 0:
 	case len(ordinary) == len(all):
@@ -66,7 +70,7 @@ func (k *Keeper) readAlerts(d *door, b *beat.Beat, body []byte) {
 	default:
 		b.Kind, b.Summary = beat.Failed, "Alertmanager reports that the alert is resolved: Prometheus no longer sends it"
 	}
-	if len(ordinary) > 0 {
+	if len(ordinary) > 0 && !d.paused {
 		k.locked(func() {
 			k.alerted[d.check] = k.now()
 			name := events.Excerpt(ordinary[0].Labels["alertname"])

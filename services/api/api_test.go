@@ -350,18 +350,58 @@ func TestPaceOfBeats(t *testing.T) {
 	})
 }
 
-func TestAPausedJobMayGoOnReporting(t *testing.T) {
+// A job is repaired and run during a pause. Its beat is stored at each address, so the old failure doesn't come back with the check.
+func TestAPausedJobsBeatsAreStored(t *testing.T) {
+	job := events.PausedJob{ID: beat.HashID(uuid), Methods: "POST"}
+	pauses := map[string]events.Contribution{
+		"paused": {Paused: []events.Pause{{Check: backup, By: "ann", Since: time.Now(), Job: job}}},
+		"off":    {Off: []events.OffCheck{{Check: backup, Edited: time.Now(), Job: job}}},
+	}
+	for how, pause := range pauses {
+		for by, address := range map[string]string{"id": beat.PingPath + uuid, "name": beat.Path([]byte(secret), backup)} {
+			t.Run(how+" by "+by, func(t *testing.T) {
+				faketime.Test(t, func(t *testing.T) { repairDuring(t, pause, address) })
+			})
+		}
+	}
+}
+
+func repairDuring(t *testing.T, pause events.Contribution, address string) {
+	b := faketime.Member(t).Bus(0)
+	configure(t, b, map[string]string{"backup": uuid})
+	k, _ := start(t, b, "fra", t.TempDir())
+	sends := func(method, action, body string, want int) {
+		t.Helper()
+		time.Sleep(time.Second)
+		if got := request(k, method, address+action, strings.NewReader(body)); got.Code != want {
+			t.Fatalf("%s %s: %d, want %d", method, action, got.Code, want)
+		}
+	}
+	sends(http.MethodPost, "/fail", "", http.StatusOK)
+	pause.Node, pause.Time = "files", time.Now()
+	if err := b.PutContribution(t.Context(), pause); err != nil {
+		t.Fatal(err)
+	}
+	sends(http.MethodGet, "", "", http.StatusMethodNotAllowed)
+	sends(http.MethodPost, "", `{"status": "firing", "alerts": [{"labels": {"alertname": "Disk"}}]}`, http.StatusOK)
+	configure(t, b, map[string]string{"backup": uuid})
+	time.Sleep(time.Second)
+	if got := verdict(k, backup); !strings.HasPrefix(got, "ok") {
+		t.Errorf("after the pause: %s", got)
+	}
+}
+
+func TestARunningCheckTakesTheIDOfAPausedOne(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b := faketime.Member(t).Bus(0)
-		paused := events.Contribution{Node: "page", Time: time.Now(), Paused: []events.Pause{{Check: backup, By: "ann", Since: time.Now()}}}
-		configure(t, b, map[string]string{"export": ""})
-		testkit.Eventually(t, "the pause is stored", func() bool { return b.PutContribution(t.Context(), paused) == nil })
+		configure(t, b, map[string]string{"export": uuid})
+		pause := events.Pause{Check: backup, By: "ann", Since: time.Now(), Job: events.PausedJob{ID: beat.HashID(uuid)}}
+		if err := b.PutContribution(t.Context(), events.Contribution{Node: "page", Time: time.Now(), Paused: []events.Pause{pause}}); err != nil {
+			t.Fatal(err)
+		}
 		k, _ := start(t, b, "fra", t.TempDir())
-		for test, want := range map[string]int{"backup": http.StatusOK, "backup/fail": http.StatusOK, "other": http.StatusNotFound} {
-			address := beat.Path([]byte(secret), events.Check{Host: "db", Test: test})
-			if got := request(k, http.MethodPost, address, strings.NewReader("done")); got.Code != want {
-				t.Errorf("%s: %d, want %d", test, got.Code, want)
-			}
+		if d, _ := k.setup.Load().find(uuid); d.check.Test != "export" || d.shared {
+			t.Errorf("the id leads to %s", d.check)
 		}
 	})
 }

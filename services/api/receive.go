@@ -63,10 +63,6 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 		return refusal.New(refusal.Unavailable, "this node doesn't know all addresses now")
 	case d == nil || kuma && action != "":
 		return errUnknownAddress
-	case d.paused:
-		k.markIfAlone(w) // The others may know that it runs again.
-		_, no := readBody(r.Body)
-		return no
 	case d.shared:
 		return refusal.New(refusal.Conflict, "two checks have this id")
 	case d.spec.Methods != "" && !slices.Contains(strings.Split(d.spec.Methods, ","), r.Method):

@@ -33,7 +33,7 @@ type setup struct {
 type door struct {
 	check  events.Check
 	spec   beat.Spec
-	paused bool         // its beats are accepted, and not stored
+	paused bool         // spec has no schedule
 	shared bool         // another check has the same id
 	busy   atomic.Int64 // until when its beats so far would have lasted at the allowed rate
 }
@@ -127,11 +127,7 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 			lacking, s.deaf, s.unusable[check] = err, exists && key == nil, "the check has no address: "+err.Error()
 		}
 	}
-	for _, p := range c.Paused { // Otherwise a job that goes on running would fail at its last command.
-		if key, err := secret(); err == nil {
-			s.doors[beat.HashID(beat.Key(key, p.Host)+"/"+p.Test)] = &door{check: p.Check, paused: true}
-		}
-	}
+	checks = append(checks, s.addPaused(secret)...)
 	checks = slices.DeleteFunc(checks, func(c beat.Configured) bool { return s.unusable[c.Check] != "" })
 	switch {
 	case lacking == nil:
@@ -149,6 +145,26 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 		}))
 	}
 	return s, checks
+}
+
+// addPaused adds the addresses of the checks that are paused or switched off, and returns those that have one. Somebody may repair and run
+// a job before she resumes its check. A file may say no more than "off: true", so each of these checks may be a job.
+func (s *setup) addPaused(secret func() ([]byte, error)) (checks []beat.Configured) {
+	for check, p := range s.catalog.Stopped {
+		own := &door{check: check, spec: beat.Spec{Methods: p.Job.Methods}, paused: true}
+		hasID := p.Job.ID != "" && s.doors[p.Job.ID] == nil // A check that runs may have taken the id over.
+		if hasID {
+			s.doors[p.Job.ID] = own
+		}
+		key, err := secret()
+		if err == nil {
+			s.doors[beat.HashID(beat.Key(key, check.Host)+"/"+check.Test)] = own
+		}
+		if hasID || err == nil {
+			checks = append(checks, beat.Configured{Check: check, Edited: p.Since})
+		}
+	}
+	return checks
 }
 
 // firstNeedingPing returns the first heartbeat check, by name, whose address is derived from the secret.

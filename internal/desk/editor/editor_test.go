@@ -17,6 +17,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -112,6 +113,31 @@ func status(err error) int {
 		return http.StatusOK
 	}
 	return access.Status(http.Header{}, err)
+}
+
+// The nodes learn the id of a job that is paused, by the form or by its file. The list of pauses, which viewers get, doesn't have it.
+func TestAPausedJobKeepsItsID(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		const job = "expect: every 1h\nmethods: POST\nid: "
+		s := newStage(t, map[string]string{"hosts.d/db/export": job + "export-0123\noff: true\n"})
+		r := request(ann, "db/backup")
+		r.Paused = new(true)
+		for _, id := range []string{"first-01234", "backup-0123"} {
+			_, err := s.Put(t.Context(), r, job+id)
+			s.must(err)
+		}
+		cat, err := s.o.Bus.Catalog(t.Context())
+		s.must(err)
+		for _, test := range []string{"export", "backup"} {
+			want := events.PausedJob{ID: beat.HashID(test + "-0123"), Methods: "POST"}
+			if got := cat.Stopped[events.Check{Host: "db", Test: test}].Job; got != want {
+				t.Errorf("%s: %+v, want %+v", test, got, want)
+			}
+		}
+		if len(cat.Paused) != 1 || cat.Paused[0].Job.ID != "" {
+			t.Errorf("the pauses are %+v", cat.Paused)
+		}
+	})
 }
 
 func TestLifeOfACheck(t *testing.T) {

@@ -205,7 +205,9 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 		switch {
 		case !c.Exists() || replaced[lower(c.Definition.Check)]:
 		case c.Pause != nil:
-			want.Paused = append(want.Paused, *c.Pause)
+			pause := *c.Pause
+			pause.Job = beat.WhilePaused(c.Definition.Run)
+			want.Paused = append(want.Paused, pause)
 		default:
 			c.Definition.Editor = c.By
 			want.Checks = append(want.Checks, Restricted(c.Definition, cat))
@@ -238,9 +240,12 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 			}
 		}
 	}
+	samePause := func(a, b events.Pause) bool {
+		return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) && cat.Stopped[a.Check].Job == wanted.Stopped[b.Check].Job
+	}
 	absences := slices.DeleteFunc(slices.Clone(cat.Absences), func(a events.Absence) bool { return a.ID == "" }) // Those are in files.
 	return has == len(wanted.Checks) && slices.Equal(cat.Swaps, wanted.Swaps) && slices.Equal(absences, wanted.Absences) &&
-		slices.EqualFunc(cat.Paused, wanted.Paused, func(a, b events.Pause) bool { return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) }) &&
+		slices.EqualFunc(cat.Paused, wanted.Paused, samePause) &&
 		!slices.ContainsFunc(cat.Conflicts, func(c events.Conflict) bool { return c.Other == events.StoreName })
 }
 

@@ -186,6 +186,7 @@ no recipient is left in alert.d`
 func TestTheTableKnowsEveryField(t *testing.T) {
 	known := []string{
 		"Checks",                     // counted, not listed
+		"Stopped",                    // Off and Paused together
 		"Paused",                     // no file; the check is removed
 		"Conflicts", "FileConflicts", // about copies that aren't in force
 		"Alerts",            // from events, not from files
