@@ -173,6 +173,16 @@ func keepPages(old, fresh []events.StatusPage, problems Problems) []events.Statu
 	return kept
 }
 
+// matchesStopped reports whether a pattern matches a check that is paused or switched off.
+func (f *flaws) matchesStopped(pattern string) bool {
+	for c := range f.catalog.Off {
+		if f.catalog.Groups.Match(pattern, c) {
+			return true
+		}
+	}
+	return len(f.catalog.PausedMatching(pattern)) > 0
+}
+
 // pages reports patterns that match no check, recipients that can't be notified, and addresses that two pages have.
 func (f *flaws) pages() {
 	urls := map[string]string{}
@@ -180,7 +190,7 @@ func (f *flaws) pages() {
 		file := path.Join(StatusDir, p.Name, PageFile)
 		for _, c := range p.Components {
 			for _, pattern := range c.Checks {
-				if len(f.catalog.Matching(pattern)) == 0 && len(f.catalog.PausedMatching(pattern)) == 0 {
+				if len(f.catalog.Matching(pattern)) == 0 && !f.matchesStopped(pattern) {
 					f.report(file, fmt.Sprintf("component %s: %s matches no check", quoted(c.Name), quoted(pattern)), "correct or remove it")
 				}
 			}

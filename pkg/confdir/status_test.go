@@ -202,6 +202,14 @@ func FuzzStatusPage(f *testing.F) {
 	})
 }
 
+func TestACheckThatIsOffIsNoMistakeOfAPage(t *testing.T) {
+	page := events.StatusPage{Name: "home", Components: []events.Component{{Name: "Pool", Checks: []string{"pool/pump", "pool", "pond"}}}}
+	c := events.Catalog{Pages: []events.StatusPage{page}, Off: map[events.Check]string{{Host: "pool", Test: "pump"}: "fra"}}
+	if got := Flaws(c, nil, 0); len(got) != 1 || !strings.Contains(got[0].Message, `"pond" matches no check`) {
+		t.Error(got.Err())
+	}
+}
+
 func TestAPausedCheckIsNoMistakeOfAPage(t *testing.T) {
 	page := events.StatusPage{Name: "home", Components: []events.Component{{Name: "Pool", Checks: []string{"pool/pump", "pool", "pond"}}}}
 	c := events.Catalog{Pages: []events.StatusPage{page}, Paused: []events.Pause{{Check: events.Check{Host: "pool", Test: "pump"}}}}

@@ -136,7 +136,7 @@ func (a *Arbiter) followCatalog(ctx context.Context, gap round.Slept) {
 		a.catalog.Store(&c)
 		a.alerts.Configure(c)
 		a.hearing.configure(c)
-		a.put(ctx, round.CatalogChanged{Checks: c.Definitions(), Paused: c.Paused})
+		a.put(ctx, round.CatalogChanged{Checks: c.Definitions(), Paused: c.Paused, Off: c.Off})
 		if first {
 			first = false
 			a.tasks.Go(func() { a.readHistory(ctx, gap) })

@@ -2,12 +2,11 @@ package statuspage
 
 import (
 	"net/http"
-	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
@@ -24,21 +23,12 @@ func Part(p *proc.Process) (proc.Part, error) {
 	p.HTTP.Handle(Path+"{page}/", all)
 	env := p.FollowEnv()
 	p.ServeSites(func(r *http.Request) http.Handler {
-		if !s.owns(r) || forOperators(hostOf(r), env().HTTPURL) || keptAddress(r.URL.Path) {
+		if !s.owns(r) || customer.ForOperators(hostOf(r), env().HTTPURL) || keptAddress(r.URL.Path) {
 			return nil
 		}
 		return public
 	})
 	return proc.Part{Name: "status pages", Run: s.Run}, nil
-}
-
-// forOperators reports whether the operators' page has a name, which no status page may take from it.
-func forOperators(host, page string) bool {
-	if _, err := netip.ParseAddr(host); err == nil || host == "localhost" {
-		return true
-	}
-	own, err := url.Parse(page)
-	return err == nil && strings.EqualFold(host, own.Hostname())
 }
 
 // keptAddress reports whether an address means the same under the name of a status page: those for jobs, for load balancers, and of the

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"net/http"
-	"net/url"
 	"path"
 	"slices"
 	"strconv"
@@ -40,20 +39,12 @@ func newSite(p *customer.Page, settings *events.StatusPage) (*servedSite, error)
 	if err != nil {
 		return nil, err
 	}
-	s := &servedSite{page: p, settings: settings, host: ownName(settings), files: make(map[string]*file, len(files))}
+	s := &servedSite{page: p, settings: settings, host: customer.OwnName(settings), files: make(map[string]*file, len(files))}
 	for name, data := range files {
 		sum := sha256.Sum256(data)
 		s.files[name] = &file{site.ContentType(name), `"` + hex.EncodeToString(sum[:12]) + `"`, data, sync.OnceValue(func() []byte { return pack(data) })}
 	}
 	return s, nil
-}
-
-// ownName returns the name under which a page is served at /; empty if there is none.
-func ownName(p *events.StatusPage) string {
-	if u, err := url.Parse(p.URL); err == nil && u.Path == "" && !p.Login {
-		return strings.ToLower(u.Hostname())
-	}
-	return ""
 }
 
 func pack(data []byte) []byte {
@@ -88,14 +79,12 @@ func (s *Service) siteOf(r *http.Request) *servedSite {
 // owns reports whether a request asks for a page's own name. That is known before its files are made, which can take a while after a start.
 func (s *Service) owns(r *http.Request) bool {
 	if cat, host := s.catalog.Load(), hostOf(r); s.sites.Load() == nil && cat != nil && host != "" {
-		return slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return ownName(&p) == host })
+		return slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return customer.OwnName(&p) == host })
 	}
 	return s.siteOf(r) != nil
 }
 
-func hostOf(r *http.Request) string {
-	return strings.TrimSuffix(strings.ToLower((&url.URL{Host: r.Host}).Hostname()), ".")
-}
+func hostOf(r *http.Request) string { return customer.NameIn(r.Host) }
 
 // Path is the beginning of the addresses of all pages.
 const Path = customer.Path
@@ -172,7 +161,7 @@ func (s *Service) wordsFor(r *http.Request) words.Words {
 	if cat := s.catalog.Load(); cat != nil {
 		name, _ := split(r)
 		for i := range cat.Pages {
-			if p := &cat.Pages[i]; !p.Login && (p.Name == name || !strings.HasPrefix(r.URL.Path, Path) && ownName(p) == hostOf(r)) {
+			if p := &cat.Pages[i]; !p.Login && (p.Name == name || !strings.HasPrefix(r.URL.Path, Path) && customer.OwnName(p) == hostOf(r)) {
 				return customer.WordsOf(p)
 			}
 		}

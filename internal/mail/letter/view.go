@@ -153,7 +153,7 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 		v.State, v.InBrief = statePaused, "was down for "+lasted(ev.Opened, ev.Time, o.Now)
 		v.Sentences = []string{
 			fmt.Sprintf("%s was paused while it was DOWN. It had been DOWN since %s.", check, stamp(ev.Opened)),
-			"dmonitor has closed the outage, and doesn't run the check until somebody resumes it on the web page.",
+			"dmonitor has closed the outage, and doesn't run the check until somebody resumes it.",
 		}
 	case ev.Event == events.Removed:
 		v.State, v.InBrief = stateRemoved, "was down for "+lasted(ev.Opened, ev.Time, o.Now)

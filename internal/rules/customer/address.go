@@ -1,6 +1,10 @@
 package customer
 
 import (
+	"net/netip"
+	"net/url"
+	"strings"
+
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -30,4 +34,26 @@ func FormAddress(page *events.StatusPage, cluster *events.Cluster) string {
 		return cluster.PublicURL + Path + page.Name
 	}
 	return addressOf(page, cluster)
+}
+
+// OwnName returns the name under which a page is served at /; empty if there is none.
+func OwnName(p *events.StatusPage) string {
+	if u, err := url.Parse(p.URL); err == nil && u.Path == "" && !p.Login {
+		return strings.ToLower(u.Hostname())
+	}
+	return ""
+}
+
+// NameIn returns the name in a request's Host header.
+func NameIn(host string) string {
+	return strings.TrimSuffix(strings.ToLower((&url.URL{Host: host}).Hostname()), ".")
+}
+
+// ForOperators reports whether the operators' page, whose address is page, has a name. No status page may take that name from it.
+func ForOperators(name, page string) bool {
+	if _, err := netip.ParseAddr(name); err == nil || name == "localhost" {
+		return true
+	}
+	own, err := url.Parse(page)
+	return err == nil && strings.EqualFold(name, own.Hostname())
 }

@@ -355,3 +355,13 @@ func TestPausedComponent(t *testing.T) {
 		t.Errorf("when all is paused, the page is %s", p.State)
 	}
 }
+
+// A check with "off: true" is paused, too.
+func TestComponentThatIsOff(t *testing.T) {
+	w := newWorld(t)
+	delete(w.Catalog.Checks, card)
+	w.Catalog.Off = map[events.Check]string{card: "fra"}
+	if p := w.want(1, "operational unknown"); p.State != Operational {
+		t.Errorf("the page is %s", p.State)
+	}
+}

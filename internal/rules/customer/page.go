@@ -95,11 +95,16 @@ func (m *maker) show() Page {
 	return p
 }
 
-// isPaused reports whether a component has paused checks, and no others.
+// isPaused reports whether a component has checks that are paused or switched off, and no others.
 func (m *maker) isPaused(c *tracked) bool {
 	i := slices.IndexFunc(m.page.Components, func(now events.Component) bool { return now.Name == c.Key })
 	if i < 0 || len(m.checks[c.ID]) > 0 {
 		return false
+	}
+	for off := range m.Catalog.Off {
+		if Has(m.Catalog, m.page.Components[i], off) {
+			return true
+		}
 	}
 	return slices.ContainsFunc(m.Catalog.Paused, func(p events.Pause) bool { return Has(m.Catalog, m.page.Components[i], p.Check) })
 }

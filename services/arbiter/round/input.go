@@ -30,6 +30,7 @@ type NodeGone struct{ Node string }
 type CatalogChanged struct {
 	Checks []events.Definition
 	Paused []events.Pause
+	Off    map[events.Check]string // as in the catalog
 }
 
 // Committed is an event in the log, whichever arbiter proposed it. Events with an old sequence are ignored, so the caller

@@ -48,6 +48,9 @@ func (s *State) proposeRemoved(c *check, now time.Time) {
 	if i := slices.IndexFunc(s.paused, func(p events.Pause) bool { return p.Check == c.Check }); i >= 0 {
 		o.Paused = true
 		o.Reason = "paused by " + s.paused[i].By + " at " + s.paused[i].Since.UTC().Format(clockLayout)
+	} else if source, off := s.off[c.Check]; off {
+		o.Paused = true
+		o.Reason = "paused by \"off: true\" in its file on " + source
 	}
 	c.pending = &proposal{undated: o, since: now}
 	s.propose(c)

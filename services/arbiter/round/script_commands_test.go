@@ -32,6 +32,7 @@ var commands = map[string]func(*script, []string){
 	"remember": (*script).remember,
 	"slept":    (*script).slept,
 	"restart":  (*script).restart,
+	"off":      (*script).switchOff,
 	"show":     (*script).show,
 	"wait":     func(*script, []string) {},
 }
@@ -76,6 +77,13 @@ func (s *script) defineCheck(w []string) {
 	s.check(d.Validate())
 	s.defs[c] = d
 	s.apply(round.CatalogChanged{Checks: events.Catalog{Checks: s.defs}.Sorted()})
+}
+
+// switchOff removes a check because its file on fra says "off: true".
+func (s *script) switchOff(w []string) {
+	c := s.name(w[0])
+	delete(s.defs, c)
+	s.apply(round.CatalogChanged{Checks: events.Catalog{Checks: s.defs}.Sorted(), Off: map[events.Check]string{c: "fra"}})
 }
 
 func (s *script) removeCheck(w []string) {

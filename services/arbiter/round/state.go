@@ -19,6 +19,7 @@ type State struct {
 	checks     map[events.Check]*check
 	defs       []events.Definition                // sorted by host and test
 	paused     []events.Pause                     // checks that are missing in defs only for now
+	off        map[events.Check]string            // the same because of a file, with its source
 	locate     func(*events.Outage) *events.Where // see Locate
 	timers     timers
 	slept      Slept
@@ -91,6 +92,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.gone(in.Node, now)
 	case CatalogChanged:
 		s.paused = in.Paused
+		s.off = in.Off
 		s.catalog(in.Checks, now)
 	case Committed:
 		s.committed(in.Outage, in.Seq, now)

@@ -37,7 +37,8 @@ func (b *Book) dueUp(c events.Check, _ *outage, now time.Time) (d Decision, next
 		return d, at
 	}
 	why := b.whySteady(c, f, now)
-	if slices.ContainsFunc(b.catalog.Paused, func(p events.Pause) bool { return p.Check == c }) {
+	_, off := b.catalog.Off[c]
+	if off || slices.ContainsFunc(b.catalog.Paused, func(p events.Pause) bool { return p.Check == c }) {
 		why += "; it was paused"
 	} else if _, configured := b.catalog.Definition(c); !configured {
 		why += "; it was removed from the configuration"
