@@ -8,13 +8,14 @@ import (
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
-// runFirst publishes the first runs of checks with a long interval. Every scheduler keeps count of them, but only the one with the lease
-// publishes them, so a new leader repeats none.
+// runFirst publishes the first runs of edited checks, and of those with a long interval. Every scheduler keeps count of them, but only the
+// one with the lease publishes them, so a new leader repeats none.
 func (s *Scheduler) runFirst(ctx context.Context) error {
 	var first plan.First
 	sampled := s.sampledLog()
 	for {
-		current := s.state.plan()
+		current, edited := s.state.takeEdited()
+		first.Add(edited)
 		jobs := first.Jobs(current.Plan, time.Now())
 		if s.leading.Load() {
 			publishAll(ctx, s.o.Bus, jobs, &sampled)

@@ -17,6 +17,7 @@ type state struct {
 	known   bool                // checks come from the merged configuration
 	local   []events.Definition // the checks in this node's directory
 	alone   bool                // use local as long as known is false
+	edited  []events.Check      // since takeEdited was called
 	present plan.Present
 
 	now atomic.Pointer[version]
@@ -37,7 +38,22 @@ func newState() *state {
 func (s *state) plan() *version { return s.now.Load() }
 
 func (s *state) setChecks(checks []events.Definition) {
-	s.change(func() bool { s.checks, s.known, s.local = checks, true, nil; return true })
+	s.change(func() bool {
+		if s.known { // A start is no edit.
+			s.edited = append(s.edited, plan.Edited(s.checks, checks)...)
+		}
+		s.checks, s.known, s.local = checks, true, nil
+		return true
+	})
+}
+
+// takeEdited returns the plan, and the checks that were edited since the last call.
+func (s *state) takeEdited() (*version, []events.Check) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	edited := s.edited
+	s.edited = nil
+	return s.plan(), edited
 }
 
 // needsLocal reports whether the merged configuration isn't known yet.

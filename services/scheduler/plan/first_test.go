@@ -44,3 +44,17 @@ func TestFirst(t *testing.T) {
 		}
 	}
 }
+
+// After a start, thousands of first runs may wait. A check that somebody saves goes before them.
+func TestAnEditedCheckGoesFirst(t *testing.T) {
+	t.Parallel()
+	saved := definition("z", "ssh", time.Hour)
+	var f First
+	f.Add([]events.Check{saved.Check})
+	p := planOf([]events.Definition{definition("a", "domain", 12*time.Hour), saved}, []string{"oslo"})
+	for _, want := range []string{"z", "a"} {
+		if jobs := f.Jobs(p, epoch); len(jobs) != 1 || jobs[0].Host != want {
+			t.Errorf("got %+v, want a job for %s", jobs, want)
+		}
+	}
+}
