@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -29,7 +30,8 @@ func AuditFile(ctx context.Context, b *bus.Bus, e store.AuditEntry) error {
 	if err := b.Majority(ctx); err != nil { // Otherwise the entry could turn up later, for a change that was refused.
 		return unavailable(err)
 	}
-	e.AsFile, e.Detail = true, store.AuditAsFile
+	e.AsFile = true
+	e.Detail = cmp.Or(e.Detail, store.AuditAsFile)
 	return unavailable(Audit(ctx, b, e))
 }
 

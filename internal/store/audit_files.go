@@ -63,6 +63,20 @@ func (f *FileAudit) Record(ctx context.Context, c events.Catalog, at time.Time) 
 	return errors.Join(f.trails[0].record(ctx, c, at), f.trails[1].record(ctx, c, at))
 }
 
+// AsOnDisk returns the entry for a change of a file, with the words that the audit has if somebody makes that change on the disk.
+func (e AuditEntry) AsOnDisk(before, after events.Catalog) AuditEntry {
+	var details []string
+	for _, one := range slices.Concat(editsOf(before, after, time.Time{}, e.Time), otherEditsOf(before, after, time.Time{}, e.Time)) {
+		if one.quiet || one.Detail == "" || !strings.EqualFold(one.Target, e.Target) {
+			continue
+		}
+		e.Action = one.Action // A new file may only change what another source or a group defines.
+		details = append(details, one.Detail)
+	}
+	e.Detail = strings.Join(details, ", ")
+	return e
+}
+
 func (f *trail) record(ctx context.Context, c events.Catalog, at time.Time) error {
 	if edits := f.editsOf(f.before, c, f.began, at); len(edits) > 0 {
 		state := f.stateOf(c)

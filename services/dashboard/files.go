@@ -98,6 +98,7 @@ func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.
 		existing, err := d.o.Files.Open(r.Context(), who, form.Name)
 		switch {
 		case refusal.Is(err, refusal.NotFound): // She may create it.
+			form.Notes = existing.Notes
 		case err != nil:
 			d.failEdit(w, r, err)
 			return
@@ -133,14 +134,14 @@ func (d *Dashboard) anyHost(r *http.Request) string {
 func (d *Dashboard) saveFile(w http.ResponseWriter, r *http.Request, who access.Person) {
 	c := filedesk.Change{
 		Name: strings.TrimSpace(r.PostFormValue("name")), Revision: r.PostForm.Get("revision"), Text: r.PostForm.Get("text"),
-		Delete: r.PostForm.Get("do") == "delete", Confirmed: r.PostForm["confirmed"],
+		Delete: r.PostForm.Get("do") == "delete", Confirmed: r.PostForm["confirmed"], Host: r.Host,
 	}
 	c.Name = strings.TrimPrefix(c.Name, d.o.Files.Node.Config+"/") // as the manual writes it
 	err := d.o.Files.Save(detached(r), who, c)
 	if err == nil {
 		back, done := fileAddress(c.Name), "Saved "+c.Name+"."
 		if c.Delete {
-			back, done = filesPath, "Deleted "+c.Name+"."
+			back, done = filesPath, "Deleted "+c.Name+" from this node."
 		}
 		r.PostForm.Set("back", back)
 		d.goBack(w, r, who.Name, done)

@@ -30,6 +30,9 @@ func (fileForm) Still() {}
 // IsSecret reports whether the file can only be replaced.
 func (f fileForm) IsSecret() bool { return filedesk.IsSecret(f.Name) }
 
+// IsLocked reports whether the file can only be read.
+func (f fileForm) IsLocked() bool { return f.Revision != "" && filedesk.IsRevocation(f.Name) }
+
 // Line returns the line of the text that has a mistake; empty if it has none, or is in another file.
 func (f fileForm) Line(p confdir.Problem) string {
 	lines := strings.Split(f.Text, "\n")

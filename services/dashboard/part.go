@@ -23,7 +23,7 @@ func Part(p *proc.Process) (proc.Part, error) { return part(p, nil, nil) }
 // PartWith is Part for the page of a whole node. Operators can add these tests there, and admins can edit the files, which vet checks.
 func PartWith(tests []Test, vet apply.Vet) proc.Builder {
 	return func(p *proc.Process) (proc.Part, error) {
-		return part(p, tests, &filedesk.Desk{Bus: p.Bus, Node: apply.NodeOf(&p.Env), Key: p.Ring, Vet: vet, Now: p.Clock.Now})
+		return part(p, tests, &filedesk.Desk{Bus: p.Bus, Node: apply.NodeOf(&p.Env), Key: p.Ring, Vet: vet, Page: p.Env.HTTPURL, Now: p.Clock.Now})
 	}
 }
 

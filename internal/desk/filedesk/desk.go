@@ -30,6 +30,7 @@ type Desk struct {
 	Node apply.Node
 	Key  key.Source
 	Vet  apply.Vet // nil: there are no further checks
+	Page string    // DMONITOR_HTTP_URL; empty: url in cluster.yaml
 	Now  func() time.Time
 
 	saving sync.Mutex
@@ -53,6 +54,7 @@ type Change struct {
 	Text      string
 	Delete    bool
 	Confirmed []string // the warnings of an earlier refusal that she accepts
+	Host      string   // the Host header of her request
 }
 
 // content returns the text as an editor on the node would save it.
@@ -87,13 +89,13 @@ func (d *Desk) Save(ctx context.Context, who access.Person, c Change) error {
 	if err != nil {
 		return err
 	}
-	if err := d.judge(ctx, who, before, after, c.Confirmed); err != nil {
+	if err := d.judge(ctx, who, c, before, after); err != nil {
 		return err
 	}
 	if _, err := d.prepare(c); err != nil { // To read a large folder takes seconds.
 		return err
 	}
-	if err := desk.AuditFile(ctx, d.Bus, d.entry(who, c)); err != nil {
+	if err := desk.AuditFile(ctx, d.Bus, d.entry(who, c, before, after)); err != nil {
 		return err
 	}
 	if err := next.write(); err != nil {
@@ -106,7 +108,7 @@ func (d *Desk) Save(ctx context.Context, who access.Person, c Change) error {
 }
 
 // entry returns the audit's entry. It names a check or a status page as the entry for an edited file does, which is then left out.
-func (d *Desk) entry(who access.Person, c Change) store.AuditEntry {
+func (d *Desk) entry(who access.Person, c Change, before, after reading) store.AuditEntry {
 	e := store.AuditEntry{Time: d.Now(), By: who.Name, Action: string(change.Changed), Target: c.Name, Node: d.Node.Name}
 	if c.Delete {
 		e.Action = string(change.Removed)
@@ -121,7 +123,12 @@ func (d *Desk) entry(who access.Person, c Change) store.AuditEntry {
 	case confdir.StatusDir:
 		e.Target = strings.TrimSuffix(c.Name, "/"+confdir.PageFile)
 	}
-	return e
+	if copies := after.stillWith(c); copies != "" {
+		e.Action = "deleted one copy of"
+		e.Detail = "it is still on " + copies
+		return e
+	}
+	return e.AsOnDisk(before.catalog, after.catalog)
 }
 
 // auditKinds has the kind for each name at the top of the folder that the desk changes.

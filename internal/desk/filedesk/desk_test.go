@@ -301,3 +301,91 @@ func TestOnlyAdminsUseTheDesk(t *testing.T) {
 		}
 	}
 }
+
+// publish puts the folder in force as the source with a name.
+func (s *stage) publish(name string) {
+	now, err := s.present(s.t.Context())
+	must(s.t, err)
+	now.own.Node = name
+	must(s.t, s.Bus.PutContribution(s.t.Context(), now.own))
+}
+
+// lastEntry returns what the audit says about ann's last change.
+func (s *stage) lastEntry() string {
+	entries, err := store.NewAudit(s.Bus).List(s.t.Context(), store.AuditFilter{By: "ann"})
+	must(s.t, err)
+	return entries[0].What()
+}
+
+func TestDeletingOneOfSeveralCopies(t *testing.T) {
+	files := map[string]string{
+		"people.d/bob": "role: admin\n", "hosts.d/a/ssh": "", "hosts.d/a/_maintenance": "sun 02:00 for 1h", "groups.d/web/ping": "",
+		"status.d/shop/page": "title: A\ncomponents:\n  Phone: []\n", "alert.d/a@example.com": "", "secrets.d/shop": "s3cret",
+	}
+	for name := range files {
+		t.Run(name, func(t *testing.T) {
+			withStage(t, files, func(t *testing.T, s *stage) {
+				s.put("groups.d/web/hosts", "b\n")
+				s.put("groups.d/web/ssh", "")
+				s.publish("fra")
+				s.publish("nyc")
+				s.confirms(s.remove(name), "also on fra and nyc")
+				if got := s.lastEntry(); strings.Contains(got, "removed") || !strings.Contains(got, "still on fra and nyc") {
+					t.Errorf("the audit says: %s", got)
+				}
+			})
+		})
+	}
+}
+
+func TestTheAuditHasTheDetails(t *testing.T) {
+	files := map[string]string{"people.d/bob": "role: viewer\n", "hosts.d/a/ssh": "", "alert.d/a@example.com": ""}
+	withStage(t, files, func(t *testing.T, s *stage) {
+		for _, c := range []struct{ name, text, want string }{
+			{"people.d/bob", "role: admin", "changed people.d/bob: role from viewer to admin"},
+			{"people.d/eve", "role: editor", "added people.d/eve: role editor"},
+			{"hosts.d/a/ssh", "interval: 5m", "changed a/ssh: interval from 1m to 5m"},
+			{"alert.d/a@example.com", "operator: true\nwarnings: now", "changed alert.d/a@example.com: warnings"},
+		} {
+			s.save(s.edit(c.name, c.text))
+			if got := s.lastEntry(); !strings.HasPrefix(got, c.want) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+			s.publish("home")
+			time.Sleep(time.Second)
+		}
+		all, err := store.NewAudit(s.Bus).List(t.Context(), store.AuditFilter{})
+		must(t, err)
+		for _, e := range all {
+			if e.By == "" && e.Action == "changed" {
+				t.Errorf("an edit is listed twice: %s", e.What())
+			}
+		}
+	})
+}
+
+func TestAStatusPageMayNotTakeTheAdminsName(t *testing.T) {
+	withStage(t, nil, func(t *testing.T, s *stage) {
+		from := func(host string, c Change) Change { c.Host = host; return c }
+		page := func(url string) Change {
+			return s.edit("status.d/home/page", "title: A\nurl: "+url+"\ncomponents:\n  Phone: []\n")
+		}
+		s.refuses(from("nas:8080", page("http://nas:8080")), refusal.Conflict)
+		s.refuses(from("NAS.:8080", page("https://nas/")), refusal.Conflict)
+		s.save(from("nas:8080", page("http://nas:8080/status/home")))
+		s.save(from("nas:8080", page("http://status.example.com")))
+		s.save(from("192.0.2.1:8080", page("http://192.0.2.1:8080"))) // No status page takes an IP address, or the name in cluster.yaml.
+		s.save(s.edit("cluster.yaml", "url: http://nas:8080"))
+		s.save(from("nas:8080", page("http://nas:8080")))
+		s.refuses(from("nas:8080", s.remove("cluster.yaml")), refusal.Conflict)
+	})
+}
+
+func TestARevocationStays(t *testing.T) {
+	withStage(t, nil, func(t *testing.T, s *stage) {
+		const name = "revoked.d/operator.bob"
+		s.save(s.edit(name, ""))
+		s.refuses(s.edit(name, "before: 2020-01-01T00:00:00Z"), refusal.Forbidden)
+		s.refuses(s.remove(name), refusal.Forbidden)
+	})
+}

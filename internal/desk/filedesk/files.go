@@ -40,16 +40,22 @@ type File struct {
 	Mistakes confdir.Problems
 	Notes    []string // valid, but perhaps a mistake
 
+	Overrider string // in a Listing: the source whose copy is in force instead
+
 	mode fs.FileMode
 }
 
 // IsSecret reports whether nobody may read a file on the page.
 func IsSecret(name string) bool { return strings.HasPrefix(name, confdir.SecretsDir+"/") }
 
+// IsRevocation reports whether nobody may change or delete a file on the page. That would let a lost phone in again.
+func IsRevocation(name string) bool { return strings.HasPrefix(name, confdir.RevokedDir+"/") }
+
 // Listing is some of the folder's files.
 type Listing struct {
-	Files []File // sorted, those with mistakes first
-	More  int
+	Files     []File // sorted, those with mistakes first
+	More      int
+	Elsewhere string // names the sources with files that the folder lacks
 }
 
 // List returns the files whose names contain a text. They have no content.
@@ -80,11 +86,13 @@ func (d *Desk) List(ctx context.Context, who access.Person, find string) (l List
 		}
 		return nil // The node reports a folder that it can't read.
 	})
+	l.Elsewhere = now.elsewhere()
+	overriders := now.overriders()
 	for _, name := range slices.Concat(wrong, others) {
 		if len(l.Files) == mostListed {
 			l.More++
 		} else if _, refused := d.load(name); refused == nil {
-			l.Files = append(l.Files, File{Name: name, Mistakes: mistakes[name]})
+			l.Files = append(l.Files, File{Name: name, Mistakes: mistakes[name], Overrider: overriders[keyOf(name)]})
 		}
 	}
 	return l, err
@@ -96,16 +104,22 @@ func (d *Desk) Has(who access.Person, name string) bool {
 	return err == nil && d.May(who) == nil
 }
 
-// Open returns a file, with what is wrong in it.
+// Open returns a file, with what is wrong in it. If only other sources have the file, it returns a note that says so with the refusal.
 func (d *Desk) Open(ctx context.Context, who access.Person, name string) (File, error) {
 	if err := d.May(who); err != nil {
 		return File{}, err
 	}
-	f, err := d.load(name)
-	if err != nil {
-		return f, err
+	f, refused := d.load(name)
+	if refused != nil && !refusal.Is(refused, refusal.NotFound) {
+		return f, refused
 	}
 	now, err := d.present(ctx)
+	if refused != nil {
+		if copies := now.copiesOf(name); copies != "" {
+			f.Notes = []string{name + " is on " + copies + "; edit it there, because a new file here would override it"}
+		}
+		return f, refused
+	}
 	f.Mistakes, f.Notes = now.about(name)
 	return f, err
 }
@@ -208,6 +222,8 @@ func (d *Desk) prepare(c Change) (edited, error) {
 		return edited{}, err
 	case !missing && c.Revision == "":
 		return edited{}, refusal.Newf(refusal.Conflict, "%s exists already; choose another name, or open that file", c.Name)
+	case !missing && IsRevocation(c.Name):
+		return edited{}, refusal.Newf(refusal.Forbidden, "%s keeps revoked sessions and tokens out, so it can't be changed or deleted here", c.Name)
 	case old.Revision != c.Revision:
 		return edited{}, refusal.Newf(refusal.Outdated, "somebody has changed or deleted %s since you opened it", c.Name)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/guard"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/source"
@@ -24,6 +25,7 @@ import (
 type reading struct {
 	own       events.Contribution // what the node would publish
 	published time.Time           // when it last did
+	others    []events.Contribution
 	catalog   events.Catalog
 	mistakes  confdir.Problems
 	notes     []string
@@ -52,7 +54,7 @@ func (d *Desk) read(fsys fs.FS, sources []events.Contribution) (reading, error) 
 	if err != nil {
 		return reading{}, refusal.Newf(refusal.Invalid, "the folder can't be put in force: %v", err)
 	}
-	r := reading{own: own, published: stored.Time, catalog: events.Merge(append(others, own))}
+	r := reading{own: own, published: stored.Time, others: others, catalog: events.Merge(append(others, own))}
 	r.mistakes = slices.Concat(mistakes, snapshot.ParentProblems(), snapshot.Circles(), source.MissingRecipients(fsys, snapshot, r.catalog))
 	if d.Vet != nil {
 		mistakes, r.notes = d.Vet(d.Node, snapshot.ExpandParents(), r.catalog, d.Key())
@@ -71,6 +73,9 @@ func (r reading) about(name string) (mistakes confdir.Problems, notes []string) 
 	}
 	if host := r.hostWithoutChecks(name); host != "" {
 		notes = append(notes, "no check has the host "+host)
+	}
+	if used := r.overriders()[keyOf(name)]; used != "" {
+		notes = append(notes, "this file isn't in force, because the copy on "+used+" is newer")
 	}
 	all := slices.Clone(r.notes)
 	for _, p := range confdir.Flaws(r.catalog, nil, 0) {
@@ -96,22 +101,38 @@ func (r reading) hostWithoutChecks(name string) string {
 }
 
 // judge returns a refusal unless a person may turn one folder into another.
-func (d *Desk) judge(ctx context.Context, who access.Person, before, after reading, confirmed []string) error {
+func (d *Desk) judge(ctx context.Context, who access.Person, c Change, before, after reading) error {
 	if added := addedMistakes(before.mistakes, after.mistakes); len(added) > 0 {
 		return mistakesError{refusal.Newf(refusal.Invalid, "the change has %s", events.Count(len(added), "mistake")), added}
 	}
 	if !who.StaysAdminIn(after.catalog) { // Another admin's file doesn't prove that anybody else can log in.
 		return refusal.New(refusal.Conflict, "this would lock you out; only another admin can take your role or your login away")
 	}
+	if name := customer.NameIn(c.Host); d.isTaken(name, after.catalog) && !d.isTaken(name, before.catalog) {
+		return refusal.Newf(refusal.Conflict, "this would lock you out: a status page would replace the web page at %s; "+
+			"remove the status page's url, or give it another host name", name)
+	}
 	warnings, err := d.damage(ctx, before, after)
 	if err != nil {
 		return err
 	}
 	warnings = slices.Concat(warnings, overridden(before.catalog, after.catalog), movedPage(before.catalog.Cluster, after.catalog.Cluster))
-	if slices.ContainsFunc(warnings, func(w string) bool { return !slices.Contains(confirmed, w) }) {
+	if copies := after.stillWith(c); copies != "" {
+		warnings = append(warnings, "the file is also on "+copies+", so it stays in force until you delete it there, too")
+	}
+	if slices.ContainsFunc(warnings, func(w string) bool { return !slices.Contains(c.Confirmed, w) }) {
 		return &refusal.Error{Reason: refusal.Unconfirmed, Text: "this change needs your confirmation", Warnings: warnings}
 	}
 	return nil
+}
+
+// isTaken reports whether a status page answers at a host name instead of the web page.
+func (d *Desk) isTaken(name string, c events.Catalog) bool {
+	page := cmp.Or(d.Page, cmp.Or(c.Cluster, &events.Cluster{}).URL)
+	if name == "" || customer.ForOperators(name, page) {
+		return false
+	}
+	return slices.ContainsFunc(c.Pages, func(p events.StatusPage) bool { return customer.OwnName(&p) == name })
 }
 
 // addedMistakes returns the mistakes that are new. One that has only moved to another line isn't.
