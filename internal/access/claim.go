@@ -22,8 +22,9 @@ const (
 	ProviderLife = 12 * time.Hour // of a session by single sign-on; then the provider is asked again
 	MaxLinkLife  = 7 * 24 * time.Hour
 
-	LongSessionLife = 365 * 24 * time.Hour // of a session by a link, on a single node with Options.LAN
-	DeviceLinkLife  = 10 * time.Minute
+	LongSessionLife   = 365 * 24 * time.Hour // of a session by a link, on a single node with Options.LAN
+	DeviceLinkLife    = 10 * time.Minute
+	ColleagueLinkLife = time.Hour
 )
 
 // claim is who somebody has proved to be. It has no rights: see person.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
@@ -42,4 +43,51 @@ func (g *Guard) deviceRights(ctx context.Context, link claim) (Person, error) {
 		return Person{}, unauthorized("The session that made this link has ended." + again)
 	}
 	return g.rights(ctx, session)
+}
+
+// LogOutOthers ends all sessions of a person on every node, and the links for another device that they have made. Her tokens stay valid. The
+// browser that asks gets a new session with the same end; LogOutOthers returns the value of its cookie.
+func (g *Guard) LogOutOthers(w http.ResponseWriter, r *http.Request, p Person) (string, error) {
+	if HasToken(r) {
+		return "", refusal.New(refusal.Forbidden, "Only a browser that is logged in can log out other devices.")
+	}
+	now := g.o.Now()
+	cookie, err := g.setSession(w, r, p.claim)
+	if err != nil {
+		return "", err
+	}
+	g.ledger.spend(r.Context(), store.Spent{ID: rand.Text(), Until: now.Add(LongSessionLife), LoggedOut: p.claim.Name})
+	g.ledger.spend(r.Context(), store.Spent{ID: rand.Text(), Until: now.Add(SessionLife), Person: p.claim.Name}) // for nodes of format 8
+	g.Record(store.AuditEntry{Kind: store.AuditLogin, By: p.Name, Action: "logged out all other devices", Target: p.Name})
+	return cookie, nil
+}
+
+// Colleagues returns the people for whom somebody may make a login link: none, unless she is an admin. She isn't among them, because with a
+// link of her own she could prolong her session.
+func (p Person) Colleagues() (names []string) {
+	if !p.Can(Admin, Everything) {
+		return nil
+	}
+	for _, other := range p.catalog.Logins.People {
+		if other.Group == "" && other.Name != p.Name {
+			names = append(names, other.Name)
+		}
+	}
+	return names
+}
+
+// LinkFor returns an address below page that logs one of an admin's Colleagues in, as that of dmonitor login does.
+func (g *Guard) LinkFor(admin Person, name, page string) (string, error) {
+	if err := admin.May(Admin, Everything); err != nil {
+		return "", err
+	}
+	if !slices.Contains(admin.Colleagues(), name) {
+		return "", refusal.New(refusal.Malformed, "Choose another person who has a file in people.d.")
+	}
+	link, err := Link{Page: page, Name: name, Life: ColleagueLinkLife}.URL(g.o.Key(), g.o.Now())
+	if err != nil {
+		return "", err
+	}
+	g.Record(store.AuditEntry{Kind: store.AuditLogin, By: admin.Name, Action: "made a login link for " + name, Target: name})
+	return link, nil
 }

@@ -78,3 +78,44 @@ func TestALongSessionLastsAYear(t *testing.T) {
 		}
 	})
 }
+
+func TestLogOutOthers(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b, ring, data := faketime.Member(t).Bus(0), bustest.NewRing(t), t.TempDir()
+		configure(t, b, events.Person{Name: "ann", Role: Admin}, events.Person{Name: "bob", Role: Viewer})
+		n, other := start(t, b, ring, data), start(t, b, ring, "")
+		token := tokenOf(ring, "ann")
+		n.o.LAN = true // These sessions last a year.
+		laptop, phone, bob := must(n.sessionBy(newLink(ring, "ann"))), must(n.sessionBy(newLink(ring, "ann"))), must(n.sessionBy(newLink(ring, "bob")))
+		n.o.LAN = false
+		thiefs := must(url.Parse(must(n.DeviceLink(request("/", phone), "https://a.example")))).Query().Get("link")
+		time.Sleep(time.Second)
+
+		w, r := httptest.NewRecorder(), request("/", laptop)
+		must(n.LogOutOthers(w, r, must(n.Person(r))))
+		renewed := cookieOf(w, SessionCookie)
+		if !renewed.Expires.Equal(laptop.Expires) {
+			t.Errorf("the laptop's session ends %v instead of %v", renewed.Expires, laptop.Expires)
+		}
+		if _, err := n.sessionBy(thiefs); err == nil {
+			t.Error("a link from the phone still works")
+		}
+		time.Sleep(time.Second)
+		n.stop()
+		restarted := start(t, b, ring, data)
+		restarted.ahead.Store(int64(LongSessionLife - 24*time.Hour))
+		restarted.ledger.save() // That drops what has expired.
+		for name, at := range map[string]*node{"another node": other, "months later": restarted} {
+			if at.role(phone) != "" || at.role(renewed) != Admin || at.role(bob) != Viewer {
+				t.Errorf("%s: the phone is %q, the laptop %q, and bob %q", name, at.role(phone), at.role(renewed), at.role(bob))
+			}
+		}
+		if other.role(other.logIn(token)) != Admin {
+			t.Error("her token has ended")
+		}
+		clear(other.ledger.LoggedOut)
+		if other.role(phone) != "" || other.role(renewed) != Admin {
+			t.Error("a node of format 8 would let the phone in, or the laptop not")
+		}
+	})
+}

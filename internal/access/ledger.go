@@ -48,10 +48,11 @@ type ledger struct {
 
 // ledgerState is the content of the file.
 type ledgerState struct {
-	Spent    map[string]time.Time `json:"spent,omitempty"`   // until when, by id
-	Removed  map[string]time.Time `json:"removed,omitempty"` // the same by person: see store.Spent
-	Unstored []store.Spent        `json:"unstored,omitempty"`
-	Entries  []store.AuditEntry   `json:"entries,omitempty"`
+	Spent     map[string]time.Time `json:"spent,omitempty"`      // until when, by id
+	Removed   map[string]time.Time `json:"removed,omitempty"`    // the same by person: see store.Spent
+	LoggedOut map[string]time.Time `json:"logged_out,omitempty"` // as Removed
+	Unstored  []store.Spent        `json:"unstored,omitempty"`
+	Entries   []store.AuditEntry   `json:"entries,omitempty"`
 
 	Removals map[string]store.Removal `json:"removals,omitempty"` // by their id in Spent
 	Changed  time.Time                `json:"changed,omitzero"`   // when this node last saw a person come or go
@@ -79,6 +80,9 @@ func newLedger(o Options) *ledger {
 	if l.Removed == nil {
 		l.Removed = map[string]time.Time{}
 	}
+	if l.LoggedOut == nil {
+		l.LoggedOut = map[string]time.Time{}
+	}
 	if l.Removals == nil {
 		l.Removals = map[string]store.Removal{}
 	}
@@ -99,7 +103,7 @@ func (l *ledger) save() {
 	defer l.saving.Unlock()
 	l.mu.Lock()
 	old := l.o.Now().Add(-time.Hour) // clocks differ
-	for _, m := range []map[string]time.Time{l.Spent, l.Removed} {
+	for _, m := range []map[string]time.Time{l.Spent, l.Removed, l.LoggedOut} {
 		maps.DeleteFunc(m, func(_ string, until time.Time) bool { return until.Before(old) })
 	}
 	maps.DeleteFunc(l.Removals, func(id string, _ store.Removal) bool { return l.Spent[id].IsZero() })
@@ -132,6 +136,9 @@ func (l *ledger) learn(s store.Spent) bool {
 	l.Spent[s.ID] = s.Until
 	if s.Person != "" && s.Until.After(l.Removed[s.Person]) {
 		l.Removed[s.Person] = s.Until
+	}
+	if s.LoggedOut != "" && s.Until.After(l.LoggedOut[s.LoggedOut]) {
+		l.LoggedOut[s.LoggedOut] = s.Until
 	}
 	if s.Removal != nil {
 		l.Removals[s.ID] = *s.Removal
@@ -180,7 +187,7 @@ func (l *ledger) hasEnded(ctx context.Context, c claim) bool {
 	spent := l.isSpent(ctx, c.ID)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return spent || c.Began.Add(SessionLife).Before(l.Removed[c.Name])
+	return spent || c.Began.Add(SessionLife).Before(l.Removed[c.Name]) || c.Began.Add(LongSessionLife).Before(l.LoggedOut[c.Name])
 }
 
 // refresh reads now and then what this node may not have been told.

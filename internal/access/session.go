@@ -120,21 +120,29 @@ func (g *Guard) begin(w http.ResponseWriter, r *http.Request, c claim, p Person,
 		return refusal.New(refusal.TooOften,
 			"You have logged in too often. Wait a minute. A script needs no login: it sends its token as Authorization: Bearer TOKEN.")
 	}
-	c.ID, c.Began, c.Expires = rand.Text(), g.o.Now().UTC(), c.Expires.UTC().Truncate(time.Second)
-	text, err := seal(g.o.Key(), forSession, c)
-	if err != nil {
+	if _, err := g.setSession(w, r, c); err != nil {
 		return err
 	}
-	if len(SessionCookie+text) >= mostSealed { // The browser would drop the cookie without a word.
-		return refusal.New(refusal.Forbidden, "Too many of your groups have a file in people.d. Ask an administrator for a file of your own.")
-	}
-	setCookie(w, r, SessionCookie, text, c.Expires)
 	g.ledger.noteLogin()
 	g.o.Log.Info().Msgf("%s has logged in on the page %s", p.Name, how)
 	if g.withinShare(p) == nil { // Otherwise she may still read, and only the log has her login.
 		g.Record(store.AuditEntry{Kind: store.AuditLogin, By: p.Name, Action: "logged in", Target: p.Name, Detail: how + ", from " + origin(r)})
 	}
 	return nil
+}
+
+// setSession gives the browser a session that begins now, and returns the value of its cookie.
+func (g *Guard) setSession(w http.ResponseWriter, r *http.Request, c claim) (string, error) {
+	c.ID, c.Began, c.Expires = rand.Text(), g.o.Now().UTC(), c.Expires.UTC().Truncate(time.Second)
+	text, err := seal(g.o.Key(), forSession, c)
+	if err != nil {
+		return "", err
+	}
+	if len(SessionCookie+text) >= mostSealed { // The browser would drop the cookie without a word.
+		return "", refusal.New(refusal.Forbidden, "Too many of your groups have a file in people.d. Ask an administrator for a file of your own.")
+	}
+	setCookie(w, r, SessionCookie, text, c.Expires)
+	return text, nil
 }
 
 // HadLogin reports whether anybody has ever logged in on this node.

@@ -17,6 +17,8 @@ type Spent struct {
 	Until time.Time `json:"until"`
 	// Person, if set, was removed from people.d. That ends all sessions of the person that could last until then.
 	Person string `json:"person,omitempty"`
+	// LoggedOut, if set, has logged out her other devices. That ends her sessions as Person does, also those that last a year.
+	LoggedOut string `json:"logged_out,omitempty"`
 	// Removal, if set, ends tokens, too. They last longer than sessions, so it is in a message of its own.
 	Removal *Removal `json:"removal,omitempty"`
 }

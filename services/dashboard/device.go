@@ -13,26 +13,53 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 )
 
-// deviceData is the data of the page with a link for another device.
+// deviceData is the data of the page with a link for another device, or for a colleague.
 type deviceData struct {
-	Link  string
-	Life  time.Duration
-	Local bool // only this machine can open the link
-	Code  qrCode
+	Colleague string // empty: the link is for the reader
+	Link      string
+	Life      time.Duration
+	Local     bool // only this machine can open the link
+	Code      qrCode
 }
 
 // Title returns the title of the browser's tab.
-func (deviceData) Title() string { return "Log in another device" }
+func (d deviceData) Title() string { return "Log in " + cmp.Or(d.Colleague, "another device") }
 
-// linkDevice shows a link that logs the reader in on another device. It is in the answer to a form, so no browser keeps it.
+// linkDevice shows a link that logs the reader in on another device.
 func (d *Dashboard) linkDevice(w http.ResponseWriter, r *http.Request, _ access.Person) {
-	page := cmp.Or(d.configuredPage(), d.access.Page(r, root(r)))
-	link, err := d.access.DeviceLink(r, page)
-	if d.refused(w, r, err) {
-		return
+	link, err := d.access.DeviceLink(r, d.linkedPage(r))
+	if !d.refused(w, r, err) {
+		d.showLink(w, r, deviceData{Link: link, Life: access.DeviceLinkLife})
 	}
-	u, err := url.Parse(page)
-	d.show(w, http.StatusOK, d.frame(r, "device", deviceData{link, access.DeviceLinkLife, err == nil && isOnlyLocal(u), qrCodeOf(link)}))
+}
+
+// linkColleague shows an admin a link that logs somebody else in.
+func (d *Dashboard) linkColleague(w http.ResponseWriter, r *http.Request, who access.Person) {
+	name := r.PostFormValue("person")
+	link, err := d.access.LinkFor(who, name, d.linkedPage(r))
+	if !d.refused(w, r, err) {
+		d.showLink(w, r, deviceData{Colleague: name, Link: link, Life: access.ColleagueLinkLife})
+	}
+}
+
+func (d *Dashboard) linkedPage(r *http.Request) string {
+	return cmp.Or(d.configuredPage(), d.access.Page(r, root(r)))
+}
+
+// showLink shows a login link. It is in the answer to a form, so no browser keeps it.
+func (d *Dashboard) showLink(w http.ResponseWriter, r *http.Request, data deviceData) {
+	u, err := url.Parse(data.Link)
+	data.Local = err == nil && isOnlyLocal(u)
+	data.Code = qrCodeOf(data.Link)
+	d.show(w, http.StatusOK, d.frame(r, "device", data))
+}
+
+func (d *Dashboard) logOutOthers(w http.ResponseWriter, r *http.Request, who access.Person) {
+	cookie, err := d.access.LogOutOthers(w, r, who)
+	if !d.refused(w, r, err) {
+		d.sessions.setDone(cookie, "Logged out your other devices. This one stays logged in.")
+		redirect(w, r, mePath)
+	}
 }
 
 // qrCode is a QR code for an SVG image. The zero value is none.

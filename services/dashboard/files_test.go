@@ -31,7 +31,7 @@ func filesStage(t *testing.T) (*stage, string, map[access.Role]*http.Cookie) {
 	s := newStage(t, Options{Bus: b, Key: keys, Config: dir, Tests: []Test{{Name: "ping"}}, Files: desk, LoginAlways: true})
 	git := events.Contribution{Node: "n1", Time: time.Now()}
 	for _, role := range []access.Role{access.Viewer, access.Operator, access.Editor, access.Admin} {
-		git.Logins.People = append(git.Logins.People, events.Person{Name: string(role), Role: role})
+		git.Logins.People = append(git.Logins.People, events.Person{Name: string(role), Role: role, Edited: git.Time})
 	}
 	must(t, b.PutContribution(t.Context(), git))
 	sessions := map[access.Role]*http.Cookie{}
@@ -156,6 +156,55 @@ func TestAnotherDeviceLogsIn(t *testing.T) {
 		phone := s.post("/login", link.Query(), nil).cookies
 		if len(phone) != 1 || !strings.Contains(s.with(mePath, phone[0]).body, "<span>viewer</span>") {
 			t.Errorf("the phone has %v", phone)
+		}
+	})
+}
+
+func TestOnlyAnAdminLetsAColleagueIn(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, _, sessions := filesStage(t)
+		linkFor := func(name string) url.Values { return url.Values{"person": {name}} }
+		for _, role := range []access.Role{"", access.Viewer, access.Operator, access.Editor} {
+			code := s.post("/do/link", linkFor("admin"), sessions[role]).code
+			if code != http.StatusForbidden || role != "" && strings.Contains(s.with(mePath, sessions[role]).body, "do/link") {
+				t.Errorf("%q gets %d, or the form", role, code)
+			}
+		}
+		admin := sessions[access.Admin]
+		for _, name := range []string{"admin", "stranger", ""} {
+			if code := s.post("/do/link", linkFor(name), admin).code; code != http.StatusBadRequest {
+				t.Errorf("a link for %q: %d", name, code)
+			}
+		}
+		page := s.post("/do/link", linkFor("editor"), admin).body
+		link, err := url.Parse(html.UnescapeString(regexp.MustCompile(`id="device-link" value="([^"]*)"`).FindStringSubmatch(page)[1]))
+		must(t, err)
+		colleague := s.post("/login", link.Query(), nil).cookies
+		if len(colleague) != 1 || !strings.Contains(s.with(mePath, colleague[0]).body, "<span>editor</span>") {
+			t.Errorf("the colleague has %v", colleague)
+		}
+		if audit := s.with("/audit", admin).body; strings.Count(audit, "made a login link for") != 1 {
+			t.Errorf("the audit:\n%s", audit)
+		}
+	})
+}
+
+func TestFilesNamesOtherSources(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, dir, sessions := filesStage(t)
+		must(t, os.Mkdir(filepath.Join(dir, "people.d"), 0o700))
+		file, longAgo := filepath.Join(dir, "people.d/viewer"), time.Now().Add(-time.Hour)
+		must(t, os.WriteFile(file, []byte("role: editor\n"), 0o600))
+		must(t, os.Chtimes(file, longAgo, longAgo))
+		for _, c := range []struct{ address, want string }{
+			{filesPath, "More files are on <b>n1</b>"},
+			{filesPath, "the copy on n1 is in force"},
+			{fileAddress("people.d/viewer"), "the copy on n1 is newer"},
+			{fileAddress("people.d/admin"), "people.d/admin is on n1"},
+		} {
+			if !strings.Contains(s.with(c.address, sessions[access.Admin]).body, c.want) {
+				t.Errorf("%s doesn't say %q", c.address, c.want)
+			}
 		}
 	})
 }

@@ -32,6 +32,7 @@ type meData struct {
 	Swaps, Absences changes
 	MayChange       bool
 	Feed            myFeed
+	Colleagues      []string // for whom she may make a login link
 }
 
 type myTurn struct {
@@ -59,13 +60,14 @@ func (d *Dashboard) me(r *http.Request) (meData, error) {
 	v := d.dutyView(r)
 	file, own := v.who.File()
 	if !own {
-		return meData{}, nil
+		return meData{Colleagues: v.who.Colleagues()}, nil
 	}
 	if !v.known {
 		return meData{}, errStillReading
 	}
 	loc := roster.Zone(v.Catalog, file.Name)
 	m := meData{File: file, Zone: loc.String(), Today: v.Now.In(loc).Format(time.DateOnly), MayChange: v.barred == nil, Test: d.own.of(file.Name).results()}
+	m.Colleagues = v.who.Colleagues()
 	m.Steps, m.Feed = stepsOf(file, m.Test), d.myFeed(r, file.Name, loc)
 	if len(file.Steps) > 0 {
 		m.Drill = d.myDrill(r.Context(), v.Catalog, file.Name, loc)

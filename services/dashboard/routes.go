@@ -75,6 +75,7 @@ func (d *Dashboard) table() []route {
 		{post, "/do/drill", people, personal(d.ownDrill)},
 		{post, "/do/feed", people, personal(d.setFeed)},
 		{post, "/do/device", people, personal(d.linkDevice)},
+		{post, "/do/link", admins, personal(d.linkColleague)},
 		{post, "/do/incident", operators, personal(desk.write)},
 		{post, "/do/add", operators, d.writesFiles(d.addChecks)},
 		{post, editPath, editors, personal(d.edit)},
@@ -88,6 +89,7 @@ func (d *Dashboard) table() []route {
 		{get, "/login", strangers, plain(d.loginForm)},
 		{post, "/login", strangers, plain(d.login)},
 		{post, "/logout", anybody, plain(d.logout)},
+		{post, "/logout-others", people, personal(d.logOutOthers)}, // It sets the cookie, so it can't be below /do: see signOnPath.
 		{get, signOnPath, anybody, plain(d.signOn)},
 		{get, answerPath + "{token}", anybody, plain(d.answer)},
 		{post, answerPath + "{token}", anybody, plain(d.answer)},

@@ -122,7 +122,7 @@ func (r *reader) crawl(from ...string) []string {
 			case !strings.HasPrefix(to, r.first):
 				r.t.Errorf("%s links to %s, which is not below %s", address, to, r.first)
 			case m[1] == "form" && strings.Contains(m[0], `method="post"`):
-				if hasNoFields := strings.HasSuffix(to, "/logout") || strings.HasSuffix(to, "/do/device"); hasNoFields || seen["form "+to] {
+				if hasNoFields := strings.Contains(to, "/logout") || strings.HasSuffix(to, "/do/device"); hasNoFields || seen["form "+to] {
 					continue
 				}
 				seen["form "+to] = true
