@@ -1096,6 +1096,7 @@ components:
         hosts: {type: array, items: {$ref: '#/components/schemas/HostFile'}, description: Settings of whole hosts.}
         off: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'Checks that hosts have from their groups, and that their own folders switch off.'}
         paused: {type: array, items: {$ref: '#/components/schemas/Pause'}, description: 'Stored checks that don''t run. Only dmonitor-api has them.'}
+        jobs: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: The heartbeat checks among paused.}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
         inbound: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/Inbound'}, description: The files in inbound.d.}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
@@ -1268,12 +1269,6 @@ components:
         test: {$ref: '#/components/schemas/Test'}
         by: {type: string, description: Who paused the check.}
         since: {type: string, format: date-time}
-        job: {$ref: '#/components/schemas/PausedJob'}
-    PausedJob:
-      type: object
-      properties:
-        id: {type: string, description: The hash of a heartbeat check's id.}
-        methods: {type: string}
     Piece:
       type: object
       required: [key, sum]
@@ -1334,7 +1329,8 @@ components:
         host: {$ref: '#/components/schemas/Host'}
         test: {$ref: '#/components/schemas/Test'}
         edited: {type: string, format: date-time}
-        job: {$ref: '#/components/schemas/PausedJob'}
+        id: {type: string, description: The hash of a heartbeat check's id.}
+        methods: {type: string}
     Recipient:
       type: object
       required: [address, operator, edited]

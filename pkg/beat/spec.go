@@ -59,13 +59,13 @@ type Specs map[string]*Schedule
 // SpecOf reads the arguments of a run.
 func SpecOf(r events.Run) (Spec, error) { return Specs{}.Of(r) }
 
-// WhilePaused returns what nodes must know of a run while its check is paused. That is nothing unless it is a heartbeat check.
-func WhilePaused(r events.Run) events.PausedJob {
-	if !Is(r) {
-		return events.PausedJob{}
+// WhilePaused returns what nodes must know of a check that is paused or switched off since a time.
+func WhilePaused(r events.Run, since time.Time) events.OffCheck {
+	var spec Spec
+	if Is(r) {
+		spec, _ = SpecOf(r) // If this version can't read it, the job keeps the address with its name.
 	}
-	spec, _ := SpecOf(r) // If this version can't read it, the job keeps the address with its name.
-	return events.PausedJob{ID: spec.ID, Methods: spec.Methods}
+	return events.OffCheck{Check: r.Check, Edited: since, ID: spec.ID, Methods: spec.Methods}
 }
 
 // Of reads the arguments of a run. An unknown one is an error: it may change the verdict.

@@ -137,7 +137,7 @@ func (r *reader) check(c events.Check) {
 	switch {
 	case len(p.problems) > 0:
 	case p.off:
-		r.snapshot.Off = append(r.snapshot.Off, events.OffCheck{Check: c, Edited: edited, Job: beat.WhilePaused(p.def.Run)})
+		r.snapshot.Off = append(r.snapshot.Off, beat.WhilePaused(p.def.Run, edited))
 	default:
 		r.snapshot.Checks = append(r.snapshot.Checks, p.def)
 	}

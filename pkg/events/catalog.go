@@ -17,7 +17,7 @@ type Catalog struct {
 	Lists       []GroupList         // what each node has of each group; nil if there is nothing
 	Off         map[Check]string    // the checks that are switched off, and the node whose file does that; nil if there are none
 	Paused      []Pause             // stored checks that don't run, sorted
-	Stopped     map[Check]Pause     // the checks in Off and in Paused; one that is off has no By. Only Merge fills it
+	Stopped     map[Check]OffCheck  // the checks in Off and in Paused, for their beats; only Merge fills it
 	Recipients  []Recipient         // sorted by address
 	Rotas       map[string]Rota     // by name in lower case; nil if there are none
 	Pages       []StatusPage        // sorted by name
@@ -188,7 +188,8 @@ func (c *Catalog) switchOff(sorted []Contribution, counts func(Check, time.Time)
 					c.Off = map[Check]string{}
 				}
 				c.Off[o.Check] = sorted[i].Node
-				c.stop(Pause{Check: o.Check, Since: at, Job: o.Job})
+				o.Edited = at
+				c.stop(o)
 			}
 		}
 	}

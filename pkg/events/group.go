@@ -69,7 +69,10 @@ func groupsOf(hosts map[string]HostFile) Groups {
 type OffCheck struct {
 	Check
 	Edited time.Time `json:"edited"` // when the file was last changed
-	Job    PausedJob `json:"job,omitzero"`
+
+	// A heartbeat check goes on receiving beats.
+	ID      string `json:"id,omitempty"`      // the hash of its id
+	Methods string `json:"methods,omitempty"` // the only HTTP methods that count, with commas between them
 }
 
 // MaxGroupHosts is how many hosts the list of a group may have.

@@ -26,7 +26,9 @@ func (c Catalog) Equal(o Catalog) bool {
 func (c Contribution) SameEntries(o Contribution) bool {
 	return len(c.Checks) == len(o.Checks) && len(c.Hosts) == len(o.Hosts) && len(c.Off) == len(o.Off) &&
 		sameEntries(c.Checks, o.Checks, (*Definition).Equal) && sameEntries(c.Hosts, o.Hosts, (*HostFile).equal) &&
-		sameEntries(c.Off, o.Off, func(a, b *OffCheck) bool { return a.Check == b.Check && a.Edited.Equal(b.Edited) && a.Job == b.Job })
+		sameEntries(c.Off, o.Off, func(a, b *OffCheck) bool {
+			return a.Check == b.Check && a.Edited.Equal(b.Edited) && a.ID == b.ID && a.Methods == b.Methods
+		})
 }
 
 func sameEntries[T any](a, b []T, same func(a, b *T) bool) bool {

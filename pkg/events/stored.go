@@ -32,13 +32,6 @@ type Pause struct {
 	Check
 	By    string    `json:"by"`
 	Since time.Time `json:"since"`
-	Job   PausedJob `json:"job,omitzero"` // empty in Catalog.Paused, which people may read
-}
-
-// PausedJob is what nodes need to receive the beats of a heartbeat check that is paused or switched off.
-type PausedJob struct {
-	ID      string `json:"id,omitempty"`      // the hash of its own address
-	Methods string `json:"methods,omitempty"` // the only HTTP methods that count, with commas between them
 }
 
 func validatePauses(all []Pause) error {
@@ -50,14 +43,18 @@ func validatePauses(all []Pause) error {
 	return nil
 }
 
-// mergePauses returns the paused checks that no file defines, sorted. Checks must be there.
+// mergePauses returns the paused checks that no file defines, sorted, and adds them to Stopped. Checks must be there.
 func (c *Catalog) mergePauses(sorted []Contribution) (all []Pause) {
 	for i := range sorted {
 		for _, p := range sorted[i].Paused {
 			if _, runs := c.Checks[p.Check]; !runs {
-				c.stop(p)
-				p.Job = PausedJob{}
 				all = append(all, p)
+				c.stop(OffCheck{Check: p.Check, Edited: p.Since})
+			}
+		}
+		for _, job := range sorted[i].PausedJobs {
+			if _, paused := c.Stopped[job.Check]; paused {
+				c.stop(job)
 			}
 		}
 	}
@@ -65,12 +62,11 @@ func (c *Catalog) mergePauses(sorted []Contribution) (all []Pause) {
 	return all
 }
 
-// stop adds a check to Stopped.
-func (c *Catalog) stop(p Pause) {
+func (c *Catalog) stop(o OffCheck) {
 	if c.Stopped == nil {
-		c.Stopped = map[Check]Pause{}
+		c.Stopped = map[Check]OffCheck{}
 	}
-	c.Stopped[p.Check] = p
+	c.Stopped[o.Check] = o
 }
 
 // PausedMatching returns the paused checks that match a pattern (Groups.Match), sorted.

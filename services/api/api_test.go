@@ -352,10 +352,10 @@ func TestPaceOfBeats(t *testing.T) {
 
 // A job is repaired and run during a pause. Its beat is stored at each address, so the old failure doesn't come back with the check.
 func TestAPausedJobsBeatsAreStored(t *testing.T) {
-	job := events.PausedJob{ID: beat.HashID(uuid), Methods: "POST"}
+	jobs := []events.OffCheck{{Check: backup, Edited: time.Now(), ID: beat.HashID(uuid), Methods: "POST"}}
 	pauses := map[string]events.Contribution{
-		"paused": {Paused: []events.Pause{{Check: backup, By: "ann", Since: time.Now(), Job: job}}},
-		"off":    {Off: []events.OffCheck{{Check: backup, Edited: time.Now(), Job: job}}},
+		"paused": {Paused: []events.Pause{{Check: backup, By: "ann", Since: time.Now()}}, PausedJobs: jobs},
+		"off":    {Off: jobs},
 	}
 	for how, pause := range pauses {
 		for by, address := range map[string]string{"id": beat.PingPath + uuid, "name": beat.Path([]byte(secret), backup)} {
@@ -395,8 +395,8 @@ func TestARunningCheckTakesTheIDOfAPausedOne(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b := faketime.Member(t).Bus(0)
 		configure(t, b, map[string]string{"export": uuid})
-		pause := events.Pause{Check: backup, By: "ann", Since: time.Now(), Job: events.PausedJob{ID: beat.HashID(uuid)}}
-		if err := b.PutContribution(t.Context(), events.Contribution{Node: "page", Time: time.Now(), Paused: []events.Pause{pause}}); err != nil {
+		off := events.OffCheck{Check: backup, Edited: time.Now(), ID: beat.HashID(uuid)}
+		if err := b.PutContribution(t.Context(), events.Contribution{Node: "git", Time: time.Now(), Off: []events.OffCheck{off}}); err != nil {
 			t.Fatal(err)
 		}
 		k, _ := start(t, b, "fra", t.TempDir())

@@ -151,17 +151,17 @@ func (k *Keeper) read(c events.Catalog) (s *setup, checks []beat.Configured) {
 // a job before she resumes its check. A file may say no more than "off: true", so each of these checks may be a job.
 func (s *setup) addPaused(secret func() ([]byte, error)) (checks []beat.Configured) {
 	for check, p := range s.catalog.Stopped {
-		own := &door{check: check, spec: beat.Spec{Methods: p.Job.Methods}, paused: true}
-		hasID := p.Job.ID != "" && s.doors[p.Job.ID] == nil // A check that runs may have taken the id over.
+		own := &door{check: check, spec: beat.Spec{Methods: p.Methods}, paused: true}
+		hasID := p.ID != "" && s.doors[p.ID] == nil // A check that runs may have taken the id over.
 		if hasID {
-			s.doors[p.Job.ID] = own
+			s.doors[p.ID] = own
 		}
 		key, err := secret()
 		if err == nil {
 			s.doors[beat.HashID(beat.Key(key, check.Host)+"/"+check.Test)] = own
 		}
 		if hasID || err == nil {
-			checks = append(checks, beat.Configured{Check: check, Edited: p.Since})
+			checks = append(checks, beat.Configured{Check: check, Edited: p.Edited})
 		}
 	}
 	return checks

@@ -115,7 +115,7 @@ func status(err error) int {
 	return access.Status(http.Header{}, err)
 }
 
-// The nodes learn the id of a job that is paused, by the form or by its file. The list of pauses, which viewers get, doesn't have it.
+// The nodes learn the id of a job that is paused, by the form or by its file.
 func TestAPausedJobKeepsItsID(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		const job = "expect: every 1h\nmethods: POST\nid: "
@@ -129,13 +129,9 @@ func TestAPausedJobKeepsItsID(t *testing.T) {
 		cat, err := s.o.Bus.Catalog(t.Context())
 		s.must(err)
 		for _, test := range []string{"export", "backup"} {
-			want := events.PausedJob{ID: beat.HashID(test + "-0123"), Methods: "POST"}
-			if got := cat.Stopped[events.Check{Host: "db", Test: test}].Job; got != want {
-				t.Errorf("%s: %+v, want %+v", test, got, want)
+			if got := cat.Stopped[events.Check{Host: "db", Test: test}]; got.ID != beat.HashID(test+"-0123") || got.Methods != "POST" {
+				t.Errorf("%s: %+v", test, got)
 			}
-		}
-		if len(cat.Paused) != 1 || cat.Paused[0].Job.ID != "" {
-			t.Errorf("the pauses are %+v", cat.Paused)
 		}
 	})
 }

@@ -205,9 +205,10 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 		switch {
 		case !c.Exists() || replaced[lower(c.Definition.Check)]:
 		case c.Pause != nil:
-			pause := *c.Pause
-			pause.Job = beat.WhilePaused(c.Definition.Run)
-			want.Paused = append(want.Paused, pause)
+			want.Paused = append(want.Paused, *c.Pause)
+			if beat.Is(c.Definition.Run) {
+				want.PausedJobs = append(want.PausedJobs, beat.WhilePaused(c.Definition.Run, c.Pause.Since))
+			}
 		default:
 			c.Definition.Editor = c.By
 			want.Checks = append(want.Checks, Restricted(c.Definition, cat))
@@ -241,7 +242,8 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 		}
 	}
 	samePause := func(a, b events.Pause) bool {
-		return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) && cat.Stopped[a.Check].Job == wanted.Stopped[b.Check].Job
+		job, wantedJob := cat.Stopped[a.Check], wanted.Stopped[b.Check]
+		return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) && job.ID == wantedJob.ID && job.Methods == wantedJob.Methods
 	}
 	absences := slices.DeleteFunc(slices.Clone(cat.Absences), func(a events.Absence) bool { return a.ID == "" }) // Those are in files.
 	return has == len(wanted.Checks) && slices.Equal(cat.Swaps, wanted.Swaps) && slices.Equal(absences, wanted.Absences) &&
