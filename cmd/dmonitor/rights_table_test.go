@@ -106,6 +106,8 @@ var kindsOfChange = []kindOfChange{
 	{from: fullAdmin, page: "/do/url"},
 	{from: fullAdmin, page: "/files/edit"},
 	{from: nobodyWithAFile, page: "/do/device"}, // The test sends tokens, and only a session can log in another device.
+	{from: nobodyWithAFile, page: "/logout-others"},
+	{from: fullAdmin, page: "/do/link person=vi"},
 }
 
 func TestEveryKindOfChangeHasARow(t *testing.T) {
