@@ -59,6 +59,15 @@ type Specs map[string]*Schedule
 // SpecOf reads the arguments of a run.
 func SpecOf(r events.Run) (Spec, error) { return Specs{}.Of(r) }
 
+// WhilePaused returns what nodes must know of a check that is paused or switched off since a time.
+func WhilePaused(r events.Run, since time.Time) events.OffCheck {
+	var spec Spec
+	if Is(r) {
+		spec, _ = SpecOf(r) // If this version can't read it, the job keeps the address with its name.
+	}
+	return events.OffCheck{Check: r.Check, Edited: since, ID: spec.ID, Methods: spec.Methods}
+}
+
 // Of reads the arguments of a run. An unknown one is an error: it may change the verdict.
 func (known Specs) Of(r events.Run) (s Spec, err error) {
 	for _, arg := range r.Args {

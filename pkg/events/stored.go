@@ -43,17 +43,30 @@ func validatePauses(all []Pause) error {
 	return nil
 }
 
-// mergePauses returns the paused checks that no file defines, sorted. Checks must be there.
+// mergePauses returns the paused checks that no file defines, sorted, and adds them to Stopped. Checks must be there.
 func (c *Catalog) mergePauses(sorted []Contribution) (all []Pause) {
 	for i := range sorted {
 		for _, p := range sorted[i].Paused {
 			if _, runs := c.Checks[p.Check]; !runs {
 				all = append(all, p)
+				c.stop(OffCheck{Check: p.Check, Edited: p.Since})
+			}
+		}
+		for _, job := range sorted[i].PausedJobs {
+			if _, paused := c.Stopped[job.Check]; paused {
+				c.stop(job)
 			}
 		}
 	}
 	slices.SortFunc(all, func(a, b Pause) int { return a.Check.Compare(b.Check) })
 	return all
+}
+
+func (c *Catalog) stop(o OffCheck) {
+	if c.Stopped == nil {
+		c.Stopped = map[Check]OffCheck{}
+	}
+	c.Stopped[o.Check] = o
 }
 
 // PausedMatching returns the paused checks that match a pattern (Groups.Match), sorted.

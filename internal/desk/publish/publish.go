@@ -226,6 +226,9 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 		case !c.Exists() || replaced[lower(c.Definition.Check)]:
 		case c.Pause != nil:
 			want.Paused = append(want.Paused, *c.Pause)
+			if beat.Is(c.Definition.Run) {
+				want.PausedJobs = append(want.PausedJobs, beat.WhilePaused(c.Definition.Run, c.Pause.Since))
+			}
 		default:
 			c.Definition.Editor = c.By
 			want.Checks = append(want.Checks, Restricted(c.Definition, cat))
@@ -257,9 +260,13 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 			}
 		}
 	}
+	samePause := func(a, b events.Pause) bool {
+		job, wantedJob := cat.Stopped[a.Check], wanted.Stopped[b.Check]
+		return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) && job.ID == wantedJob.ID && job.Methods == wantedJob.Methods
+	}
 	absences := slices.DeleteFunc(slices.Clone(cat.Absences), func(a events.Absence) bool { return a.ID == "" }) // Those are in files.
 	return has == len(wanted.Checks) && slices.Equal(cat.Swaps, wanted.Swaps) && slices.Equal(absences, wanted.Absences) &&
-		slices.EqualFunc(cat.Paused, wanted.Paused, func(a, b events.Pause) bool { return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) }) &&
+		slices.EqualFunc(cat.Paused, wanted.Paused, samePause) &&
 		!slices.ContainsFunc(cat.Conflicts, func(c events.Conflict) bool { return c.Other == events.StoreName })
 }
 
