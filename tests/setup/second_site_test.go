@@ -307,6 +307,7 @@ func (w *town) judge(nodes string, public, job int) {
 
 	out, _ := w.try("docker exec dmonitor dmonitor outages --json")
 	type outage struct {
+		Event  string
 		Host   string
 		Agree  int
 		Opened time.Time
@@ -315,7 +316,9 @@ func (w *town) judge(nodes string, public, job int) {
 	for line := range strings.Lines(out) {
 		var o outage
 		must(w.t, json.Unmarshal([]byte(line), &o))
-		all = append(all, o)
+		if o.Event == "opened" {
+			all = append(all, o)
+		}
 	}
 	if w.outages++; len(all) != w.outages*len(townHosts) {
 		w.t.Fatalf("want %d outages of each check:\n%s", w.outages, out)
