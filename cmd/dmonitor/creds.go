@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/newsite"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/newsite"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/newsite"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/internal/base/rights"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/internal/view/newsite"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"

@@ -192,6 +192,7 @@ func TestTheTableKnowsEveryField(t *testing.T) {
 		"Alerts",            // from events, not from files
 		"Swaps", "Absences", // stored in the cluster, or part of a person's file
 		"Sources", // where the files are
+		"Known",   // no file; the checks have what follows from it
 	}
 	for _, k := range kinds {
 		known = append(known, k.fields...)
@@ -252,5 +253,15 @@ func TestARemovedRecipientCountsItsChecks(t *testing.T) {
 	got := Between(merged(c), after, now).Lines()[0]
 	if want := "alert.d/ntfy/ann: removed; ntfy/ann is not notified any more; 3 checks lose it"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestCheckFromIsAChange(t *testing.T) {
+	t.Parallel()
+	next := folder()
+	next.Cluster.CheckFrom = []events.CheckFrom{{Hosts: []string{"*"}, Nodes: []string{"tokyo"}}}
+	c := Between(merged(folder()), merged(next), now)
+	if len(c.Files) != 1 || !strings.Contains(fmt.Sprint(c.Files[0].Settings), "check_from") || len(c.Changed) == 0 {
+		t.Errorf("%+v", c)
 	}
 }

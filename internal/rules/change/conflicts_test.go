@@ -46,7 +46,8 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		{"people.d/ann", "Name Zone", "NamedViewer", func(c *events.Contribution) any { return &c.Logins.People[0] }},
 		{"login.yaml", "", "", func(c *events.Contribution) any { return c.Logins.Provider }},
 		{"login.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[1] }},
-		{"cluster.yaml", "Sealed SealedHeartbeat", "", func(c *events.Contribution) any { return c.Cluster }},
+		// CheckFrom is merged by itself, so a copy without it is no conflict: see TestCheckFromIsMergedByItself in package events.
+		{"cluster.yaml", "Sealed SealedHeartbeat CheckFrom CheckFromIn", "", func(c *events.Contribution) any { return c.Cluster }},
 		{"cluster.yaml", "", "", func(c *events.Contribution) any { return c.Cluster.HTTPS }},
 		{"cluster.yaml", "", "", func(c *events.Contribution) any { return c.Cluster.OAuth }},
 		{"cluster.yaml", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[2] }},
