@@ -165,7 +165,7 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	for _, r := range recipients {
 		v := digest.View{
 			Mode: reach.WarningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now,
-			Latest: latest, Failing: failing,
+			Latest: latest, Failing: failing, TextZone: reach.Zone(c, r.Address),
 		}
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone

@@ -48,6 +48,9 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 	known := m.awaitSettings(ctx)
 	o := m.letterOptions()
 	o.Host, o.Answer = message.Host, m.answerToken
+	if o.Lone {
+		m.ask(func(s *outbox.State, _ time.Time) { o.HasProber = s.KnowsOtherNodes() })
+	}
 	attempt, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if message.Turn {
@@ -88,7 +91,7 @@ func (m *Mailer) sendMail(ctx context.Context, known bool, items []letter.Item, 
 		return "", f
 	}
 	o.From = way.from
-	answer, refused := m.mail(ctx, way.client, items, o, h)
+	answer, refused := m.mail(ctx, way.client, items, m.forReader(o, items[0].Recipient), h)
 	if f = mailFailure(refused); f != nil {
 		f.Hint = way.words(f.Hint)
 	}

@@ -72,7 +72,7 @@ func (d *drills) attempt(ctx context.Context, of drill.Drill, to string) drill.R
 		Token: d.m.ring().AnswerToken(key.Answer{Recipient: to, Outage: of.ID, Expires: of.Began.Add(key.AnswerLife)}),
 	}
 	if !isChannel(to) {
-		if f, remedy := d.m.sendTestMail(ctx, letter.WriteDrill(about, d.m.letterOptions())); f != nil {
+		if f, remedy := d.m.sendTestMail(ctx, letter.WriteDrill(about, d.m.forReader(d.m.letterOptions(), to))); f != nil {
 			return failedStep(f, remedy)
 		}
 		return drill.Result{State: drill.Sent}

@@ -133,6 +133,11 @@ func (m *Mailer) letterOptions() letter.Options {
 	return letter.Options{From: m.mailRoute().from, Now: m.now(), Page: cmp.Or(m.routes.page, file.URL), Lone: m.lone.Load()}
 }
 
+// forReader returns the options of a mail, whose times are in its reader's zone.
+func (m *Mailer) forReader(o letter.Options, recipient string) letter.Options {
+	return o.For(cmp.Or(m.catalog.Load(), &events.Catalog{}), recipient)
+}
+
 // Package smtp names variables in its errors. These replace them with the keys of a file.
 var (
 	inClusterFile = withPasswordKey("DMONITOR_SMTP_URL", "smtp_url in "+confdir.ClusterFile)

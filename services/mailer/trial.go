@@ -188,7 +188,7 @@ func (t *trials) send(ctx context.Context, recipient, by string) (f *outbox.Fail
 	about := letter.Trial{ID: strings.ToLower(rand.Text()), Recipient: recipient, Node: t.m.node, By: by}
 	o := t.m.letterOptions()
 	if !isChannel(recipient) {
-		return t.m.sendTestMail(ctx, letter.WriteTrial(about, o))
+		return t.m.sendTestMail(ctx, letter.WriteTrial(about, t.m.forReader(o, recipient)))
 	}
 	c := t.m.channels
 	way, f, remedy := c.testRoute(recipient)

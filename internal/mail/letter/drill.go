@@ -61,6 +61,7 @@ func WriteDrill(d Drill, o Options) Letter {
 		s.Answers = []fact{{"Acknowledge the drill", page}}
 		s.forAll = true
 	}
+	o.inZone(s.Sentences, s.Facts)
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l
 }

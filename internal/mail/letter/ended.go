@@ -40,13 +40,14 @@ func isWholeOutage(items []Item) bool {
 func (v *view) describeEnded(n events.Notice, o Options) {
 	ev := n.Outage
 	down := lasted(ev.Opened, o.Closed, o.Now)
-	v.State, v.When, v.InBrief = "WAS DOWN", " "+period(ev.Opened, o.Closed), downFor(down)
+	v.State, v.When, v.InBrief = "WAS DOWN", " "+period(ev.Opened, o.Closed, time.UTC), downFor(down)
+	v.Period = period(ev.Opened, o.Closed, o.zone()) + o.Closed.In(o.zone()).Format(" MST")
 	if why := whyLateInBrief(n, o); why != "" {
 		v.InBrief = "late: " + why
 	}
 	by := ""
 	if len(ev.Votes) > 0 || ev.Alert != nil { // Otherwise only its end could be read.
-		by = ", reported by " + v.reporters(ev, events.Down)
+		by = v.reportedBy(ev, events.Down)
 	}
 	v.Sentences = []string{
 		fmt.Sprintf("%s on %s was DOWN for %s, from %s to %s%s.", v.Test, v.Host, down, stamp(ev.Opened), stamp(o.Closed), by),
@@ -57,9 +58,9 @@ func (v *view) describeEnded(n events.Notice, o Options) {
 	}
 }
 
-// period formats a period in UTC, with the days if it spans more than one.
-func period(from, to time.Time) string {
-	from, to = from.UTC(), to.UTC()
+// period formats a period, with the days if it spans more than one.
+func period(from, to time.Time, zone *time.Location) string {
+	from, to = from.In(zone), to.In(zone)
 	format := "15:04"
 	if from.Format(time.DateOnly) != to.Format(time.DateOnly) {
 		format = "Jan 2 15:04"

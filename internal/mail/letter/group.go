@@ -94,7 +94,7 @@ func WriteGroup(items []Item, o Options) Letter {
 	s := sheet{
 		Title: title, tone: toneOfAll(lines), Heading: "Each outage, with the output of a node that reports DOWN:",
 		Sentences: []string{news},
-		Asides:    slices.Concat(corrects(o), because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o), o.stillDown()),
+		Asides:    slices.Concat(corrects(o), o.because(notices...), uncommitted(o), cutShort(o), instead(notices...), lateGroup(items, o), o.stillDown()),
 		Notes:     append(notes(items), alertNotes(lines)...),
 		Page:      pageOfAll(o.Page, lines),
 		Commands:  []string{"dmonitor status", "dmonitor outages"},
@@ -102,13 +102,17 @@ func WriteGroup(items []Item, o Options) Letter {
 	}
 	if slices.ContainsFunc(lines, func(x *outageLine) bool { return x.alert }) {
 		s.Heading = "Each outage, and who reports it:"
+	} else if o.Lone && !o.HasProber {
+		s.Heading = "Each outage, with its reason:"
 	}
 	s.Ask, s.Answers, s.forAll = answers(lines, o)
 	if o.Host != nil && o.Host.ack(lines) != "" {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}
-	s.Wheres, s.Rows = wheresAndRows(lines, o.Now)
+	s.Wheres, s.Rows = wheresAndRows(lines, o)
 	s.Wheres = append(o.extent(), s.Wheres...)
+	o.inZone(s.Sentences, s.Wheres)
+	o.inZone(s.Asides)
 	for _, x := range lines {
 		if x.state() == stillDown && x.acknowledged == nil && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
@@ -247,22 +251,26 @@ func (x *outageLine) state() string {
 }
 
 // row returns the check, its state, and what there is to say about it.
-func (x *outageLine) row(now time.Time) []string {
-	r := x.news(now)
+func (x *outageLine) row(o Options) []string {
+	r := x.news(o)
 	if x.acknowledged != nil { // Before the output, which may be cut.
 		r = slices.Insert(r, 2, acknowledgement(x.acknowledged))
+	}
+	o.inZone(r[2:])
+	if x.opened != nil && x.state() != "STEADY" {
+		r[len(r)-1] += outputOf(x.opened)
 	}
 	return r
 }
 
-func (x *outageLine) news(now time.Time) []string {
-	r := []string{x.name, x.state()}
+func (x *outageLine) news(o Options) []string {
+	r, now := []string{x.name, x.state()}, o.Now
 	switch x.state() {
 	case "STEADY":
 		return append(r, "up since "+stamp(x.closed.Time), events.Cut(line(x.remark.Reason), maxFirstLine))
 	case stateFlapping, stillDown:
 		return append(r, "for "+lasted(x.opened.Opened, x.remark.Time, now), "since "+stamp(x.opened.Opened),
-			events.Cut(line(x.remark.Reason), maxFirstLine)+outputOf(x.opened))
+			events.Cut(line(x.remark.Reason), maxFirstLine))
 	}
 	up := ", up since "
 	switch {
@@ -284,16 +292,19 @@ func (x *outageLine) news(now time.Time) []string {
 		return append(r, downFor(lasted(x.closed.Opened, x.closed.Time, now)), "up since "+stamp(x.closed.Time)+gapOf(x.closed)+caveatOf(x.closed))
 	case x.closed != nil:
 		return append(r, "was down for "+lasted(x.closed.Opened, x.closed.Time, now)+gapOf(x.closed),
-			"since "+stamp(x.opened.Time)+up+stamp(x.closed.Time)+caveatOf(x.closed)+outputOf(x.opened))
+			"since "+stamp(x.opened.Time)+up+stamp(x.closed.Time)+caveatOf(x.closed))
 	case !x.ended.IsZero():
-		return append(r, "was down for "+lasted(x.opened.Opened, x.ended, now), "since "+stamp(x.opened.Time)+up+stamp(x.ended)+outputOf(x.opened))
+		return append(r, "was down for "+lasted(x.opened.Opened, x.ended, now), "since "+stamp(x.opened.Time)+up+stamp(x.ended))
+	}
+	if o.isAlone(x.opened) {
+		return append(r, "since "+stamp(x.opened.Time))
 	}
 	v := view{ShowSite: events.HaveSites(x.opened.Votes)}
 	who := v.reporters(*x.opened, events.Down)
 	if x.alert {
 		who = "reported by " + who
 	}
-	return append(r, who, "since "+stamp(x.opened.Time)+outputOf(x.opened))
+	return append(r, who, "since "+stamp(x.opened.Time))
 }
 
 func gapOf(o *events.Outage) string {

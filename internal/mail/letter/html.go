@@ -91,8 +91,11 @@ func (v *view) Banner() banner {
 	if v.Alert != nil {
 		b.Title = v.Alert.Title + " on " + v.Host
 	}
-	if v.When != "" {
-		b.Lead = strings.TrimSpace(v.When) + ", " + b.Lead
+	if v.Period != "" {
+		b.Lead = v.Period + ", " + b.Lead
+	}
+	if v.alone && v.State == "DOWN" { // The subject counts the votes.
+		b.Lead = ""
 	}
 	if v.removed {
 		b.Tone = toneQuiet

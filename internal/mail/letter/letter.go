@@ -41,6 +41,7 @@ type Options struct {
 	// Uncommitted is the node whose mailer sends this letter although the event could not be committed; empty if it is committed.
 	Uncommitted string
 	Lone        bool   // the node is the only one, so the letter blames its disk, and never speaks of a majority
+	HasProber   bool   // a remote prober is known, even if it is down
 	Detail      Detail // how much the letter says
 	Page        string // the address of dmonitor's page, to which the letter links; empty: none
 	Channel     bool   // the text goes to a notification channel, not by mail
@@ -60,6 +61,9 @@ type Options struct {
 	caveat       string         // see caveatOf
 	paused       bool           // with Removed: the check was only paused
 	whyRemoved   string         // the reason in the event that ended the outage; empty if that isn't known
+
+	readerZone *time.Location // see For
+	rotas      map[string]events.Rota
 }
 
 // message is what the letter calls itself.

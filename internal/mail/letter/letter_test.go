@@ -176,7 +176,7 @@ func TestGolden(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			switch {
 			case strings.HasPrefix(name, "alert"): // They have links from outside; see TestAlertStaysText.
-			case strings.HasSuffix(name, "bare"), strings.HasPrefix(name, "bulletin-"), name == "drill":
+			case strings.HasSuffix(name, "bare"), strings.HasPrefix(name, "bulletin-"), name == "drill", name == "uncommitted-lone":
 				checkAny(t, l)
 			case strings.HasPrefix(name, "trouble-"), strings.HasPrefix(name, "group-"), name == "trial":
 				checkSheet(t, l)

@@ -33,7 +33,7 @@ func (v *view) describeRemark(ev events.Outage, r events.Remark, o Options) {
 	default:
 		v.State, v.InBrief = stillDown, lasted(ev.Opened, r.Time, o.Now)
 		v.Sentences = []string{
-			fmt.Sprintf("%s has been DOWN for %s, since %s, reported by %s.", check, v.InBrief, stamp(ev.Opened), v.reporters(ev, events.Down)),
+			fmt.Sprintf("%s has been DOWN for %s, since %s%s.", check, v.InBrief, stamp(ev.Opened), v.reportedBy(ev, events.Down)),
 			"Reason for this " + o.message() + ": " + why + ".",
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
@@ -25,7 +24,6 @@ const (
 type short struct {
 	Options
 	catalog *events.Catalog
-	zone    *time.Location
 	title   string
 	text    []string
 }
@@ -40,7 +38,7 @@ func Short(n events.Notification, items []Item, c *events.Catalog, o Options) ev
 	o.correction = n.Correction
 	items = current(items)
 	lines := linesOf(items)
-	s := short{Options: o, catalog: c, zone: reach.Zone(*c, n.Recipient), title: n.Title}
+	s := short{Options: o.For(c, n.Recipient), catalog: c, title: n.Title}
 	if len(lines) == 1 {
 		s.one(lines[0])
 	} else {
@@ -73,9 +71,9 @@ func (s *short) add(parts ...string) {
 
 func (s *short) clock(t time.Time) string {
 	if s.Now.Sub(t).Abs() < 20*time.Hour {
-		return t.In(s.zone).Format("15:04 MST")
+		return t.In(s.zone()).Format("15:04 MST")
 	}
-	return t.In(s.zone).Format("2 Jan 15:04 MST")
+	return t.In(s.zone()).Format("2 Jan 15:04 MST")
 }
 
 // one describes the only outage of a message.
@@ -217,7 +215,7 @@ func (s *short) whyHers(lines []*outageLine) string {
 
 // because returns a notice's reason in the recipient's zone. It is empty if she is simply on call.
 func (s *short) because(n *events.Notice) string {
-	why, at := n.Because, Due(*n)
+	at := Due(*n)
 	for _, r := range s.catalog.Rotas {
 		rota := events.RotaChannel + "/" + r.Name
 		shift := r.Shifts(at, 1)[0]
@@ -225,15 +223,14 @@ func (s *short) because(n *events.Notice) string {
 		if asPlanned && n.Because == oncall.Because(*s.catalog, []events.Recipient{{Address: rota}}, n.Recipient, true, at, at) {
 			return ""
 		}
-		why = strings.Replace(why, oncall.Clock(shift.Until, "UTC", at), oncall.Clock(shift.Until, s.zone.String(), at), 1)
 	}
-	return why
+	return s.becauseInZone(n)
 }
 
 // insteadOfPage adds what a link's page would have, to a message without a link.
 func (s *short) insteadOfPage(lines []*outageLine) {
 	if w := commonWhere(lines); w != nil {
-		s.add(sayWhere(cause.InZone(w.Text, s.zone), "", false).sentence())
+		s.add(sayWhere(cause.InZone(w.Text, s.zone()), "", false).sentence())
 	}
 	s.add("To acknowledge:", ackCommand(*lines[0].opened))
 }

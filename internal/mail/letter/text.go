@@ -51,7 +51,7 @@ func (v *view) text() string {
 	put("", "", "For details:")
 	putPage(&b, v.Page)
 	put(indent, v.Commands...)
-	if v.State != stateRemoved && v.State != statePaused && v.Alert == nil { // Nobody voted.
+	if v.State != stateRemoved && v.State != statePaused && v.Alert == nil && !v.alone { // Otherwise there are no votes to show.
 		put("", "", "Result of each node:", "")
 		v.table(put)
 	}
@@ -104,7 +104,7 @@ func putFacts(b *strings.Builder, facts []fact) {
 
 // table writes the votes in columns, and under each the output of the plugin.
 func (v *view) table(put func(prefix string, lines ...string)) {
-	cells := [][]string{v.columns("node", "site", "vote", "status", "response time", "at (UTC)")}
+	cells := [][]string{v.columns("node", "site", "vote", "status", "response time", "at ("+v.Zone+")")}
 	for _, r := range v.Rows {
 		cells = append(cells, v.columns(r.Node, r.Site, r.Vote, r.Status, r.ResponseTime, r.At))
 	}

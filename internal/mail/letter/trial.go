@@ -42,6 +42,7 @@ func WriteTrial(t Trial, o Options) Letter {
 	if o.Channel {
 		s.Sentences = append(s.Sentences, "If this has opened an incident, you can close it.")
 	}
+	o.inZone(s.Sentences)
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l
 }

@@ -18,10 +18,12 @@ func writeTrouble(l Letter, n events.Notice, o Options) Letter {
 		l.InReplyTo = messageID(events.TroubleNoticeID(events.TroubleEventID(t.Trouble, 1), n.Recipient))
 	}
 	s := describeTrouble(t, o)
-	s.Asides = slices.Concat(corrects(o), because(n), uncommitted(o), cutShort(o), instead(n), late(n, o))
+	s.Asides = slices.Concat(corrects(o), o.because(n), uncommitted(o), cutShort(o), instead(n), late(n, o))
 	if r := events.Cut(line(t.Reason), maxReason); r != "" {
 		s.Facts = append([]fact{{"Why", r}}, s.Facts...)
 	}
+	o.inZone(s.Sentences, s.Facts)
+	o.inZone(s.Asides)
 	if o.Uncommitted != "" && t.Kind != events.TroubleMajority { // That subject says it anyway.
 		s.Title = strings.TrimSuffix(s.Title, ")") + ", " + o.notCommitted() + ")"
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -35,6 +36,8 @@ type view struct {
 	State      string // in capitals: DOWN, WAS DOWN, UP or REMOVED; of a remark STILL DOWN, FLAPPING or STEADY
 	Test, Host string
 	When       string // of an outage that has ended: " 02:10–03:05"
+	Period     string // the same in the reader's zone, with its name
+	Zone       string // the name of that zone, for Rows
 	InBrief    string // how many nodes report it, or how long it was down
 	Sentences  []string
 	Wheres     []fact     // where it breaks
@@ -99,17 +102,18 @@ func newView(n events.Notice, o Options) view {
 		v.Close = closeCommand(&ev)
 	}
 	if o.Closed.IsZero() { // Otherwise it could say that the check is still down.
-		v.Asides = because(n)
+		v.Asides = o.because(n)
 	}
 	v.Asides = slices.Concat(corrects(o), v.Asides, uncommitted(o), cutShort(o), instead(n), late(n, o), o.stillDown())
 	if o.Uncommitted != "" {
 		v.InBrief += ", " + o.notCommitted()
 	}
-	if output := firstOutput(ev); ev.Event == events.Opened && output != "" && v.Alert == nil { // After the end, such output explains nothing.
-		v.Facts = append(v.Facts, fact{"Why", output})
+	reason := v.reason(ev)
+	if reason != "" {
+		v.Facts = append(v.Facts, fact{"Why", reason})
 	}
 	if w := o.Warned; ev.Event == events.Opened && !w.Since.IsZero() {
-		why := "since " + stamp(w.Since)
+		why := "since " + cause.InZone(stamp(w.Since), o.zone())
 		if output := firstLineOf(w.Output); output != "" && o.Detail == Full {
 			why += " (" + output + ")"
 		}
@@ -119,10 +123,13 @@ func newView(n events.Notice, o Options) view {
 		v.Facts = append(v.Facts, fact{"Runbook", r})
 	}
 	v.Note, v.HostNote = paragraph(ev.Note, maxNoteLines, maxNote), paragraph(n.HostNote, maxNoteLines, maxNote)
-	if v.Alert == nil {
-		v.Rows, v.MoreRows = rows(ev)
+	if v.Alert == nil && !v.alone {
+		v.Zone = ev.Time.In(o.zone()).Format("MST")
+		v.Rows, v.MoreRows = rows(ev, reason, o.zone())
 		v.Evidence = v.evidence(ev)
 	}
+	o.inZone(v.Sentences, v.Wheres, v.Evidence)
+	o.inZone(v.Asides)
 	v.Page = PageOf(o.Page, ev.Check)
 	if why := command("why", ev); why != "" {
 		v.Commands = append(v.Commands, why)
@@ -133,6 +140,18 @@ func newView(n events.Notice, o Options) view {
 		v.Foot = "dmonitor, outage " + cleanName(ev.Outage)
 	}
 	return v
+}
+
+// reason returns why a check is down, in a node's words. After the end, such output explains nothing.
+func (v *view) reason(ev events.Outage) string {
+	switch {
+	case ev.Event != events.Opened || v.Alert != nil:
+		return ""
+	case v.alone: // No table has the rest.
+		return events.Cut(line(ev.Votes[0].Output), maxOutput)
+	default:
+		return firstOutput(ev)
+	}
 }
 
 // describeEvent says what happened, when, and who reports it.
@@ -164,7 +183,7 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 		}
 	case !o.Closed.IsZero():
 		v.State = "WAS DOWN"
-		v.Sentences = []string{fmt.Sprintf("%s was DOWN from %s to %s, reported by %s.", check, stamp(ev.Time), stamp(o.Closed), v.reporters(ev, events.Down)), v.howEnded(o)}
+		v.Sentences = []string{fmt.Sprintf("%s was DOWN from %s to %s%s.", check, stamp(ev.Time), stamp(o.Closed), v.reportedBy(ev, events.Down)), v.howEnded(o)}
 	default:
 		v.State, v.InBrief = "DOWN", v.share(ev, events.Down)
 		v.Sentences = []string{check + " " + v.downSince(ev)}
@@ -173,7 +192,7 @@ func (v *view) describeEvent(ev events.Outage, o Options) {
 
 // downSince is the part of a sentence that says since when a check has been down, and who reports it.
 func (v *view) downSince(ev events.Outage) string {
-	return fmt.Sprintf("has been DOWN since %s, reported by %s.", stamp(ev.Opened), v.reporters(ev, events.Down))
+	return fmt.Sprintf("has been DOWN since %s%s.", stamp(ev.Opened), v.reportedBy(ev, events.Down))
 }
 
 // howEnded says how an outage ended that was over before this mail was sent.
@@ -202,7 +221,7 @@ func (v *view) describeRecovery(ev events.Outage, o Options) {
 	down := lasted(ev.Opened, ev.Time, o.Now)
 	by := ""
 	if len(ev.Witnesses(events.Up)) > 0 {
-		by = ", reported by " + v.reporters(ev, events.Up)
+		by = v.reportedBy(ev, events.Up)
 	}
 	if ev.Gap == nil || down == unknownTime {
 		v.InBrief = downFor(down)
@@ -244,9 +263,9 @@ func late(n events.Notice, o Options) []string {
 }
 
 // because says why somebody is notified who isn't always notified at once.
-func because(all ...events.Notice) (out []string) {
+func (o Options) because(all ...events.Notice) (out []string) {
 	for _, n := range all {
-		if s := events.Cut(line(n.Because), maxReason); s != "" && !slices.Contains(out, s) && len(out) < maxBecause {
+		if s := events.Cut(line(o.becauseInZone(&n)), maxReason); s != "" && !slices.Contains(out, s) && len(out) < maxBecause {
 			out = append(out, s)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -27,22 +28,25 @@ func (v *view) reporters(ev events.Outage, vote events.Vote) string {
 	if ev.Alert != nil {
 		return sender(&ev)
 	}
-	if v.alone {
-		return "the only node"
-	}
 	return v.share(ev, vote) + names(ev.Witnesses(vote))
 }
 
-// isAlone reports whether the only node has decided an event with its own vote. Its name then tells the reader nothing.
+// reportedBy returns reporters as the end of a sentence. The only node isn't worth a mention.
+func (v *view) reportedBy(ev events.Outage, vote events.Vote) string {
+	if v.alone {
+		return ""
+	}
+	return ", reported by " + v.reporters(ev, vote)
+}
+
+// isAlone reports whether the only node has decided an event with its own vote. The letter then shows no votes.
 func (o Options) isAlone(ev *events.Outage) bool {
-	return o.Lone && len(ev.Votes) == 1 && ev.Votes[0].Node == ev.By && ev.Able <= 1
+	ownVote := ev.Alert == nil && len(ev.Votes) == 1 && ev.Votes[0].Node == ev.By
+	return o.Lone && !o.HasProber && ownVote && ev.Able <= 1
 }
 
 // evidence lists the votes and the reason of the arbiter that decided.
 func (v *view) evidence(ev events.Outage) (out []fact) {
-	if v.alone && ev.Gap == nil { // The table has the one vote.
-		return nil
-	}
 	if len(ev.Votes) > 0 { // Nobody votes on a removal.
 		down, up := ev.Witnesses(events.Down), ev.Witnesses(events.Up)
 		votes := fmt.Sprintf("%d down%s, %d up%s", len(down), names(down), len(up), names(up))
@@ -72,8 +76,8 @@ func names(sites []string) string {
 	return " (" + strings.Join(shown, ", ") + ")"
 }
 
-// rows lists the votes: down first, then up, then those that abstain; each sorted by name.
-func rows(ev events.Outage) (shown []row, more int) {
+// rows lists the votes: down first, then up, then those that abstain; each sorted by name. It leaves out output that only repeats the reason.
+func rows(ev events.Outage, reason string, zone *time.Location) (shown []row, more int) {
 	order := map[events.Vote]int{events.Down: 0, events.Up: 1}
 	votes := slices.SortedStableFunc(slices.Values(ev.Votes), func(a, b events.NodeVote) int {
 		rank := func(v events.NodeVote) int {
@@ -85,12 +89,15 @@ func rows(ev events.Outage) (shown []row, more int) {
 		return cmp.Or(rank(a)-rank(b), strings.Compare(a.Node, b.Node))
 	})
 	for _, nv := range votes[:min(len(votes), maxRows)] {
-		shown = append(shown, newRow(nv))
+		if fold.Repeats(line(nv.Output), reason) {
+			nv.Output = ""
+		}
+		shown = append(shown, newRow(nv, zone))
 	}
 	return shown, len(votes) - len(shown)
 }
 
-func newRow(nv events.NodeVote) row {
+func newRow(nv events.NodeVote, zone *time.Location) row {
 	r := row{
 		Node: nodeName(nv.Node), Site: nodeName(nv.Site), Vote: nodeName(string(nv.Vote)), Status: nodeName(string(nv.Status)),
 		ResponseTime: "-", At: "-", Output: paragraph(nv.Output, maxOutputLines, maxOutput),
@@ -101,7 +108,7 @@ func newRow(nv events.NodeVote) row {
 	}
 	r.ResponseTime = responseTime(nv.ResponseTime().Duration())
 	if !nv.Time.IsZero() {
-		r.At = nv.Time.UTC().Format(time.TimeOnly)
+		r.At = nv.Time.In(zone).Format(time.TimeOnly)
 	}
 	return r
 }

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -95,7 +95,7 @@ func ownPart(w *events.Where) string {
 }
 
 // wheresAndRows returns the sentences for the top of a letter about many outages, and its rows.
-func wheresAndRows(lines []*outageLine, now time.Time) (top []fact, rows [][]string) {
+func wheresAndRows(lines []*outageLine, o Options) (top []fact, rows [][]string) {
 	inRow := map[*outageLine]string{}
 	for i, g := range groupWheres(lines) {
 		var names []string
@@ -109,12 +109,12 @@ func wheresAndRows(lines []*outageLine, now time.Time) (top []fact, rows [][]str
 			top = append(top, sayWhere(g.where.Text, list(names), g.ended))
 		default:
 			for _, x := range g.lines {
-				inRow[x] = sayWhere(g.where.Text, "", g.ended).sentence()
+				inRow[x] = sayWhere(cause.InZone(g.where.Text, o.zone()), "", g.ended).sentence()
 			}
 		}
 	}
 	for _, x := range lines {
-		r := x.row(now)
+		r := x.row(o)
 		if where := inRow[x]; where != "" { // Before the output, which may be cut.
 			r = slices.Insert(r, len(r)-1, where)
 		}

@@ -121,7 +121,7 @@ func TestWhereStaysText(t *testing.T) {
 func TestResponseTimeIsTheHosts(t *testing.T) {
 	busy := vote("osaka-1", "osaka-1", events.Fail, "500", 819*time.Millisecond)
 	busy.Response = events.Millis(10 * time.Millisecond)
-	if got := newRow(busy).ResponseTime; got != "10 ms" {
+	if got := newRow(busy, time.UTC).ResponseTime; got != "10 ms" {
 		t.Error(got)
 	}
 }

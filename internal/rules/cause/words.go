@@ -20,16 +20,20 @@ func clock(t time.Time) string { return t.UTC().Format(clockLayout) }
 
 const clockLayout = "2006-01-02 15:04 MST"
 
-var clocks = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d UTC`)
+var clocks = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d(:\d\d)? UTC`)
 
 // InZone returns a sentence with its times in the reader's zone. The web page's script does the same.
 func InZone(text string, zone *time.Location) string {
 	return clocks.ReplaceAllStringFunc(text, func(utc string) string {
-		t, err := time.Parse(clockLayout, utc)
+		layout := clockLayout
+		if len(utc) > len(layout) {
+			layout = time.DateTime + " MST"
+		}
+		t, err := time.Parse(layout, utc)
 		if err != nil {
 			return utc
 		}
-		return t.In(zone).Format(clockLayout)
+		return t.In(zone).Format(layout)
 	})
 }
 

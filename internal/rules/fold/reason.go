@@ -17,6 +17,13 @@ func Reason(output string) string {
 	return output
 }
 
+var duration = regexp.MustCompile(`[\d.]+ ?(ms|s)\b`)
+
+// Repeats reports whether a node's output says the same as a reason, apart from how long it took. Another address would be news.
+func Repeats(output, reason string) bool {
+	return duration.ReplaceAllString(Reason(output), "") == duration.ReplaceAllString(Reason(reason), "")
+}
+
 // Usual returns the items with the reason that most items share, and how many different reasons there are. Reasons that differ only in their
 // host, measurements, addresses and ids are the same. Items without a reason count only if no item has one.
 func Usual[T any](all []T, reasonOf func(T) (host, reason string)) (usual []T, reasons int) {

@@ -48,7 +48,7 @@ func (v *View) withForgotten(title, text string, all []Finding) (string, string)
 	if len(all) == 0 {
 		return title, text
 	}
-	text = cmp.Or(text, introduction) + acknowledgedSection(all, v.Failing(), v.Zone)
+	text = cmp.Or(text, introduction) + acknowledgedSection(all, v.Failing(), v.textZone())
 	if title == "" {
 		return "Warnings: " + stillDown(all), text
 	}

@@ -292,9 +292,9 @@ func writePartial(b *strings.Builder, all []Finding, zone *time.Location) {
 		}
 		until := "and still lasts"
 		if !f.Ended.IsZero() {
-			until = "until " + f.Ended.In(zone).Format("Jan 2 15:04")
+			until = "until " + f.Ended.In(zone).Format("Jan 2 15:04 MST")
 		}
-		fmt.Fprintf(b, "\n  %s  since %s, %s\n", f.Check, f.Since.In(zone).Format("Jan 2 15:04"), until)
+		fmt.Fprintf(b, "\n  %s  since %s, %s\n", f.Check, f.Since.In(zone).Format("Jan 2 15:04 MST"), until)
 		for _, v := range f.Votes {
 			one := Finding{Now: v.Output}
 			fmt.Fprintf(b, "      %s reports %s  %s\n", v.Node, strings.ToUpper(string(v.Vote)), one.text())

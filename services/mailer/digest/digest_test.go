@@ -94,7 +94,7 @@ Other warnings that continue:
 
 Down for one node only, which is no outage:
 
-  gw/ping  since Dec 6 01:30, until Dec 6 03:00
+  gw/ping  since Dec 6 01:30 CET, until Dec 6 03:00 CET
       fra reports DOWN  timeout
       nyc reports UP  OK 12 ms
 `

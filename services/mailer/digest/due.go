@@ -1,6 +1,7 @@
 package digest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -28,9 +29,10 @@ type View struct {
 	Short    []Finding // outages that were too short
 	Mode     events.WarningMode
 	Hours    []events.Window // in which WarningsNow means at once; empty: always
-	Zone     *time.Location
-	Collect  time.Duration // for how long news are collected, so that those with one cause are one message
-	Again    time.Duration // how soon to look again at something that changes without notice
+	Zone     *time.Location  // in which the digest comes in the morning
+	TextZone *time.Location  // of the times in a message; nil: Zone
+	Collect  time.Duration   // for how long news are collected, so that those with one cause are one message
+	Again    time.Duration   // how soon to look again at something that changes without notice
 	Now      time.Time
 
 	// Latest returns the text of a warning among the latest results of each check, or an empty one if they have no warning. A check without
@@ -39,6 +41,8 @@ type View struct {
 	// Failing likewise returns the latest output of each check whose outage is among the findings.
 	Failing func() map[events.Check]string
 }
+
+func (v *View) textZone() *time.Location { return cmp.Or(v.TextZone, v.Zone) }
 
 // calm reports whether the nodes no longer report a warning. Its finding ends only half an hour later.
 func (v *View) calm(f *Finding) bool {
@@ -189,8 +193,8 @@ func (v *View) Bulletin(d events.Digest) (b events.Bulletin, ok bool) {
 		}
 	}
 	b = events.Bulletin{Key: fmt.Sprint(joinedPrefix, d.Until.UnixMilli()), Kind: v.kind(), Time: written(d)}
-	b.Title, b.Text = Write(all, d.From, d.Until, v.Zone, v.Mode == events.WarningsNow)
-	b.Title, b.Text = withShort(b.Title, b.Text, v.shortIn(d.From, d.Until), v.Zone)
+	b.Title, b.Text = Write(all, d.From, d.Until, v.textZone(), v.Mode == events.WarningsNow)
+	b.Title, b.Text = withShort(b.Title, b.Text, v.shortIn(d.From, d.Until), v.textZone())
 	b.Title, b.Text = v.withForgotten(b.Title, b.Text, forgotten)
 	return b, b.Title != ""
 }

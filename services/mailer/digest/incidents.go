@@ -177,7 +177,7 @@ func (v *View) opens(p *Plan, f *Finding) bool {
 func (v *View) beginning(key string, f *Finding) events.Bulletin {
 	_, at, _ := parseKey(key)
 	b := events.Bulletin{Key: key, Incident: key, Kind: events.BulletinWarning, Time: at}
-	_, b.Text = Write([]Finding{v.withText(*f)}, time.Time{}, f.Noted, v.Zone, true)
+	_, b.Text = Write([]Finding{v.withText(*f)}, time.Time{}, f.Noted, v.textZone(), true)
 	b.Title = f.title()
 	return b
 }

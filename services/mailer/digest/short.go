@@ -118,7 +118,7 @@ func shortSection(all []Finding, zone *time.Location) string {
 	var b strings.Builder
 	b.WriteString("\nOutages that were too short to notify anybody (\"for\" in their files):\n\n")
 	for _, s := range sums[:min(len(sums), mostLines)] {
-		last := s.last.In(zone).Format("Jan 2 15:04")
+		last := s.last.In(zone).Format("Jan 2 15:04 MST")
 		if s.count == 1 {
 			fmt.Fprintf(&b, "  %s  down for %s, on %s\n", s.name, events.Span(s.longest), last)
 		} else {

@@ -25,14 +25,14 @@ func TestShortOutagesAreInOneDigest(t *testing.T) {
 		addShort(&s, "www", shortNight.Add(later), 40*time.Second-later/360)
 	}
 	s.Remark(events.Remark{Outage: "waits", Kind: events.Suppressed, Event: events.Opened, Cause: events.ByFor, Time: shortNight})
-	v := View{Zone: time.UTC, Now: shortNight.Add(2 * time.Hour), Short: s.Recent(shortNight)}
+	v := View{Zone: time.UTC, TextZone: time.FixedZone("CET", 3600), Now: shortNight.Add(2 * time.Hour), Short: s.Recent(shortNight)}
 	if _, due, _ := v.Next(events.Digest{}); due {
 		t.Error("a digest is due at night")
 	}
 	v.Now = shortNight.Add(12 * time.Hour)
 	d, due, _ := v.Next(events.Digest{})
 	b, ok := v.Bulletin(d)
-	const lines = "  www/ssh  down 3 times, for up to 40 s; last on Mar 3 04:00\n  db/ssh  down for 5 s, on Mar 3 03:00\n"
+	const lines = "  www/ssh  down 3 times, for up to 40 s; last on Mar 3 05:00 CET\n  db/ssh  down for 5 s, on Mar 3 04:00 CET\n"
 	if !due || !ok || b.Title != "Warnings: 4 short outages" || !strings.HasSuffix(b.Text, lines) {
 		t.Errorf("due: %v\n%s\n%s", due, b.Title, b.Text)
 	}

@@ -55,6 +55,9 @@ func (l *look) rest() {
 
 func (p Present) apply(s *State) {
 	s.told.Present(p.Node, p.Leaving, s.now)
+	if p.Node != s.Node {
+		s.heardOther = s.now
+	}
 	s.others = s.others || p.Node != s.Node
 	_, known := s.nodes[p.Node]
 	if p.Leaving {

@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -43,6 +44,19 @@ func (s *State) CountOpen() (n int) {
 		}
 	}
 	return n
+}
+
+// missedAfter is more than the time after which a node that was stopped is a trouble, by default.
+const missedAfter = 15 * time.Minute
+
+// KnowsOtherNodes reports whether another node or a remote prober is up, or should be. It only informs a message's words.
+func (s *State) KnowsOtherNodes() bool {
+	for _, t := range s.topics {
+		if x := t.last(); x != nil && t.trouble.Kind == events.TroubleNode && !x.over() {
+			return true
+		}
+	}
+	return s.now.Sub(s.heardOther) < missedAfter
 }
 
 // hasLeft reports whether this mailer knows that a row's message has arrived, or is on its way.

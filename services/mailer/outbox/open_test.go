@@ -26,3 +26,20 @@ func TestOpenKnowsWhatWasSent(t *testing.T) {
 		}
 	}
 }
+
+// A prober that is gone still counts, until it is forgotten.
+func TestKnowsOtherNodes(t *testing.T) {
+	w := newWorld(t, 1)
+	w.expect(!w.a.KnowsOtherNodes(), "a single node knows others")
+	w.tell(Present{Presence: events.Presence{Node: "x", Leaving: true}})
+	w.wait(10 * minute)
+	w.expect(w.a.KnowsOtherNodes(), "a prober that was just stopped doesn't count")
+	w.commit(w.trouble(events.Began, 1))
+	w.wait(30 * minute)
+	w.restartAll()
+	w.wait(minute)
+	w.expect(w.a.KnowsOtherNodes(), "a prober that is missed doesn't count")
+	w.commit(w.trouble(events.Ended, 2))
+	w.wait(minute)
+	w.expect(!w.a.KnowsOtherNodes(), "a prober that was forgotten counts")
+}

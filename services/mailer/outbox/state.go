@@ -38,6 +38,7 @@ type State struct {
 	thawed       time.Time // when the last pause ended
 	piledUp      time.Time // what has arrived until then may have lain in a long pause
 	stopped      time.Time // when Stop came; zero: it hasn't
+	heardOther   time.Time // the last presence of another node
 	count        uint64    // for ids and orders
 	effects      []Effect
 	calls        map[uint64]func(Result) // what follows from the result of each effect that is under way
