@@ -32,7 +32,7 @@ var mayRead = map[string][]string{
 	"the output of a plugin, which has no fields": {
 		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
 		"pkg/events/result_address.go Address", "services/mailer/digest/digest.go expiry", "services/mailer/digest/digest.go whatExpires",
-		"services/prober/plugin/selftest.go",
+		"services/prober/plugin/selftest.go", "internal/rules/firstbeat",
 	},
 	"the fixed marks of a format or a protocol, which only look like English": {
 		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go", "pkg/bus/door.go mayRequest",

@@ -4,12 +4,13 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/firstbeat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Brief is a short View for callers that need it each second.
 type Brief struct {
-	Looked bool // a node has voted UP or DOWN
+	Looked bool // a node has voted UP or DOWN, and not only waits for the first beat of a job
 	Open   bool // its outage is committed
 	Blind  bool
 }
@@ -26,7 +27,7 @@ func Briefs(s *State) iter.Seq2[events.Check, Brief] {
 }
 
 func (c *check) brief() Brief {
-	voted := slices.ContainsFunc(c.results, func(w *lastResult) bool { return w.vote != "" })
+	voted := slices.ContainsFunc(c.results, func(w *lastResult) bool { return w.vote != "" && !firstbeat.Awaited(w.output) })
 	return Brief{Looked: voted, Open: c.outage != nil, Blind: c.blind}
 }
 

@@ -115,3 +115,18 @@ func TestRunsAreTheLatestOfTheNodesThatAreUp(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+// The time before a job's first beat counts neither as up nor as down.
+func TestAJobThatNeverReportedIsNotLookedAt(t *testing.T) {
+	s := probedState()
+	for i, output := range []string{"first due 03:00 UTC; no run since the check was added 12:00 UTC", "next due 03:00 UTC; last run 12:05 UTC"} {
+		round.Changed(s)
+		result := probed(fmt.Sprint(i), "a", events.OK, nil)
+		result.Result.Output = output
+		round.Apply(s, result, start)
+		changed, _ := round.Changed(s)
+		if brief, ok := changed[probedCheck]; !ok || brief.Looked != (i == 1) {
+			t.Errorf("after %q: %+v", output, changed)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/firstbeat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -138,7 +139,8 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 		c.round.tape.add(tapeInput{Arrived: r}, now)
 	}
 	undecided := w.undecided()
-	if w.vote != events.Up || c.outage != nil {
+	isFirstBeat := firstbeat.Awaited(w.output) != firstbeat.Awaited(r.Output)
+	if w.vote != events.Up || c.outage != nil || isFirstBeat {
 		s.change(c)
 	}
 	s.noteResult(w, r)
