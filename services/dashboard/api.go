@@ -97,6 +97,8 @@ type apiNotices struct {
 	Forms      recipientForms     `json:"-"`
 	Lacks      []string           `json:"lacks,omitempty"`
 
+	Everybody []reached `json:"-"`
+
 	titles map[events.Check]string // of alerts
 }
 

@@ -78,6 +78,8 @@ func (l checkList) Headings() bool { return l.Grouped && !l.Flat }
 // Ballot returns the votes of a check.
 func (checkList) Ballot(l board.Entry) ballot {
 	switch {
+	case l.NoBeatYet:
+		return newBallot(l.Votes, "").withoutResults()
 	case l.Open == nil:
 		return newBallot(l.Votes, "")
 	case l.Open.Acknowledged() != nil || l.Quiet != nil:
@@ -121,7 +123,9 @@ func (checkList) Lanes(l board.Entry) (all []stroke) {
 		draw(10, func(turn int) string { return classes[l.Recent[turn]] })
 	}
 	ofState(map[events.CheckState]string{events.StateDown: "outage"})
-	if l.Heartbeat {
+	if l.NoBeatYet {
+		draw(10, func(int) string { return "off" })
+	} else if l.Heartbeat {
 		ofState(map[events.CheckState]string{
 			events.StateOK: "runs", events.StateWarning: "warn", events.StateDown: "down", events.StateSuspected: "down", events.StateBlind: "off", events.StatePending: "off",
 		})

@@ -36,7 +36,7 @@ func TestTheFormSaysThatATryTookARetry(t *testing.T) {
 		t.Errorf("the form says %q", got)
 	}
 	e.Tried.Results = append(e.Tried.Results, events.Result{Node: "nyc", Status: events.Fail, Output: "FAIL refused"})
-	if got := e.Worst(); got != "nyc: refused" {
+	if got := e.Worst(); got != "refused" {
 		t.Errorf("beside a node that fails, the form says %q", got)
 	}
 }

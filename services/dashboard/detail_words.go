@@ -3,9 +3,13 @@ package dashboard
 import (
 	"cmp"
 	"fmt"
+	"io"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/spf13/pflag"
 
 	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -40,7 +44,7 @@ func (c checkData) Ballot() ballot {
 	var votes []events.NodeVote
 	for _, n := range c.Nodes {
 		v := events.NodeVote{Node: n.Node}
-		if !n.Old {
+		if !n.Old && !c.NoBeatYet {
 			v.Status = n.Status
 		}
 		votes = append(votes, v)
@@ -115,6 +119,30 @@ func (c checkData) URL() string {
 		}
 	}
 	return ""
+}
+
+// PageURL returns the address that the plugin http or https requests; empty for other checks.
+func (c checkData) PageURL() string {
+	scheme := c.Definition.Plugin
+	if scheme != "http" && scheme != "https" {
+		return ""
+	}
+	flags := pflag.NewFlagSet(scheme, pflag.ContinueOnError)
+	flags.ParseErrorsAllowlist.UnknownFlags = true
+	flags.SetOutput(io.Discard)
+	host := flags.StringP("host", "H", "", "")
+	port := flags.StringP("port", "p", "", "")
+	path := flags.StringP("url", "u", "/", "")
+	flags.StringP("ssl", "S", "", "")
+	flags.Lookup("ssl").NoOptDefVal = "true"
+	if flags.Parse(c.Definition.Args) != nil {
+		return ""
+	}
+	if flags.Changed("ssl") {
+		scheme = "https"
+	}
+	server := net.JoinHostPort(cmp.Or(*host, flags.Arg(0), c.Host), *port)
+	return scheme + "://" + strings.TrimSuffix(server, ":") + *path
 }
 
 // dayBar is one of the 90 days.

@@ -25,8 +25,9 @@ func (e *editData) Ballot() ballot {
 
 // sideBySide is what the template check-conditions shows.
 type sideBySide struct {
-	Nodes []board.NodeResult
-	Steps []board.WebStep
+	Nodes   []board.NodeResult
+	Steps   []board.WebStep
+	OneNode bool
 }
 
 // Conditions returns what each node found for each condition; nil if the check has none, or a node had no result.
@@ -41,19 +42,15 @@ func (e *editData) Conditions() *sideBySide {
 	if len(steps) == 0 || slices.ContainsFunc(e.Ballot().Cells, func(c cell) bool { return c.Class() == "off" }) {
 		return nil
 	}
-	return &sideBySide{d.Nodes, steps}
+	return &sideBySide{d.Nodes, steps, len(d.Nodes) == 1}
 }
 
 // Worst returns the output of the node that says most about what is wrong; empty if all is well.
 func (e *editData) Worst() string {
 	for _, class := range []string{"down", "warn"} {
 		for _, r := range e.Tried.Results {
-			switch {
-			case (cell{Status: r.Status}).Class() != class:
-			case len(e.Nodes) == 1:
+			if (cell{Status: r.Status}).Class() == class {
 				return fold.Reason(r.Output)
-			default:
-				return r.Node + ": " + fold.Reason(r.Output)
 			}
 		}
 	}
@@ -81,6 +78,8 @@ func (e *editData) Verdict() string {
 	switch {
 	case count["off"] == len(cells):
 		return text + "none could run it"
+	case count["down"] == len(cells):
+		return text + "down"
 	case count["down"] > 0:
 		return text + "down for " + events.Count(count["down"], "node")
 	case count["off"] > 0:

@@ -22,6 +22,7 @@ type frame struct {
 	Open    int          // outages
 	Nodes   ballot
 	NodesUp int
+	OneNode bool   // see board.Board.OneNode
 	Done    string // the result of the operator's last order
 	Ready   bool   // all logs have been read
 	Who     string // the operator who has logged in; empty: nobody
@@ -70,6 +71,7 @@ func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 // describe sets what every page says about the cluster.
 func (f *frame) describe(b *board.Board, o board.Overview) {
 	f.State, f.Summary, f.Causes, f.Open, f.NodesUp = o.State, o.Summary, o.Causes(), len(o.Open), o.NodesUp
+	f.OneNode = b.OneNode(f.Now)
 	for _, name := range b.NodesUp(f.Now) {
 		f.Nodes.Cells = append(f.Nodes.Cells, cell{name, events.OK})
 	}
@@ -79,8 +81,8 @@ func (f *frame) describe(b *board.Board, o board.Overview) {
 	slices.SortFunc(f.Nodes.Cells, func(a, b cell) int { return strings.Compare(a.Node, b.Node) })
 }
 
-// HasSeveralNodes reports whether a sentence has to say which node it means.
-func (f frame) HasSeveralNodes() bool { return len(f.Nodes.Cells) != 1 }
+// ShowsVotes reports whether the votes on an event are worth showing. The only node may have had company at that time.
+func (f frame) ShowsVotes(votes []events.NodeVote) bool { return !f.OneNode || len(votes) > 1 }
 
 // May reports whether the reader may use a button: see Dashboard.buttons.
 func (f frame) May(what, host string) bool { return f.may != nil && f.may(what, host) }

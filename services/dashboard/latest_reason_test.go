@@ -16,6 +16,6 @@ func TestPagesShowTheLatestReason(t *testing.T) {
 		s.until("/outages", "expires in 5 days")
 		s.result(shop, "fra", events.Fail, "<b>refused")
 		s.until("/outages", "&lt;b&gt;refused")
-		s.until("/outage/"+o.Outage, "Why it is down now", "&lt;b&gt;refused", "expires in 5 days")
+		inOrder(t, s.until("/outage/"+o.Outage, "&lt;b&gt;refused"), "&lt;b&gt;refused", "Why it was down at first", "expires in 5 days")
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
@@ -123,11 +124,13 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 		addBrokenWaits(n.Suppressed, about)
 		return err
 	})
+	var everybody []string
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
 		for _, r := range b.Known().Recipients {
 			r.Sealed = "" // it is encrypted, but still nobody needs it
 			n.Recipients = append(n.Recipients, r)
 		}
+		everybody = b.Known().Everybody()
 		n.OnCall, n.titles = oncall.OnCall(b.Known(), d.now()), b.Titles()
 		for _, s := range b.InForce(d.now()) {
 			n.Silences = append(n.Silences, withChecks(s, b))
@@ -140,10 +143,32 @@ func (d *Dashboard) notices(r *http.Request) (apiNotices, error) {
 	n.Lacks = all.Lacks
 	takenBack := delivery.TakenBack(n.Failed)
 	n.Sent = slices.DeleteFunc(n.Sent, func(s events.Delivery) bool { return takenBack[s.Notice] })
+	n.Everybody = lastDeliveries(everybody, slices.Concat(n.Sent, n.Failed))
 	n.Failed = newest(n.Failed, func(s events.Delivery) time.Time { return s.Time })
 	n.Sent = newest(n.Sent, func(s events.Delivery) time.Time { return s.Time })
 	n.Suppressed = newest(n.Suppressed, func(m events.Remark) time.Time { return m.Time })
 	return n, nil
+}
+
+// reached is a recipient with its last delivery.
+type reached struct {
+	Address string
+	Last    events.Delivery // zero: there is none
+}
+
+func lastDeliveries(addresses []string, deliveries []events.Delivery) (all []reached) {
+	last := map[string]events.Delivery{}
+	for _, d := range deliveries {
+		to := strings.ToLower(d.Recipient)
+		tried := d.Outcome == events.Failed || delivery.Reached(&d)
+		if tried && d.Time.After(last[to].Time) {
+			last[to] = d
+		}
+	}
+	for _, to := range addresses {
+		all = append(all, reached{to, last[strings.ToLower(to)]})
+	}
+	return all
 }
 
 // newest returns the latest entries, the newest first.

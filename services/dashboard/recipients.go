@@ -23,13 +23,13 @@ const folderWait = time.Minute
 // recipientForms says which forms about recipients a reader gets.
 type recipientForms struct {
 	Admin     bool
-	Writable  bool // this node may add recipients to its folder
-	Files     bool // she may use Files
-	Removable []events.Recipient
-	CanLink   bool   // she may store url in cluster.yaml
-	Stored    string // that url
-	Suggested string // if none is stored
-	Failure   string // why the last form was refused
+	Writable  bool            // this node may add recipients to its folder
+	Files     bool            // she may use Files
+	Removable map[string]bool // by address: this node has the file
+	CanLink   bool            // she may store url in cluster.yaml
+	Stored    string          // that url
+	Suggested string          // if none is stored
+	Failure   string          // why the last form was refused
 }
 
 func (d *Dashboard) notifyDesk() notifydesk.Desk {
@@ -48,9 +48,10 @@ func (d *Dashboard) recipientForms(r *http.Request) recipientForms {
 	f.Files = d.mayUseFiles(d.person(r)) == nil
 	var known events.Catalog
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) { known = b.Known() })
+	f.Removable = map[string]bool{}
 	for _, recipient := range known.Recipients {
 		if desk.CanRemove(recipient.Address) {
-			f.Removable = append(f.Removable, recipient)
+			f.Removable[recipient.Address] = true
 		}
 	}
 	if known.Cluster != nil {

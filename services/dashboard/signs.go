@@ -55,6 +55,14 @@ func newBallot(votes []events.NodeVote, style string) ballot {
 	return b
 }
 
+// withoutResults makes all cells grey.
+func (b ballot) withoutResults() ballot {
+	for i := range b.Cells {
+		b.Cells[i].Status = ""
+	}
+	return b
+}
+
 // Large reports whether the cells have names.
 func (b ballot) Large() bool { return strings.Contains(b.style, "large") }
 

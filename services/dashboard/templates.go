@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/rotatext"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -66,7 +67,10 @@ var functions = template.FuncMap{
 	"notified": func(s board.Span) [][]string { sent, failed := s.Notified(); return [][]string{sent, failed} },
 	"onlySaw":  onlySaw,
 	"noOutage": board.NoOutage,
-	"proof":    func(votes []events.NodeVote, decided bool) proof { return proof{votes, why.MissingResult(decided)} },
+	"proof":    newProof,
+	"repeats":  fold.Repeats,
+	"whyDown":  fold.Output,
+	"reply":    delivery.Reply,
 	"sentence": sentence,
 	"reason":   fold.Reason,
 
@@ -91,6 +95,7 @@ var functions = template.FuncMap{
 	"sign":     signOf,
 	"ballot":   newBallot,
 	"card":     func(c board.Card, page frame) hostCard { return hostCard{c, page} },
+	"past":     func(outages []board.Span, page frame) pastList { return pastList{outages, page} },
 	"step":     stepSign,
 	"capital":  capital,
 	"operate":  func(check string, f frame) any { return operate{f, check} },
@@ -121,6 +126,12 @@ func newAct(span any, f frame) act {
 type operate struct {
 	frame
 	Check string
+}
+
+// pastList is the data of a list of a check's outages.
+type pastList struct {
+	Outages []board.Span
+	Page    frame
 }
 
 // silence is the data of the form that silences checks.
@@ -190,6 +201,17 @@ func capital(word string) string {
 type proof struct {
 	Votes   []events.NodeVote
 	Missing string // shown for nodes without an answer
+	Reason  string // the output that stands above the table, and isn't repeated in it
+}
+
+// Below returns the table for a page that shows another output above it.
+func (p proof) Below(reason string) proof {
+	p.Reason = reason
+	return p
+}
+
+func newProof(votes []events.NodeVote, decided bool) proof {
+	return proof{votes, why.MissingResult(decided), fold.Output(votes)}
 }
 
 func one(n any) string {

@@ -147,7 +147,7 @@ func (s *editStage) lifeOfACheck(b *tab, h hand, host string) {
 	b.says("h1", "Edit")
 	h.write(`[aria-label="Condition 1"] [name=value]`, "FINE")
 	h.use("#verdict [value=try]")
-	b.says("#verdict", "down for 3 nodes")
+	b.says("#verdict", "Tried from 3 nodes: down")
 	picture("edit")
 	if out, _ := s.nodes[0].Run("outages"); strings.Contains(out, host) {
 		b.t.Errorf("trying a change has opened an outage:\n%s", out)

@@ -73,7 +73,7 @@ func (b *tab) awaitOutage(s *scene) {
 	b.resize(1280, 900)
 	b.open(s.url + "/")
 	b.until("three hosts are down, and all checks have results", `document.querySelectorAll("#open > article").length === 3 &&
-		document.querySelector("#open .ack") !== null && !document.querySelector("#matrix tbody tr:not([data-state=paused]) .votes .off") && !document.querySelector("a.absent")`)
+		document.querySelector("#open .ack") !== null && !document.querySelector("#matrix tbody tr:not([data-state=paused]) .votes .off, #matrix tr[data-state=pending]") && !document.querySelector("a.absent")`)
 	if hosts := eval[int](b, `new Set([...document.querySelectorAll("#matrix tr[data-host]")].map((tr) => tr.dataset.host)).size`); hosts != 40 {
 		b.t.Errorf("%d hosts are listed: want 40", hosts)
 	}

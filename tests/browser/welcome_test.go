@@ -78,6 +78,9 @@ func TestWelcome(t *testing.T) {
 	b.open(home)
 	b.says("#first-check", "Address to check")
 	b.inspect("empty")
+	if words := eval[string](b, `document.querySelector(".first").innerText`); regexp.MustCompile(`(?m)^\s*[.,]`).MatchString(words) {
+		t.Errorf("on a phone, a line begins with a full stop or a comma:\n%s", words)
+	}
 
 	eval[bool](b, `document.querySelector("[name=address]").value = "half"; window.before = document.body.dataset.asked; look(); true`)
 	b.until("what she has typed survives a new look", `document.body.dataset.asked !== before && document.querySelector("[name=address]").value === "half"`)
@@ -105,7 +108,9 @@ func TestWelcome(t *testing.T) {
 	b.says(".first", "This list stays")
 	b.inspect("untested")
 	b.open(home + "/notices")
-	b.submit("#remove-recipient", wrong)
+	eval[bool](b, fmt.Sprintf(`document.getElementById("remove-%s").open = true`, wrong))
+	b.inspect("recipients")
+	eval[bool](b, `document.querySelector("#everybody [open] button").click(); true`)
 	b.says(".done", "Removed "+wrong)
 	b.inspect("removed")
 

@@ -27,6 +27,8 @@ type Detail struct {
 	Conflicts  []events.Conflict  `json:"conflicts"`
 	Voter      string             `json:"-"` // see events.Voter
 	Flaky      string             `json:"-"` // the warning that it fails again and again
+	NoBeatYet  bool               `json:"-"` // its job has never reported
+	OneNode    bool               `json:"-"` // see Board.OneNode
 	Report
 }
 
@@ -123,6 +125,8 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	d.JustEnded = b.justEnded(c, now)
 	state, up := b.states(now)(c), b.up(now)
 	d.State, d.Warn = stateOf[state], state == events.StateWarning
+	d.NoBeatYet = state == events.StatePending && b.awaitsFirstBeat(c)
+	d.OneNode = b.OneNode(now)
 	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {
 		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}
 	}

@@ -18,6 +18,7 @@ type Entry struct {
 	Caption   string // the first line of its note, where an imported check has its old name
 	State     Shown
 	Heartbeat bool
+	NoBeatYet bool // its job has never reported
 	Open      *Span
 	Behind    []string          // the hosts that are down and without which this one can't be reached
 	Quiet     *Quiet            // why people are not notified now
@@ -43,6 +44,7 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
 			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)), Caption: events.Cut(caption, maxCaption),
 		}
+		l.NoBeatYet = state == Shown(events.StatePending) && b.awaitsFirstBeat(c)
 		if f, lasts := b.flaky(c); lasts && state == Shown(events.StateWarning) {
 			l.flaky = f.Output
 		}

@@ -30,12 +30,6 @@ func (s Span) LatestVotes() []events.NodeVote {
 // LatestOutput returns the output of the first of LatestVotes. An alert has none.
 func (s Span) LatestOutput() string { return worst(s.LatestVotes()).Output }
 
-// HasNewOutput reports whether the votes that opened the outage lack LatestOutput.
-func (s Span) HasNewOutput() bool {
-	latest := s.LatestOutput()
-	return latest != "" && !slices.ContainsFunc(s.Votes, func(v events.NodeVote) bool { return v.Output == latest })
-}
-
 // HasNewReason reports whether a node now fails in words that no node used when the outage opened. Measurements don't count.
 func (s Span) HasNewReason() bool {
 	first := downVotes(s.Votes)

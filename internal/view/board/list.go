@@ -28,6 +28,7 @@ type List struct {
 	Found    int    // on all pages
 	Pages    int
 	Grouped  bool // some host is in a group
+	OneNode  bool // see Board.OneNode
 }
 
 // Counts has the number of checks in each state.
@@ -64,7 +65,7 @@ type foundCheck struct {
 
 // List returns the checks that a search finds.
 func (b *Board) List(s Search, now time.Time) List {
-	l := List{Search: s, Nodes: b.columns(now), Grouped: len(b.catalog.Groups) > 0}
+	l := List{Search: s, Nodes: b.columns(now), Grouped: len(b.catalog.Groups) > 0, OneNode: b.OneNode(now)}
 	sections, rows := b.sections(&l, now), 0
 	for _, one := range sections {
 		if s.IsWall() {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/firstbeat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -162,8 +163,17 @@ func (b *Board) states(now time.Time) func(events.Check) events.CheckState {
 		if _, flaky := b.flaky(c); flaky && state == events.StateOK {
 			return events.StateWarning
 		}
+		if state == events.StateOK && b.awaitsFirstBeat(c) {
+			return events.StatePending
+		}
 		return state
 	}
+}
+
+// awaitsFirstBeat reports whether a check's job has never reported, by the newest result.
+func (b *Board) awaitsFirstBeat(c events.Check) bool {
+	results := b.results[c]
+	return len(results) > 0 && firstbeat.Awaited(slices.MaxFunc(results, func(x, y lastResult) int { return x.at.Compare(y.at) }).output)
 }
 
 // up lists the nodes that are up.

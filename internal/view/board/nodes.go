@@ -35,6 +35,12 @@ func (b *Board) NodesUp(now time.Time) []string {
 	return slices.Compact(all)
 }
 
+// OneNode reports whether one node is up, and no other node or prober should be. Its votes then tell people nothing.
+func (b *Board) OneNode(now time.Time) bool {
+	up, absent := b.absent(now)
+	return up == 1 && len(absent) == 0
+}
+
 // Nodes lists all nodes, sorted.
 func (b *Board) Nodes(now time.Time) []Node {
 	all := map[string]Node{}

@@ -54,6 +54,7 @@ type Notification struct {
 	Time      time.Time      `json:"time"`
 	Attempts  int            `json:"attempts"`
 	Answer    string         `json:"answer,omitempty"` // reply of the mail server
+	Reply     string         `json:"-"`                // see delivery.Reply
 
 	noCall bool // no phone has rung for it
 }
@@ -259,6 +260,9 @@ func (b *Board) Delivery(d *events.Delivery) {
 	if delivery.NoCall(d) {
 		t.noCall = true
 		t.Answer = phone.NoCall
+	}
+	if delivery.Reply(*d) != "" || t.noCall {
+		t.Reply = t.Answer
 	}
 	same := func(old Notification) bool {
 		return old.Recipient == t.Recipient && old.Event == t.Event && old.Remark == t.Remark

@@ -30,6 +30,16 @@ func NoCall(d *events.Delivery) bool {
 	return CodeOf(d) == CodeNoCall || IsCall(d) && (ByTurn(d) && d.Event.Ends() || Overtaken(d))
 }
 
+// Reply returns the answer for people. It is empty if a service has accepted a message, because the answer is then only the message's id.
+func Reply(d events.Delivery) string {
+	channel, _ := events.ChannelOf(d.Recipient)
+	accepted := d.Outcome == events.Sent && CodeOf(&d) == CodePlain
+	if accepted && channel != "" && !IsCall(&d) {
+		return ""
+	}
+	return d.Answer
+}
+
 // Reached reports whether a message went out, or a phone rang, even in vain.
 func Reached(d *events.Delivery) bool {
 	if d.Outcome != events.Sent {
