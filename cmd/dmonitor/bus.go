@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -13,15 +12,11 @@ type busCmd struct {
 	UntilEOF bool `hidden:"" help:"Stop when standard input ends: for a parent that may die."`
 }
 
-// Help is shown under the command's flags: this command is set up by the environment.
 func (busCmd) Help() string {
-	var b strings.Builder
-	b.WriteString("Every decision needs a quorum: more than half of the nodes. With two nodes there is none when one of\n" +
+	return "Every decision needs a quorum: more than half of the nodes. With two nodes there is none when one of\n" +
 		"them is down. This command runs a third node on any small machine. It stores a replica of the data, but runs no\n" +
 		"checks and never votes on an outage. List it in nodes.txt on every host, like the others.\n\n" +
-		"It takes no arguments. The environment variables are those of \"dmonitor run\":\n\n")
-	proc.Help(&b)
-	return b.String()
+		"It takes no arguments. The environment variables are those of \"dmonitor run\"."
 }
 
 // Run runs only a member of the bus.

@@ -114,3 +114,23 @@ func exampleArgs(example string) (args []string) {
 	}
 	return args
 }
+
+func TestHelpShowsAFirstCheck(t *testing.T) {
+	if help := helpIn80Columns(t); !strings.Contains(help, "dmonitor add https://") {
+		t.Error(help)
+	}
+}
+
+func TestHelpHasFlagsBeforeVariables(t *testing.T) {
+	for _, command := range []string{"run", "bus", "prober"} {
+		help := helpIn80Columns(t, command)
+		if _, rest, _ := strings.Cut(help, "\nFlags:"); !strings.Contains(rest, "DMONITOR_LOG_FORMAT") {
+			t.Errorf("%s has no variables after its flags", command)
+		}
+		for line := range strings.SplitSeq(help, "\n") {
+			if len(line) > 80 {
+				t.Errorf("%s: %q has %d columns", command, line, len(line))
+			}
+		}
+	}
+}

@@ -118,6 +118,11 @@ Checks and recipients are files in /etc/dmonitor. Environment variables configur
 
 To see it at work: dmonitor demo
 
+To add a first check, and somebody to notify, run this on a node:
+
+    dmonitor add https://www.example.com/
+    dmonitor notify --add you@example.com
+
 The manual is in the folder docs, which the package installs as /usr/share/doc/dmonitor.`
 
 // exitError ends the program with an exit code, but without a message, because the command has printed everything.

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/prober"
@@ -15,15 +14,12 @@ type proberCmd struct {
 
 // Help is shown under the command's flags: this command is set up by the environment.
 func (proberCmd) Help() string {
-	var b strings.Builder
-	b.WriteString("A remote prober runs checks where no full node can be: behind NAT, at a customer's, or on a machine that\n" +
+	return "A remote prober runs checks where no full node can be: behind NAT, at a customer's, or on a machine that\n" +
 		"isn't always up. It connects to the nodes; nothing has to reach it. Its results count like those of any other site.\n" +
 		"It needs two settings. To create the credentials file, run \"dmonitor creds prober NAME\" on a node.\n\n" +
 		"  DMONITOR_BUS_URL=nats://a.example.com:4222,nats://b.example.com:4222\n" +
 		"  DMONITOR_BUS_CREDS=/etc/dmonitor/prober.creds\n\n" +
-		"It takes its name from that file. It takes no arguments. All settings:\n\n")
-	proc.Help(&b)
-	return b.String()
+		"It takes its name from that file. It takes no arguments."
 }
 
 // Run runs plugins for the members in DMONITOR_BUS_URL.

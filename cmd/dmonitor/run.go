@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/rs/zerolog"
 
@@ -29,13 +28,7 @@ type runCmd struct {
 	UntilEOF bool `hidden:"" help:"Stop when standard input ends: for a parent that may die."`
 }
 
-// Help is shown under the command's flags: this command is set up by the environment.
-func (runCmd) Help() string {
-	var b strings.Builder
-	b.WriteString("It takes no arguments. Environment variables configure it:\n\n")
-	proc.Help(&b)
-	return b.String()
-}
+func (runCmd) Help() string { return "It takes no arguments. Environment variables configure it." }
 
 // untilEOF calls stop when standard input ends.
 func (a *app) untilEOF(stop func()) {

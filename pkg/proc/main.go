@@ -9,7 +9,6 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
-	"text/tabwriter"
 
 	"github.com/rs/zerolog"
 
@@ -60,17 +59,24 @@ func answer(name, what, arg string, stdout, stderr io.Writer) int {
 	}
 }
 
-// Help writes the table of environment variables.
+// Help writes the table of environment variables, in 80 columns.
 func Help(w io.Writer) {
-	tw := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	const nameWidth, width = 30, 80
 	for _, s := range settings() {
 		text := s.Help
 		if s.Default != "" {
 			text += " (default: " + s.Default + ")"
 		}
-		fmt.Fprintf(tw, "  %s\t%s\n", s.Name, text)
+		line := fmt.Sprintf("%-*s", nameWidth, "  "+s.Name)
+		for word := range strings.FieldsSeq(text) {
+			if len(line)+1+len(word) > width {
+				fmt.Fprintln(w, line)
+				line = strings.Repeat(" ", nameWidth)
+			}
+			line += " " + word
+		}
+		fmt.Fprintln(w, line)
 	}
-	tw.Flush()
 }
 
 // Signals returns a context that ends on SIGINT or SIGTERM. After the first signal the default handling is back, so

@@ -15,7 +15,9 @@ func TestChartKnowsAllVariables(t *testing.T) {
 	proc.Help(&help)
 	var want []string
 	for line := range strings.Lines(help.String()) {
-		want = append(want, strings.Fields(line)[0])
+		if strings.HasPrefix(line, "  DMONITOR_") {
+			want = append(want, strings.Fields(line)[0])
+		}
 	}
 	slices.Sort(want)
 	list, err := os.ReadFile("../../packaging/helm/variables.txt")
