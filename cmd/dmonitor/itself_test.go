@@ -19,7 +19,7 @@ import (
 func goodStatus() status {
 	a, b := embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929", Name: "b"}
 	return status{view.Status{
-		Checks: 1, Recipients: 1, Operators: 1, Scheduler: "a",
+		Checks: 1, Recipients: 1, Operators: 1, Scheduler: "a", NodesUp: 2, AllNodes: 2,
 		Members: view.MergeNodes([]bus.Member{member("a", a, b), member("b", a, b)}, nil, "a"),
 	}}
 }
@@ -52,11 +52,6 @@ func TestItself(t *testing.T) {
 			"NOT OK (2 of 2 nodes up, a is the scheduler)\n  COPIES  too few replicas: 1 of 2 replicas of OUTAGES are complete; the nodes are copying the data\n" +
 				"  hint:  wait; if it lasts, the logs of the nodes say why\nno redundancy (replicas: 1 of 2)\n",
 		},
-		{
-			"a node behind NAT that has started alone", func(s *status) {
-				s.Members = view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "x:2929"}, embed.Listed{Addr: "y:2929"})}, nil, "a")
-			}, false, "NOT OK (1 of 2 nodes up",
-		},
 		{"an empty queue", func(*status) {}, true, "1 recipient; 0 notifications queued\n"},
 		{"no majority: the queue is unknown", func(s *status) { s.Trouble = view.NoMajority }, false, "1 recipient; queued notifications unknown\n"},
 		{"a notice that has just been queued", func(s *status) { s.Pending, s.Waiting = 1, ago(30*time.Second) }, true, "dmonitor itself: OK (2"},
@@ -83,6 +78,7 @@ func TestItself(t *testing.T) {
 		{
 			"a member that does not answer", func(s *status) {
 				s.Members = view.MergeNodes([]bus.Member{member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})}, nil, "a")
+				s.NodesUp = 1
 			}, false,
 			"NOT OK (1 of 2 nodes up, a is the scheduler)\n  AWAY  b:2929 is in nodes.txt and does not answer\n  hint:  is dmonitor running there",
 		},

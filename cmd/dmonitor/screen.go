@@ -62,29 +62,13 @@ func (s *status) printItself(w io.Writer, now time.Time) {
 	}
 }
 
-// attendance reports how many members are up, and which node is the scheduler.
+// attendance reports how many nodes are up, as the first line does, and which node is the scheduler.
 func (s *status) attendance() string {
 	var facts []string
-	here, members, unplaced, unnamed := 0, 0, 0, 0
-	for _, r := range s.Members.Nodes {
-		if r.Member && r.Address == "" {
-			unplaced++
-		}
-		if r.Node == "" {
-			unnamed++
-		}
-		if r.Member || r.Address != "" {
-			members++
-			if r.Up {
-				here++
-			}
-		}
+	if s.AllNodes > 0 {
+		facts = append(facts, fmt.Sprintf("%d of %s up", s.NodesUp, events.Count(s.AllNodes, "node")))
 	}
-	members -= min(unplaced, unnamed) // Behind NAT, a node that starts alone doesn't know which line is its own.
-	if members > 0 {
-		facts = append(facts, fmt.Sprintf("%d of %s up", here, events.Count(members, "node")))
-	}
-	if isAlone := members == 1 && len(s.Nodes) <= 1; s.Scheduler != "" && !isAlone {
+	if s.Scheduler != "" && s.AllNodes != 1 {
 		facts = append(facts, s.Scheduler+" is the scheduler")
 	}
 	if len(facts) == 0 {

@@ -14,9 +14,18 @@ import (
 
 // How much `dmonitor status` lists; the rest is counted.
 const (
-	mostDownRows = 40
-	mostInRow    = 15 // checks of a folded row
+	mostDown    = 20 // more outages are a storm
+	mostInStorm = 4  // entries of each list
+	mostInRow   = 2  // checks of a folded row
 )
+
+// most returns how many entries of a list are printed. In a storm they are few, so that the status fits one screen.
+func (s *status) most(usually int) int {
+	if len(s.Down) > mostDown {
+		return mostInStorm
+	}
+	return usually
+}
 
 // printDown prints the open outages, with one entry for equal ones.
 func (s *status) printDown(w io.Writer, now time.Time) {
@@ -24,8 +33,8 @@ func (s *status) printDown(w io.Writer, now time.Time) {
 	for _, o := range s.Down {
 		opened[o.Check] = o
 	}
-	rows, _ := fold.Limit(s.Rows(), mostDownRows, fold.Row.Kind)
-	left := len(s.Down)
+	rows, _ := fold.Limit(s.Rows(), s.most(mostDown), fold.Row.Kind)
+	left, unnamed := len(s.Down), false
 	for _, row := range rows {
 		first := opened[row.Outages[0].Check]
 		if row.Folded() {
@@ -36,9 +45,12 @@ func (s *status) printDown(w io.Writer, now time.Time) {
 		s.printAcknowledged(w, first)
 		s.printWait(w, first)
 		left -= len(row.Outages)
+		unnamed = unnamed || len(row.Outages) > mostInRow
 	}
 	if left > 0 {
 		fmt.Fprintf(w, "  DOWN   and %s; dmonitor outages lists them\n", events.Count(left, "more outage"))
+	} else if unnamed {
+		fmt.Fprintln(w, "  hint:  dmonitor outages lists them all")
 	}
 }
 

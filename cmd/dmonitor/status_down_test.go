@@ -33,10 +33,10 @@ func TestStatusFoldsBeforeItLimits(t *testing.T) {
 	different := statusOfStorm(func(host int) string { return fmt.Sprint("error ", host) })
 	for text, all := range map[string][]string{
 		screen(equal): {
-			"DOWN   health on 59 of 100 hosts of @api", "status 503\n", "the other 40 answered just now", "api14/health and 44 more",
+			"DOWN   health on 59 of 100 hosts of @api", "status 503\n", "the other 40 answered just now", "api01/health and 57 more", "dmonitor outages",
 			"DOWN   api30/health", "acknowledged by ann", "DOWN   db1/postgres",
 		},
-		screen(different): {"DOWN   db1/postgres", "and 21 more outages"},
+		screen(different): {"DOWN   db1/postgres", "and 57 more outages"},
 	} {
 		for _, want := range all {
 			if !strings.Contains(text, want) {
@@ -46,5 +46,23 @@ func TestStatusFoldsBeforeItLimits(t *testing.T) {
 	}
 	if len(equal.Down) != 61 {
 		t.Errorf("--json has %d outages", len(equal.Down))
+	}
+}
+
+func TestAStormFitsOneScreen(t *testing.T) {
+	var states events.States
+	for i := range 1000 {
+		c := events.Check{Host: fmt.Sprintf("host%02d.example.com", i%50), Test: fmt.Sprint("test", i/50)}
+		votes := []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: "refused"}}
+		o := events.Outage{Outage: c.String(), Event: events.Opened, Check: c, Opened: time.Now(), Votes: votes}
+		states.Described = append(states.Described, events.DescribedCheck{Definition: events.Definition{Run: events.Run{Check: c}}, Outage: &o})
+	}
+	s := judged(view.Facts{Known: view.KnownFrom(&states)})
+	text, _, _ := strings.Cut(screen(s), "\n\n") // Ten lines follow, about three nodes.
+	if strings.Count(text, "\n") >= 14 || len(text) > 14*80 || !strings.HasSuffix(text, "and 800 more outages; dmonitor outages lists them") {
+		t.Error(text)
+	}
+	if len(s.Down) != 1000 {
+		t.Errorf("--json has %d outages", len(s.Down))
 	}
 }

@@ -22,8 +22,8 @@ func (s *status) printWarnings(w io.Writer) {
 	all := alike.Groups(s.Warnings, view.Warning.Cause)
 	for i, group := range all {
 		one := group[0]
-		if i == mostWarnings {
-			fmt.Fprintf(w, "  WARNING  and %d more\n", len(slices.Concat(all[i:]...)))
+		if i == s.most(mostWarnings) {
+			fmt.Fprintf(w, "  WARNING  and %d more; --json lists them\n", len(slices.Concat(all[i:]...)))
 			return
 		}
 		since := ""
@@ -71,8 +71,8 @@ func (s *status) printSuspected(w io.Writer) {
 		return s.Outliers.Explain(c.Votes) || slices.ContainsFunc(partial, func(p view.PartialOutage) bool { return p.Check == c.Check })
 	})
 	for i, c := range all {
-		if i == mostWarnings {
-			fmt.Fprintf(w, "  SUSPECTED  and %d more\n", len(all)-i)
+		if i == s.most(mostWarnings) {
+			fmt.Fprintf(w, "  SUSPECTED  and %d more; --json lists them\n", len(all)-i)
 			return
 		}
 		since := ""
@@ -87,8 +87,8 @@ func (s *status) printSuspected(w io.Writer) {
 func (s *status) printPartial(w io.Writer) {
 	all := s.listedPartial()
 	for i, p := range all {
-		if i == mostWarnings {
-			fmt.Fprintf(w, "  ONE NODE  and %d more\n", len(all)-i)
+		if i == s.most(mostWarnings) {
+			fmt.Fprintf(w, "  ONE NODE  and %d more; --json lists them\n", len(all)-i)
 			return
 		}
 		fmt.Fprintf(w, "  ONE NODE  %s  %s  (since %s)\n", p.Check, board.Partly(p.Votes), moment(p.Since))

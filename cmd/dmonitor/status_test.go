@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -278,5 +279,22 @@ func TestStatusCountsANodeThatTheAnsweringOneMisses(t *testing.T) {
 	f.Members.Links.Cuts = [][2]string{{"fra", "nyc"}}
 	if got := judged(f).Summary; !strings.HasSuffix(got, "3 of 3 nodes up") {
 		t.Errorf("the summary is %q", got)
+	}
+}
+
+func TestStatusCountsNodesInOneWay(t *testing.T) {
+	home, prober := events.Presence{Node: "home", Site: "home"}, events.Presence{Node: "office", Site: "office"}
+	for name, c := range map[string]struct {
+		member  bus.Member
+		present []events.Presence
+		want    string
+	}{
+		"a remote prober":                          {member("home"), []events.Presence{home, prober}, "2 of 2 nodes up"},
+		"a node behind NAT that has started alone": {member("home", embed.Listed{Addr: "x:2929"}, embed.Listed{Addr: "y:2929"}), []events.Presence{home}, "1 of 2 nodes up"},
+	} {
+		members := view.MergeNodes([]bus.Member{c.member}, c.present, "home")
+		if text := screen(judged(view.Facts{Known: view.Known{Nodes: c.present}, Members: members})); strings.Count(text, c.want) != 2 {
+			t.Errorf("%s: want %s in both lines:\n%s", name, c.want, text)
+		}
 	}
 }

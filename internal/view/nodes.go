@@ -101,6 +101,20 @@ func askNodes(ctx context.Context, b *bus.Bus) (members []bus.Member, present []
 	return members, present, err
 }
 
+// silent lists the nodes in nodes.txt that don't answer. Behind NAT, a node that starts alone doesn't know which line is its own, so one
+// address is left out for it.
+func (v *Nodes) silent() (all []string) {
+	unplaced := slices.ContainsFunc(v.Nodes, func(r Node) bool { return r.Member && r.Address == "" })
+	for _, r := range v.Nodes {
+		if unplaced && r.Node == "" {
+			unplaced = false
+		} else if !r.Up {
+			all = append(all, cmp.Or(r.Node, r.Address))
+		}
+	}
+	return all
+}
+
 func (v *Nodes) knows(node string) bool {
 	return slices.ContainsFunc(v.Nodes, func(r Node) bool { return r.Node == node && !r.remembered })
 }

@@ -50,6 +50,8 @@ type Status struct {
 
 	QueueUnknown bool `json:"-"` // the leaders haven't answered, so Scheduler, Pending and Waiting are missing
 
+	NodesUp   int                                `json:"-"` // as in Summary: remote probers count, too
+	AllNodes  int                                `json:"-"`
 	Members   Nodes                              `json:"-"`
 	MoreBlind int                                `json:"-"` // checks that are blind and not in Blind
 	Behind    map[events.Check]events.Check      `json:"-"` // outages that follow from another one, which is the value
@@ -86,13 +88,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 	for _, one := range f.Findings {
 		b.Finding(one)
 	}
-	var silent []string
-	for _, r := range f.Members.Nodes {
-		if !r.Up {
-			silent = append(silent, cmp.Or(r.Node, r.Address))
-		}
-	}
-	b.Members(func(node string) events.Role { return bus.RoleOf(node, f.Members.members) }, silent)
+	b.Members(func(node string) events.Role { return bus.RoleOf(node, f.Members.members) }, f.Members.silent())
 	b.Hidden(f.Members.Links.Apart()) // The arbiter that has answered may be one of a pair, also if this node reaches both.
 	o := b.Overview(now)
 	s := Status{
@@ -102,6 +98,8 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: []string{}, Behind: map[events.Check]events.Check{},
 		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members), Failing: map[events.Check][]events.NodeVote{},
 	}
+	s.NodesUp = o.NodesUp
+	s.AllNodes = o.Nodes
 	s.catalog = f.Catalog
 	s.Extents = f.extents
 	s.Outliers = f.outliers
