@@ -264,7 +264,8 @@ func late(n events.Notice, o Options) []string {
 
 // because says why somebody is notified who isn't always notified at once.
 func (o Options) because(all ...events.Notice) (out []string) {
-	for _, n := range all {
+	sameReason := func(a, b events.Notice) bool { return a.Because == b.Because }
+	for _, n := range slices.CompactFunc(slices.Clone(all), sameReason) { // A storm has thousands.
 		if s := events.Cut(line(o.becauseInZone(&n)), maxReason); s != "" && !slices.Contains(out, s) && len(out) < maxBecause {
 			out = append(out, s)
 		}
