@@ -100,7 +100,7 @@ func TestNoteInTheListOfChecks(t *testing.T) {
 // Without a majority the queue can't be read, which must not look like an empty queue.
 func TestUnreadQueueIsNotEmpty(t *testing.T) {
 	t.Parallel()
-	for lacks, want := range map[string]string{"waiting": "Queued notifications unknown;", "deliveries": "0 notifications queued;"} {
+	for lacks, want := range map[string]string{"waiting": "Queued notifications unknown.", "deliveries": "0 notifications queued."} {
 		var page strings.Builder
 		f := frame{View: "notices", Now: time.Now(), Data: apiNotices{Lacks: []string{lacks}}}
 		must(t, templates(time.Now).ExecuteTemplate(&page, "notices.html", f))
