@@ -52,7 +52,7 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 165, 489}
+	lateNews       = limit{"late news", 165, 518}
 	lateEnd        = limit{"late end", 53, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
@@ -77,7 +77,7 @@ var (
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
 	missedAttempt      = limit{"missed attempt", 0, 3}
-	earlyByTurn        = limit{"escalation by turn", 29, 129}
+	earlyByTurn        = limit{"escalation by turn", 29, 150}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}

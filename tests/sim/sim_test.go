@@ -362,7 +362,7 @@ var failedOnce = []uint64{
 	73430389,
 	// All clocks leapt ahead during a fault, and a problem that was over by then seemed years old.
 	73430679, 73430717,
-	// A task that had been held for a minute ignored another mailer's turn, so a DOWN followed its WAS DOWN.
+	// A task that had been held for a minute ignored another mailer's turn for the end, so a DOWN followed its WAS DOWN.
 	80455239,
 }
 

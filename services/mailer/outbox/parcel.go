@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ type parcel struct {
 	rows   []*row
 	since  time.Time
 	byTurn bool
-	yields time.Time // when it first waited for another mailer's turn; zero: never
+	yields time.Time // when it first waited for a turn about the end; zero: never
 	ready  bool      // it waits in its lane for its message to begin
 	alarm  alarm
 
@@ -190,14 +191,13 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		if r.final() || !isEvent || r.corrects != "" {
 			continue
 		}
-		about := e.told().About
-		patient := p.yields.IsZero() || s.now.Sub(p.yields) < told.ClaimFor
+		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
 		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
 		other := slices.ContainsFunc(otherSubjects(r.story.topic, about), claimed)
 		if p.byTurn || r.remark != "" {
 			turnSaysSame := !p.byTurn && r.isFirstReminder() && claimed(about) && patient // Afterwards it may be needless: see isRepeated.
 			if turnSaysSame || saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
-				until = moment.Sooner(until, s.yield(p))
+				until = moment.Sooner(until, s.now.Add(turnTick))
 			}
 			continue
 		}
@@ -208,19 +208,15 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		if stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
 			until = moment.Sooner(until, s.answered)
 		}
+		if other && !e.ends() { // That turn may be saying WAS DOWN. However long this parcel has waited, its DOWN would be untrue afterwards.
+			p.yields = cmp.Or(p.yields, s.now)
+			patient = s.now.Sub(p.yields) < told.ClaimFor
+		}
 		if !s.adopt(e, *r) && (claimed(about) || other) && patient {
-			until = moment.Sooner(until, s.yield(p))
+			until = moment.Sooner(until, s.now.Add(turnTick))
 		}
 	}
 	return until, until.IsZero()
-}
-
-// yield notes that a parcel waits for another mailer's turn, and returns when to look again.
-func (s *State) yield(p *parcel) time.Time {
-	if p.yields.IsZero() {
-		p.yields = s.now
-	}
-	return s.now.Add(turnTick)
 }
 
 // otherSubjects returns on which subjects but one there may be turns about a topic.
