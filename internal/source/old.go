@@ -21,7 +21,9 @@ import (
 // Needed reports whether something would be lost without a contribution: the others lack one of its files, or have only an older copy that
 // says something else.
 func Needed(c events.Contribution, others ...events.Contribution) bool {
-	theirs, newer := indexOf(others...), len(c.Revoked)+len(c.Lists) > 0 // These have no time of editing.
+	theirs := indexOf(others...)
+	// Revocations and lists have no time of editing, and a newer cluster.yaml may lack one half of this one.
+	newer := len(c.Revoked)+len(c.Lists) > 0 || c.Cluster != nil
 	for file, edited := range Paths(&c) {
 		at, ok := theirs.edited(file)
 		if !ok {

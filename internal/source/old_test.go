@@ -193,3 +193,18 @@ func TestGaps(t *testing.T) {
 		t.Errorf("after two edits: %q", Gaps(&c, stored))
 	}
 }
+
+// The two halves of cluster.yaml are merged by themselves, so a newer file with the other half replaces nothing.
+func TestHalfOfTheClusterFileKeepsAnOldSource(t *testing.T) {
+	const mail, from = "mail_from: a@example.com\n", "check_from: [{hosts: '*.lan', nodes: home}]\n"
+	for _, c := range []struct {
+		old, newer string
+		needed     bool
+	}{{mail, from, true}, {from, mail, true}, {mail, "mail_from: b@example.com", false}, {from, mail + from, false}} {
+		old := compiled(t, "home", folderOf(map[string]string{"cluster.yaml": c.old}, monday))
+		git := compiled(t, "git", folderOf(map[string]string{"cluster.yaml": c.newer}, monday.Add(time.Minute)))
+		if Needed(old, git) != c.needed {
+			t.Errorf("%q beside %q: want %v", c.old, c.newer, c.needed)
+		}
+	}
+}

@@ -42,7 +42,7 @@ func (d Desk) Link(ctx context.Context, who access.Person, address string) error
 	if err != nil {
 		return err
 	}
-	if d.elsewhere(sources, func(c events.Contribution) bool { return c.Cluster != nil }) { // A newer file would replace its mail server.
+	if d.elsewhere(sources, func(c events.Contribution) bool { return c.Cluster != nil && c.Cluster.HasSettings() }) { // A newer file would replace its mail server.
 		return refusal.Newf(refusal.Conflict, "another source has %s; write this line there: url: %s", confdir.ClusterFile, address)
 	}
 	if !d.canWrite(confdir.ClusterFile) {
