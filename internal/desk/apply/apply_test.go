@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -165,5 +167,19 @@ func TestTheCommandGetsTheDefaultsOfItsNode(t *testing.T) {
 		if got, err := AskNode(t.Context(), b); err != nil || got.Agree != 3 {
 			t.Errorf("%+v, %v", got, err)
 		}
+	})
+}
+
+// Suppose a node with auto has given it to an applied folder, and CI applies the same files through a node with the usual default.
+func TestApplyKeepsAuto(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.Node.Agree = events.DefaultAgree
+		s.want(Request{}, team, Applied)
+		must(t, source.NewShelf(s.Bus).GiveAuto(t.Context(), "git", confdir.Defaults{AutoAgree: true}, s.Key()))
+		if c, _ := s.inForce(); !slices.ContainsFunc(c.Checks, hasAuto) {
+			t.Fatalf("no check has got auto: %+v", c.Checks)
+		}
+		s.want(Request{}, team, Unchanged)
 	})
 }

@@ -53,6 +53,9 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 		result.Outcome, result.Error = Taken, why+"; choose another name for the source"
 		return plan{Result: result}
 	}
+	if s.stored != nil && a.Node.Agree == events.DefaultAgree && slices.ContainsFunc(s.stored.Checks, hasAuto) {
+		a.Node.AutoAgree = true // Another node has that default, and would give it to the checks again.
+	}
 	now = later(now, s)
 	d, problems := a.draft(r, s, now)
 	if d == nil {
@@ -89,6 +92,8 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	}
 	return p
 }
+
+func hasAuto(d events.Definition) bool { return d.AutoAgree }
 
 // draft compiles a folder. The draft is nil if the problems leave nothing to go on with.
 func (a Applier) draft(r Request, s state, now time.Time) (*draft, confdir.Problems) {
