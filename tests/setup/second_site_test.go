@@ -53,7 +53,7 @@ func TestSecondSiteWithThePackage(t *testing.T) {
 	w.setup(0, with(flags, "root@home.example.com", "--notify", "you@example.com", "--smtp", w.SMTPURL))
 	home.watch()
 	for outages, step := range []struct{ block, agree, says string }{
-		{"--prober", "2", "check_from:"}, {"--remove", "1", "forget it"}, {"root@fra", "2", "check_from:"},
+		{"--prober", "2", "check_from:"}, {"--remove", "1", "and forget it"}, {"root@fra", "2", "check_from:"},
 	} {
 		w.setup(0, with(flags, strings.Fields(commandsIn(t, sitePage, "dmonitor setup", step.block))[2:]...), step.says)
 		home.run("dmonitor checks www.test/web | grep '^agree *" + step.agree + " '")

@@ -99,8 +99,10 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 		return m.copyVariables(ctx, s.at(step.From), step.Values)
 	case plan.SetAgree:
 		return m.setAgree(ctx, withAgree)
-	case plan.UnsetAgree:
+	case plan.SetAuto:
 		return m.setAgree(ctx, withoutAgree)
+	case plan.UnsetAgree:
+		return m.edit(ctx, defaultsFile, withoutAgree)
 	case plan.CopyFiles:
 		return s.copyFiles(ctx, m, s.at(step.From), step.Values[0])
 	case plan.RestoreFiles:

@@ -66,7 +66,7 @@ func (m *machine) setAgree(ctx context.Context, forOlder func(string) string) er
 	if err != nil {
 		return err
 	}
-	if a["auto"] == "" || m.OwnAgree != "" { // People's value may be in the unit, and the file would win.
+	if a["auto"] == "" {
 		return m.edit(ctx, defaultsFile, forOlder)
 	}
 	return m.edit(ctx, defaultsFile, withAuto)

@@ -32,9 +32,11 @@ func (m *maker) marked() bool {
 // outgrown reports whether a node must not have the marked line. It would also win over a line that people have written above it.
 func (m *maker) outgrown(p *Place) bool { return m.sites() > 1 || p.OwnAgree != "" }
 
-// turnsAuto reports whether an upgraded node gets auto in place of the marked line, before the second site can raise false alarms.
+// turnsAuto reports whether the only node gets auto beside its remote probers. With the usual default, its heartbeat checks would be blind. With
+// the marked line, a prober could raise false alarms alone.
 func (m *maker) turnsAuto(p *Place) bool {
-	return p.MarkedAgree && p.KnowsAuto && p.OwnAgree == "" && m.outgrown(p)
+	mayKnowAuto := p.KnowsAuto || p.Version == ""
+	return len(m.after) == 1 && m.sites() > 1 && p.Service == NodeUnit && p.OwnAgree == "" && mayKnowAuto
 }
 
 // lacksAgree reports whether a running node must start again to get auto or the marked line.
@@ -48,7 +50,9 @@ func (m *maker) lacksAgree(p *Place) bool {
 // prepareAgree has the changes that take effect with a start or a restart that comes anyway.
 func (m *maker) prepareAgree(p *Place) {
 	switch {
-	case m.decidesAlone(p) && !p.MarkedAgree, m.turnsAuto(p):
+	case m.turnsAuto(p):
+		m.add(SetAuto, p)
+	case m.decidesAlone(p) && !p.MarkedAgree:
 		m.add(SetAgree, p)
 	case p.MarkedAgree && m.outgrown(p) && m.joins(p):
 		m.add(UnsetAgree, p)

@@ -126,8 +126,10 @@ func TestAuto(t *testing.T) {
 		{rule: "one machine keeps its marked line", before: "a", change: upgraded, line: "a"},
 		{
 			rule: "it gets auto before its prober starts", before: "a", change: upgraded, line: "a +p",
-			steps: "set:a agree:a restart:a! install:p creds:p set:p start:p",
+			steps: "set:a auto:a restart:a! install:p creds:p set:p start:p",
 		},
+		{rule: "also if the prober is there already", before: "a +p", change: upgraded, line: "a +p", steps: "auto:a restart:a!"},
+		{rule: "several nodes get the usual default", before: "a", change: upgraded, line: "a b", steps: anySteps, says: "remove setup's line"},
 		{rule: "an interrupted run still restarts it", before: "a", change: written, line: "a", steps: "restart:a!"},
 		{rule: "then nothing is left", before: "a", change: hasAuto, line: "a"},
 		{rule: "new nodes get it, too", before: "a", change: hasAuto, line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a", not: "remove"},

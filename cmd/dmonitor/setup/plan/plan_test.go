@@ -12,7 +12,7 @@ import (
 func brief(p *Plan) string {
 	names := []string{
 		"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget", "heartbeat",
-		"vars", "agree", "unagree", "copy", "ping", "files", "data",
+		"vars", "agree", "unagree", "copy", "ping", "files", "data", "auto",
 	}
 	var words []string
 	for _, s := range p.Steps {
@@ -190,7 +190,7 @@ func TestMake(t *testing.T) {
 		{rule: "a silent node may be gone", before: "a b c", change: func(w *world) { w.at("b").Unreachable, w.at("b").Silent = "x", true }, line: "a b c", refusal: "--remove"},
 		{rule: "one that answers isn't", before: "a b c", change: func(w *world) { w.at("b").Unreachable = "sudo" }, line: "a b c", refusal: "sudo; nothing was"},
 		{rule: "one machine decides alone", line: "a", steps: "install:a key:a agree:a start:a ping:a"},
-		{rule: "not with a remote prober", line: "a +p", steps: "install:a key:a set:a start:a ping:a install:p creds:p set:p start:p"},
+		{rule: "with a remote prober, it needs auto for its heartbeat checks", line: "a +p", steps: "install:a key:a set:a auto:a start:a ping:a install:p creds:p set:p start:p"},
 		{
 			rule: "it goes on deciding alone until the prober is up", before: "a", line: "a +p",
 			steps: "set:a restart:a! install:p creds:p set:p start:p unagree:a restart:a!",

@@ -87,7 +87,7 @@ func TestRestore(t *testing.T) {
 		},
 		{rule: "a backup without the secret of jobs gets it", line: "a b", change: func(_ *world, b *Backup) { b.Sources[0].BeatSecret = new(false) }, steps: whole + " ping:a"},
 		{
-			rule: "a remote prober has survived", line: "a +p", steps: "install:a key:a set:a files:a files:a data:a start:a forget:a",
+			rule: "a remote prober has survived", line: "a +p", steps: "install:a key:a set:a auto:a files:a files:a data:a start:a forget:a",
 			change: func(w *world, _ *Backup) { w.machines["p"] = running("a", "+p").at("p") },
 		},
 		{rule: "a second run changes nothing", line: "a b", change: restore, says: "an earlier run has restored"},

@@ -26,15 +26,16 @@ const (
 	Revoke                    // [remote prober]
 	Stop                      // and disable
 	Forget                    // [node]
-	ForgetProber              // [remote prober], which works only when it has been reported as gone
+	ForgetProber              // [remote prober], which without auto works only when it has been reported as gone
 	WriteHeartbeat            // heartbeat_url in cluster.yaml, and its secret
 	CopyVariables             // [NAME…]: their lines on Step.From
 	SetAgree                  // AgreeVar=auto; for 1.2 the marked line
-	UnsetAgree                // only the marked line; a node that was upgraded meanwhile gets auto
+	UnsetAgree                // only the marked line
 	CopyFiles                 // [source]: Step.From reads its files in the cluster, for a node that hasn't started yet
 	WriteBeatSecret           // unless a source has it by then
 	RestoreFiles              // [source]: from the backup
 	RestoreData               // [the time of the backup]
+	SetAuto                   // AgreeVar=auto; for 1.2 no line
 )
 
 // A Step changes one machine.
@@ -76,8 +77,8 @@ func (s Step) String() string {
 		return fmt.Sprintf("upgrade from %s to %s, and wait until it is back", s.On.Version, s.Program.Version)
 	case CopyVariables:
 		return "copy " + strings.Join(s.Values, ", ") + " from " + s.From.Name
-	case SetAgree:
-		return "set " + AgreeVar + ", so that one site decides while there is no other"
+	case SetAgree, SetAuto:
+		return "set " + AgreeVar + ", so that one site decides where no other can"
 	case UnsetAgree:
 		return "remove setup's line " + AgreeVar + "=1, so that two sites must agree"
 	case WriteBeatSecret:
@@ -99,7 +100,7 @@ func (s Step) String() string {
 	case Stop:
 		return "stop and disable " + s.On.Service
 	case ForgetProber:
-		return "wait for the notification that " + values + " is gone, about a minute, and forget it"
+		return "wait until " + values + " counts as gone, a minute at most, and forget it"
 	default:
 		return "forget " + values
 	}

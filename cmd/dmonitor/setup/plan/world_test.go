@@ -158,6 +158,10 @@ func (w *world) take(m *Machine, s Step, want Want) {
 		if m.KnowsAuto {
 			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
 		}
+	case SetAuto:
+		if m.KnowsAuto {
+			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
+		}
 	case UnsetAgree:
 		delete(m.Env, AgreeVar)
 		m.MarkedAgree = false
