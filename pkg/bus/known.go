@@ -63,7 +63,7 @@ func (b *Bus) withUnheard(remembered []events.Contribution) []events.Contributio
 	}
 	hasKnown := func(c events.Contribution) bool { return len(c.Known) > 0 }
 	if i := slices.IndexFunc(remembered, hasKnown); i >= 0 {
-		remembered[i].Known = append(remembered[i].Known, events.KnownNode{})
+		remembered[i].Known = append(remembered[i].Known, events.KnownNode{}) // No node or site has its empty name.
 	}
 	return remembered
 }

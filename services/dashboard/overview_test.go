@@ -107,6 +107,7 @@ func TestOverviewButtons(t *testing.T) {
 func TestFirstSteps(t *testing.T) {
 	t.Parallel()
 	inOrder(t, renderOverview(t, board.New(), frame{Ready: true}), "Welcome to dmonitor", "Add a check", "Say whom to notify", "Send a test notification", "Add more nodes")
+	inOrder(t, renderOverview(t, board.New(), frame{Ready: true, Manual: true}), "Add more nodes", "Add a second site")
 	if page := renderOverview(t, board.New(), frame{}); strings.Contains(page, "Welcome") || strings.Contains(page, "Add a check") {
 		t.Errorf("while it loads, the page says:\n%s", page)
 	}
