@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -79,6 +80,7 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 			e.spec, e.edited = Spec{}, now
 		}
 	}
+	wasPaused := b.paused
 	b.paused = map[events.Check]time.Time{}
 	for _, c := range checks {
 		if c.Spec.Expect == nil {
@@ -86,8 +88,8 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 			continue
 		}
 		e := b.entry(c.Check, now)
-		if e.edited.Before(now) {
-			e.away = &Span{e.edited, now}
+		if from := moment.Sooner(e.edited, wasPaused[c.Check]); from.Before(now) { // This node may have started during the pause.
+			e.away = &Span{from, now}
 		}
 		if e.Schedule != c.Spec.Expect.String() || e.Since.After(now.Add(ahead)) {
 			e.Since = now
@@ -107,17 +109,24 @@ func (b *Book) entry(c events.Check, now time.Time) *entry {
 	return e
 }
 
-// Expire drops the records of checks that were removed long ago, and reports whether there were any. A paused check counts as removed
-// unless its job has reported during the pause.
-func (b *Book) Expire(now time.Time) bool {
-	before := len(b.entries)
-	maps.DeleteFunc(b.entries, func(c events.Check, e *entry) bool {
+// Expire drops the records of checks that were removed or paused long ago, and reports whether there were any. If a job has reported during
+// its pause, its beats stay, and only its deadlines begin anew.
+func (b *Book) Expire(now time.Time) (expired bool) {
+	for c, e := range b.entries {
 		since, paused := b.paused[c]
-		ranInPause := paused && e.newest().After(since)
-		return e.spec.Expect == nil && !ranInPause && now.Sub(e.edited) > keptRemoved
-	})
+		switch ranInPause := paused && e.newest().After(since); {
+		case e.spec.Expect != nil || now.Sub(e.edited) <= keptRemoved:
+		case !ranInPause:
+			delete(b.entries, c)
+			expired = true
+		case e.Schedule != "":
+			e.Schedule = ""
+			e.Since = time.Time{}
+			expired = true
+		}
+	}
 	maps.DeleteFunc(b.nodes, func(_ string, heard time.Time) bool { return now.Sub(heard) > keptNodes })
-	return len(b.entries) < before
+	return expired
 }
 
 // Receive adds a beat that has arrived at this node. It returns the note for the disk and the other nodes.

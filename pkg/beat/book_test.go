@@ -225,19 +225,51 @@ func TestRemovedCheck(t *testing.T) {
 	}
 }
 
-// A long pause forgets the runs before it, unless the job goes on reporting.
+// Resuming a job raises no outage for the runs that it has missed in the pause, whenever the node restarts. A failure in the pause counts.
 func TestPausedCheck(t *testing.T) {
-	for _, reports := range []bool{false, true} {
+	for rule, c := range map[string]struct {
+		script string
+		down   bool
+	}{
+		"a long pause forgets the failure before it": {"fail pause 9h resume", false},
+		"a repaired job is up":                       {"fail pause ok resume", false},
+		"a job that fails in its pause is down":      {"ok pause fail 9h resume", true},
+		"a restart in a short pause":                 {"ok pause ok 30m restart resume", false},
+		"a restart in a long one":                    {"ok pause ok 9h restart resume", false},
+		"a restart after a long one":                 {"ok pause ok 9h resume restart", false},
+		"afterwards a missing run counts":            {"ok pause ok 9h resume 30m", true},
+	} {
 		now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
-		b.Configure([]Configured{{Check: backup, Spec: Spec{Expect: schedule(t, "every 24h")}.Filled()}}, now)
-		b.Receive(backup, Beat{Kind: Failed}, now)
-		now = now.Add(time.Minute)
-		b.Configure([]Configured{{Check: backup, Edited: now}}, now)
-		if reports {
-			b.Receive(backup, Beat{Kind: Succeeded}, now.Add(time.Minute))
+		running := Configured{Check: backup, Spec: Spec{Expect: schedule(t, "every 10m")}.Filled(), Edited: now}
+		configured := running
+		b.Configure([]Configured{configured}, now)
+		for step := range strings.FieldsSeq(c.script) {
+			wait, _ := time.ParseDuration(step)
+			for until := now.Add(wait + Pause); now.Before(until); {
+				now = now.Add(Pause)
+				b.Tick(true, now)
+				b.Expire(now)
+			}
+			switch step {
+			case "ok", "fail":
+				b.Receive(backup, Beat{Kind: map[string]Kind{"ok": Succeeded, "fail": Failed}[step]}, now)
+			case "pause":
+				configured = Configured{Check: backup, Edited: now}
+			case "resume":
+				configured = running
+			case "restart":
+				old := b
+				b = NewBook("a", false)
+				b.RecallSelf(old.Self(true))
+				for _, n := range old.Notes() {
+					b.Recall(n, now)
+				}
+			}
+			b.Configure([]Configured{configured}, now)
 		}
-		if expired := b.Expire(now.Add(2 * time.Hour)); expired == reports {
-			t.Errorf("the job reports: %v; its record has expired: %v", reports, expired)
+		b.Tick(true, now)
+		if v := b.Judge(backup, nil, now); (v.Status == events.Fail) != c.down {
+			t.Errorf("%s: %s %s", rule, v.Status, v.Output)
 		}
 	}
 }

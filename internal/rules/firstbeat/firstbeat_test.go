@@ -1,6 +1,30 @@
 package firstbeat
 
-import "testing"
+import (
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// If somebody rewords the verdict, such a job would count as up again.
+func TestAwaitedKnowsTodaysWords(t *testing.T) {
+	expect, err := beat.ParseSchedule("every 1h", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	job, now, book := events.Check{Host: "db", Test: "backup"}, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), beat.NewBook("a", false)
+	book.Configure([]beat.Configured{{Check: job, Spec: beat.Spec{Expect: expect}.Filled()}}, now)
+	book.Tick(true, now)
+	if v := book.Judge(job, nil, now); !Awaited(v.Output) {
+		t.Errorf("before its first run: %s", v.Output)
+	}
+	book.Receive(job, beat.Beat{Kind: beat.Succeeded}, now)
+	if v := book.Judge(job, nil, now); Awaited(v.Output) {
+		t.Errorf("after it: %s", v.Output)
+	}
+}
 
 // The outputs are those of TestVerdicts in pkg/beat.
 func TestAwaited(t *testing.T) {
