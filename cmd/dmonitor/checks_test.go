@@ -205,3 +205,23 @@ func BenchmarkChecksList(b *testing.B) {
 		}
 	}
 }
+
+func TestSettingsThatFollowTheSites(t *testing.T) {
+	t.Parallel()
+	nas, www := events.Check{Host: "nas.lan", Test: "ssh"}, events.Check{Host: "www", Test: "ssh"}
+	cat := events.Merge([]events.Contribution{{
+		Node:    "home",
+		Checks:  []events.Definition{{Run: events.Run{Check: nas}, Agree: 2}, {Run: events.Run{Check: www}, Agree: 2, AutoAgree: true}},
+		Cluster: &events.Cluster{CheckFrom: []events.CheckFrom{{Hosts: []string{"*.lan"}, Nodes: []string{"home"}}}},
+		Known:   []events.KnownNode{{Node: "home", Site: "home"}},
+	}})
+	for check, want := range map[events.Check]string{
+		nas: "{agree 1 check_from leaves one site, which decides alone 0} {nodes home check_from in cluster.yaml 0}",
+		www: "{agree 1 auto: one site runs this check, and decides alone 0} {nodes all default 0}",
+	} {
+		got := fmt.Sprint(settingsOf(cat, check, func(string, time.Time) (map[string]int, bool) { return nil, false }))
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: %s", check, got)
+		}
+	}
+}

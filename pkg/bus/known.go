@@ -58,11 +58,8 @@ func (r Raw) forgetKnown(ctx context.Context, node string) (was bool, err error)
 // withUnheard adds a site to the remembered configuration of a member that isn't alone. Suppose a single node gets a nodes.txt, and waits for
 // the others. What it remembers says that there is one site, and without a majority nobody can correct that.
 func (b *Bus) withUnheard(remembered []events.Contribution) []events.Contribution {
-	if b.membership.alone() {
-		return remembered
-	}
 	hasKnown := func(c events.Contribution) bool { return len(c.Known) > 0 }
-	if i := slices.IndexFunc(remembered, hasKnown); i >= 0 {
+	if i := slices.IndexFunc(remembered, hasKnown); i >= 0 && !b.membership.alone() {
 		remembered[i].Known = append(remembered[i].Known, events.KnownNode{}) // No node or site has its empty name.
 	}
 	return remembered

@@ -70,7 +70,7 @@ func (f *flaws) check(d events.Definition, nodes []string, sites int) {
 	if !d.CheckFrom {
 		f.unknownNodes(file, "nodes", d.Nodes, nodes)
 	}
-	if _, able := f.catalog.Voters(&d); d.CheckFrom && able < d.Agree {
+	if _, able := f.catalog.Voters(&d); d.CheckFrom && able > 0 && able < d.Agree { // Without any, checkFrom reports the names.
 		f.report(file, fmt.Sprintf("agree: %d sites have to report DOWN, and check_from in %s leaves %d: no outage is ever reported", d.Agree, ClusterFile, able),
 			"name more nodes there, or lower agree")
 	} else if sites > 0 && d.Agree > sites && !d.AutoAgree {

@@ -48,7 +48,7 @@ type Definition struct {
 	AutoAgree bool `json:"auto_agree,omitempty"` // Agree is from the default auto, and Merge lowers it to 1 if only one site may run the check
 	CheckFrom bool `json:"check_from,omitempty"` // Nodes are from check_from; set by Merge
 
-	// Alone has the nodes of that one site, unless Nodes has them; set by Merge. A new node would be a second site, so it must not run the
+	// Alone has the nodes of that one site, unless Nodes has exactly them; set by Merge. A new node would be a second site, so it must not run the
 	// check before Agree has followed.
 	Alone []string `json:"alone,omitempty"`
 }

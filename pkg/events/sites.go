@@ -60,25 +60,23 @@ func (c *Catalog) Resolved(d Definition) Definition {
 		return d
 	}
 	d.Agree = 1
-	if len(d.Nodes) == 0 {
+	if len(nodes) != len(d.Nodes) {
 		d.Alone = nodes
 	}
 	return d
 }
 
-// Voters returns the known nodes that may run a check, and the number of their sites. A node that the check names and that was never heard
-// is a site of its own.
+// Voters returns the known nodes that may run a check, and the number of their sites. If no node is known yet, each that the check
+// names is a site of its own.
 func (c *Catalog) Voters(d *Definition) (nodes []string, sites int) {
+	if len(c.Known) == 0 {
+		return d.Nodes, len(d.Nodes)
+	}
 	all := make([]string, 0, 8)
 	for _, n := range c.Known {
 		if cannot := n.Prober && d.Plugin == BeatPlugin; !cannot && d.LooksFrom(n.Node) {
 			nodes = append(nodes, n.Node)
 			all = append(all, n.Site)
-		}
-	}
-	for _, name := range d.Nodes {
-		if !c.Knows(name) {
-			all = append(all, name)
 		}
 	}
 	slices.Sort(all)
@@ -95,9 +93,10 @@ func (c *Catalog) checkedFrom(host string) []string {
 	if c.Cluster == nil || len(c.Cluster.CheckFrom) == 0 {
 		return nil
 	}
-	ips := []netip.Addr{ipOf(host), ipOf(c.Hosts[host].Address)}
+	name := withoutPort(host)
+	ips := []netip.Addr{ipOf(name), ipOf(withoutPort(c.Hosts[host].Address))}
 	fits := func(pattern string) bool {
-		return c.Groups.Has(GroupOf(pattern), host) || anyHost([]string{pattern}, host) || inNetwork(pattern, ips)
+		return c.Groups.Has(GroupOf(pattern), host) || anyHost([]string{pattern}, host) || anyHost([]string{pattern}, name) || inNetwork(pattern, ips)
 	}
 	for _, entry := range c.Cluster.CheckFrom {
 		if slices.ContainsFunc(entry.Hosts, fits) {
@@ -107,11 +106,15 @@ func (c *Catalog) checkedFrom(host string) []string {
 	return nil
 }
 
-// ipOf returns the IP address that a host's name is, with or without a port; zero if it is none.
-func ipOf(host string) netip.Addr {
+func withoutPort(host string) string {
 	if strings.Count(host, ":") == 1 {
 		host, _, _ = strings.Cut(host, ":")
 	}
+	return host
+}
+
+// ipOf returns the IP address that a host's name is; zero if it is none.
+func ipOf(host string) netip.Addr {
 	ip, _ := netip.ParseAddr(host)
 	return ip.Unmap().WithZone("")
 }

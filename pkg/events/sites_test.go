@@ -39,7 +39,9 @@ func TestResolved(t *testing.T) {
 		"a prober runs no heartbeat check":           {two, with(auto("www"), beat), "1 [] false"},
 		"a number stays":                             {one, with(auto("www"), number), "2 [] true"},
 		"nodes leaves one site":                      {two, with(auto("www"), func(d *Definition) { d.Nodes = []string{"far"} }), "1 [far] false"},
-		"a node that was never heard is a site":      {one, auto("both.lan"), "2 [home far] false"},
+		"a node that was forgotten is no site":       {one, auto("both.lan"), "1 [home far] false"},
+		"until a node is known, each name is one":    {nil, auto("both.lan"), "2 [home far] false"},
+		"a glob fits a name with a port":             {two, auto("nas.lan:8096"), "1 [home] false"},
 		"the first entry counts":                     {two, auto("both.lan"), "2 [home far] false"},
 		"its nodes may be one site":                  {[]KnownNode{home, rack, prober}, auto("rack.lan"), "1 [home pi] false"},
 		"a glob ignores case":                        {two, auto("TV.LAN"), "1 [home] false"},
@@ -57,6 +59,9 @@ func TestResolved(t *testing.T) {
 	} {
 		cat := Merge([]Contribution{{Node: "home", Checks: []Definition{c.def}, Hosts: hosts, Cluster: cluster}, {Node: RevokedName, Known: c.known}})
 		d := cat.Checks[c.def.Check]
+		if d.Agree == 1 && d.LooksFrom("far") && !cat.Knows("far") {
+			t.Errorf("%s: a node that isn't known may decide alone", rule)
+		}
 		if got := fmt.Sprint(d.Agree, d.Nodes, d.LooksFrom("new")); got != c.want {
 			t.Errorf("%s: %s, want %s", rule, got, c.want)
 		}

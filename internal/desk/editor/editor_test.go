@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -52,6 +53,7 @@ func (s *stage) files(files map[string]string) {
 	read, problems := confdir.Read(dir, confdir.Defaults{})
 	s.must(problems.Err())
 	c := events.Contribution{Node: "fra", Time: time.Now(), Checks: read.Checks, Hosts: read.Hosts, Off: read.Off, Recipients: read.Recipients, Pages: read.Pages}
+	c.Cluster = read.Cluster
 	testkit.Eventually(s.t, "the files are published", func() bool { return s.o.Bus.PutContribution(s.t.Context(), c) == nil })
 }
 
@@ -313,6 +315,31 @@ func TestChecksThatCouldNeverBeDown(t *testing.T) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}
+}
+
+// The form's Try asks only the nodes in check_from, and it refuses a check that those could never declare down.
+func TestTheFormObeysCheckFrom(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, map[string]string{"cluster.yaml": "check_from: [{hosts: '*.lan', nodes: home}]"})
+		var present sync.WaitGroup
+		t.Cleanup(present.Wait)
+		present.Go(func() {
+			for sleep.For(t.Context(), events.PresenceInterval/2) {
+				for _, node := range []string{"home", "far"} {
+					_ = s.o.Bus.Publish(&events.Presence{Node: node, Site: node, Instance: "i"})
+				}
+			}
+		})
+		for check, want := range map[string]string{"nas.lan/ssh": "[home]", "www/ssh": "[far home]"} {
+			if tried, _ := s.TryText(t.Context(), ann, request(ann, check).Check, ""); fmt.Sprint(tried.Silent) != want {
+				t.Errorf("%s was tried on %v, want %s", check, tried.Silent, want)
+			}
+		}
+		if _, err := s.Put(t.Context(), request(ann, "nas.lan/ssh"), "agree: 2"); !strings.Contains(fmt.Sprint(err), "check_from") {
+			t.Errorf("with agree 2: %v", err)
+		}
+		s.put("nas.lan/ssh", "")
+	})
 }
 
 func TestALimitedEditorSuppressesNobodyElse(t *testing.T) {

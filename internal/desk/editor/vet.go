@@ -158,14 +158,13 @@ func (v *vetting) voters() {
 		}
 	}
 	slices.Sort(names)
-	from, remedy := "nodes", "lower agree"
+	remedy := "lower agree"
 	if v.CheckFrom {
-		from = "check_from in " + confdir.ClusterFile
-		remedy += ", or ask an admin to name more nodes for this host in " + from
+		remedy += ", or ask an admin to correct this host's nodes under check_from in " + confdir.ClusterFile
 	}
 	for _, node := range v.Nodes {
-		if !slices.Contains(names, node) {
-			v.report("nodes", fmt.Sprintf("%s: there is no node %q", from, node), "the nodes are "+strings.Join(names, ", "))
+		if !slices.Contains(names, node) && !v.CheckFrom {
+			v.report("nodes", fmt.Sprintf("nodes: there is no node %q", node), "the nodes are "+strings.Join(names, ", "))
 		}
 	}
 	if len(v.problems) == before && len(sites) < v.Agree {
