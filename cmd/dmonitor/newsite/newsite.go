@@ -32,6 +32,7 @@ type Advice struct {
 	In      string   // the source that has check_from; empty: none
 	Secrets []string // checks that need a secret
 	Plugins []string // checks that need a plugin that isn't included
+	Pending int      // other checks that have no result, as after a restart
 }
 
 // Read returns the advice for a cluster.
@@ -41,38 +42,43 @@ func Read(ctx context.Context, b *bus.Bus) (Advice, error) {
 		return Advice{}, err
 	}
 	results, err := b.LastResults(ctx)
-	return Of(events.Merge(sources), results), err
+	return Of(events.Merge(sources), results, b.Conn().ConnectedServerName()), err
 }
 
-// Of returns the advice for a configuration, and the last result of each node and check.
-func Of(cat events.Catalog, results []bus.Arrived) Advice {
-	private, reachedBy, triedBy := map[events.Check]bool{}, map[string]bool{}, map[string]bool{}
+// Of returns the advice for a configuration, and the last result of each node and check. If no node has reached a private host, the entry
+// names the node here.
+func Of(cat events.Catalog, results []bus.Arrived, here string) Advice {
+	private, reachedBy := map[events.Check]bool{}, map[string]bool{} // The first has all checks with a result.
 	for i := range results {
 		r := &results[i].Result
-		if d, ok := cat.Checks[r.Check]; !ok || !runsEverywhere(&d) || !isPrivate(addressOf(r, &cat)) {
+		d, ok := cat.Checks[r.Check]
+		if !ok || !runsEverywhere(&d) {
 			continue
 		}
-		private[r.Check] = true
-		triedBy[r.Node] = true
-		if r.Status.Vote() == events.Up {
+		wentPrivate := isPrivate(addressOf(r, &cat))
+		private[r.Check] = private[r.Check] || wentPrivate
+		if wentPrivate && r.Status.Vote() == events.Up {
 			reachedBy[r.Node] = true
 		}
 	}
-	if len(reachedBy) == 0 {
-		reachedBy = triedBy
-	}
 	a := Advice{Nodes: slices.Sorted(maps.Keys(reachedBy)), In: cmp.Or(cat.Cluster, &events.Cluster{}).CheckFromIn}
+	if len(a.Nodes) == 0 {
+		a.Nodes = []string{here}
+	}
 	for _, d := range cat.Definitions() {
 		run, secrets, _ := d.Shown()
+		wentPrivate, hasRun := private[d.Check]
 		switch {
 		case !runsEverywhere(&d):
-		case private[d.Check]:
+		case wentPrivate || isPrivate(writtenAddress(d.Host, &cat)):
 			a.Private = append(a.Private, d.Check.String())
 			a.Hosts = append(a.Hosts, patternFor(d.Host))
 		case len(secrets) > 0:
 			a.Secrets = append(a.Secrets, d.Check.String())
 		case !plugins.Has(run.Plugin) && !events.IsReserved(run.Plugin):
 			a.Plugins = append(a.Plugins, d.Check.String())
+		case !hasRun:
+			a.Pending++
 		}
 	}
 	slices.Sort(a.Hosts)
@@ -89,7 +95,19 @@ func addressOf(r *events.Result, cat *events.Catalog) netip.Addr {
 	if p := r.Probe; p != nil && p.Address.IsValid() && !p.Elsewhere {
 		return p.Address
 	}
-	ip, _ := netip.ParseAddr(cmp.Or(cat.Hosts[r.Host].Address, r.Host))
+	return writtenAddress(r.Host, cat)
+}
+
+// writtenAddress returns the IP address that the files have for a host; zero if they have a name.
+func writtenAddress(host string, cat *events.Catalog) netip.Addr {
+	return ipIn(cmp.Or(cat.Hosts[host].Address, host))
+}
+
+func ipIn(host string) netip.Addr {
+	if withPort, err := netip.ParseAddrPort(host); err == nil {
+		return withPort.Addr()
+	}
+	ip, _ := netip.ParseAddr(host)
 	return ip
 }
 
@@ -102,7 +120,7 @@ func isPrivate(ip netip.Addr) bool {
 
 // patternFor returns a host's name, or the usual network around an IPv4 address, so that the entry fits its neighbours, too.
 func patternFor(host string) string {
-	if ip, err := netip.ParseAddr(host); err == nil && ip.Is4() {
+	if ip := ipIn(host); ip.Is4() {
 		return netip.PrefixFrom(ip, 24).Masked().String()
 	}
 	return host
@@ -134,6 +152,9 @@ func (a Advice) Text(dir string) string {
 	}
 	if len(a.Secrets)+len(a.Plugins) > 0 {
 		fmt.Fprint(&b, "With too few votes, a check is blind. Copy those files, and editors.yaml if you have it, to the new machine, or set nodes in these checks.\n")
+	}
+	if a.Pending > 0 {
+		fmt.Fprintf(&b, "This leaves out %s without a recent result. Run dmonitor nodes advice again when all have run.\n", events.Count(a.Pending, "check"))
 	}
 	return b.String()
 }

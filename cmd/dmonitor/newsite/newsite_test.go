@@ -52,10 +52,10 @@ func TestAdvice(t *testing.T) {
 		reached("other", "192.168.8.1/backup", "", events.OK),
 	}
 	const entry = "check_from:\n  - hosts: [\"192.168.7.0/24\", \"nas.lan\", \"vpn\"]\n    nodes: [home]\n"
-	text := Of(catalogOf(t, files), results).Text("/etc/dmonitor")
+	text := Of(catalogOf(t, files), results, "home").Text("/etc/dmonitor")
 	for _, want := range []string{
 		"addresses: 192.168.7.20/ssh, nas.lan/ping, vpn/ping\n", "/etc/dmonitor/cluster.yaml:\n\n" + entry,
-		"secret: shop.example.com/health\n", "plugin: www.example.com/mine\n",
+		"secret: shop.example.com/health\n", "plugin: www.example.com/mine\n", "leaves out 1 check without",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in\n%s", want, text)
@@ -63,11 +63,11 @@ func TestAdvice(t *testing.T) {
 	}
 
 	files["cluster.yaml"] = entry
-	if a := Of(catalogOf(t, files), results); len(a.Private) > 0 {
+	if a := Of(catalogOf(t, files), results, "home"); len(a.Private) > 0 {
 		t.Errorf("with the entry: %v", a.Private)
 	}
-	files["hosts.d/10.0.0.1/ssh"] = ""
-	text = Of(catalogOf(t, files), append(results, reached("home", "10.0.0.1/ssh", "", events.Fail))).Text("/etc/dmonitor")
+	files["hosts.d/10.0.0.1:22/ssh"] = "" // It has no result, as after a restart.
+	text = Of(catalogOf(t, files), nil, "home").Text("/etc/dmonitor")
 	if want := "to check_from in cluster.yaml of home:\n\n  - hosts: [\"10.0.0.0/24\"]\n    nodes: [home]\n"; !strings.Contains(text, want) {
 		t.Errorf("a second key would be a mistake; want %q in\n%s", want, text)
 	}
