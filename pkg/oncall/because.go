@@ -75,7 +75,7 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 	return text
 }
 
-// describe says who is on call, to somebody who is notified because of that. Like all times in a mail, the turn's end is in UTC.
+// describe says who is on call, to somebody who is notified because of that. The turn's end is in UTC.
 func describe(rota string, shift *events.Shift, until, at time.Time) string {
 	switch {
 	case len(shift.People) == 0:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -121,6 +122,9 @@ func (c checkData) URL() string {
 	return ""
 }
 
+// otherShortFlag matches an option such as -sSuccess, whose value PageURL would take for more options.
+var otherShortFlag = regexp.MustCompile(`^-[^-Hpu].`)
+
 // PageURL returns the address that the plugin http or https requests; empty for other checks.
 func (c checkData) PageURL() string {
 	scheme := c.Definition.Plugin
@@ -135,7 +139,7 @@ func (c checkData) PageURL() string {
 	path := flags.StringP("url", "u", "/", "")
 	flags.StringP("ssl", "S", "", "")
 	flags.Lookup("ssl").NoOptDefVal = "true"
-	if flags.Parse(c.Definition.Args) != nil {
+	if slices.ContainsFunc(c.Definition.Args, otherShortFlag.MatchString) || flags.Parse(c.Definition.Args) != nil {
 		return ""
 	}
 	if flags.Changed("ssl") {

@@ -41,6 +41,8 @@ func TestOneNodeShowsNoVotes(t *testing.T) {
 				t.Errorf("%s has %s", path, sign)
 			}
 		}
+		s.result(shop, "home", events.Fail, "refused 30 s ago")
+		s.until("/outage/"+o.Outage, "refused 30 s ago", "Why it was down at first")
 		s.present("office", nil)
 		time.Sleep(events.PresenceTimeout)
 		for _, path := range pages {
@@ -90,6 +92,10 @@ func TestTheURLComesBeforeTheFlags(t *testing.T) {
 			words := strings.Fields(command)
 			s.define(shop, words[0], words[1:]...)
 			inOrder(t, s.until("/check/"+shop.String(), "check_"+command+"<"), "<dd>"+want+"</dd>", "check_"+command)
+		}
+		s.define(shop, "http", "-sSuccess")
+		if page := s.until("/check/"+shop.String(), "check_http -sSuccess<"); strings.Contains(page, "://"+shop.Host) {
+			t.Error("the page takes a value's letters for options")
 		}
 	})
 }

@@ -45,3 +45,13 @@ func TestNotificationsBeginWithTheRecipients(t *testing.T) {
 		}
 	})
 }
+
+// A person's steps are listed, but without a file in alert.d no outage reaches her.
+func TestStepsAloneNotifyNobody(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, Options{})
+		ann := events.Person{Name: "ann", Role: events.Viewer, Steps: []events.PersonStep{{To: "ann@example.com"}}, Edited: time.Now()}
+		must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Logins: events.Logins{People: []events.Person{ann}}}))
+		s.until("/notices", "ann@example.com", "Nobody is notified of outages")
+	})
+}
