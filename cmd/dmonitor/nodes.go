@@ -151,7 +151,7 @@ func (c forgetCmd) Run(a *app) error {
 	}
 	there := hintError{
 		fmt.Errorf("forget node %s: it is up, and would publish its configuration again at once", c.Node),
-		"stop dmonitor on that host first; to remove only its checks, empty its hosts.d",
+		"stop dmonitor on that host, and wait five seconds; to remove only its checks, empty its hosts.d",
 	}
 	if slices.ContainsFunc(v.Nodes, func(r view.Node) bool { return r.Node == c.Node && r.Up }) {
 		return there

@@ -447,7 +447,10 @@ type Applied struct {
 
 	// Defaults The values for what the files leave out.
 	Defaults *struct {
-		Agree      int     `json:"agree"`
+		Agree int `json:"agree"`
+
+		// AutoAgree agree counts as 1 if only one site may run a check.
+		AutoAgree  *bool   `json:"auto_agree,omitempty"`
 		IntervalMs float32 `json:"interval_ms"`
 		Node       string  `json:"node"`
 
@@ -1048,7 +1051,7 @@ type SilenceRequest struct {
 type Status struct {
 	Acknowledged []Acknowledgement `json:"acknowledged"`
 
-	// AddingCopies Copies are missing for a short time, as after a node has joined.
+	// AddingCopies Replicas are missing for a short time, as after a node has joined.
 	AddingCopies *bool `json:"adding_copies,omitempty"`
 
 	// Blind Checks that too few nodes can run. `/checks?state=blind` lists them if they are more than 1,000.
@@ -1070,15 +1073,15 @@ type Status struct {
 		Used *string `json:"used,omitempty"`
 	} `json:"conflicts,omitempty"`
 
-	// Copies The copies of the stored data. It is missing if no node reports them.
+	// Copies The replicas of the stored data. It is missing if no node reports them.
 	Copies *struct {
-		// Have Complete copies on nodes that are up, of the stream that lacks the most.
+		// Have Complete replicas on nodes that are up, of the stream that lacks the most.
 		Have int `json:"have"`
 
 		// MayFail How many more nodes may fail while the others can still store everything.
 		MayFail int `json:"may_fail"`
 
-		// Want How many copies that stream should have.
+		// Want How many replicas that stream should have.
 		Want int `json:"want"`
 	} `json:"copies,omitempty"`
 
@@ -1509,8 +1512,14 @@ type Tried struct {
 type TriedResult struct {
 	Detail    *string `json:"detail,omitempty"`
 	ElapsedMs float32 `json:"elapsed_ms"`
-	Node      string  `json:"node"`
-	Output    string  `json:"output"`
+
+	// FailedOutput If a retry has worked: the output of the last try that failed.
+	FailedOutput *string `json:"failed_output,omitempty"`
+
+	// FailedTries How many tries of this run have failed.
+	FailedTries *int   `json:"failed_tries,omitempty"`
+	Node        string `json:"node"`
+	Output      string `json:"output"`
 
 	// ResponseMs How long the host took, if the plugin measures that itself.
 	ResponseMs *float32 `json:"response_ms,omitempty"`

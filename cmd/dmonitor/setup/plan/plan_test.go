@@ -43,7 +43,6 @@ func TestMake(t *testing.T) {
 			applied(Source{BeatSecret: inGit})(w)
 		}
 	}
-	const grow = "unagree:a install:b key:b install:c key:c list:b start:b list:c start:c list:a start:a!"
 	wantPlans(t, []scene{
 		{
 			rule: "empty machines become a cluster", line: "a b", want: Want{Notify: []string{"x@y.z"}, Mail: Mail{URL: "smtp://m"}},

@@ -109,6 +109,7 @@ schemas:
           interval_ms: {type: number}
           timeout_ms: {type: number}
           agree: {type: integer}
+          auto_agree: {type: boolean, description: "agree counts as 1 if only one site may run a check."}
           remind_ms: {type: number, description: "0: never."}
           zone: {type: string}
       trial: {$ref: "#/components/schemas/Trial"}
