@@ -33,9 +33,8 @@ func (s *status) printDown(w io.Writer, now time.Time) {
 	for _, o := range s.Down {
 		opened[o.Check] = o
 	}
-	rows, _ := fold.Limit(s.Rows(), s.most(mostDown), fold.Row.Kind)
 	left, unnamed := len(s.Down), false
-	for _, row := range rows {
+	for _, row := range s.shownRows() {
 		first := opened[row.Outages[0].Check]
 		if row.Folded() {
 			s.printFolded(w, row, now)
@@ -52,6 +51,18 @@ func (s *status) printDown(w io.Writer, now time.Time) {
 	} else if unnamed {
 		fmt.Fprintln(w, "  hint:  dmonitor outages lists them all")
 	}
+}
+
+// shownRows chooses the rows that are printed. The largest one is among them, so that a few old outages can't hide a storm.
+func (s *status) shownRows() []fold.Row {
+	shown, left := fold.Limit(s.Rows(), s.most(mostDown), fold.Row.Kind)
+	if len(left) > 0 {
+		bySize := func(a, b fold.Row) int { return len(a.Outages) - len(b.Outages) }
+		if largest := slices.MaxFunc(left, bySize); bySize(largest, slices.MaxFunc(shown, bySize)) > 0 {
+			shown[len(shown)-1] = largest
+		}
+	}
+	return shown
 }
 
 func (s *status) printOutage(w io.Writer, o events.Outage, now time.Time) {

@@ -49,6 +49,23 @@ func TestStatusFoldsBeforeItLimits(t *testing.T) {
 	}
 }
 
+func TestOldOutagesDontHideAStorm(t *testing.T) {
+	var states events.States
+	for i := range 60 {
+		c, opened := events.Check{Host: fmt.Sprint("web", i), Test: "https"}, time.Now()
+		if i < 2*mostInStorm {
+			c, opened = events.Check{Host: fmt.Sprint("old", i), Test: fmt.Sprint("test", i)}, opened.Add(-time.Hour)
+		}
+		votes := []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: c.Test + " has failed"}}
+		o := events.Outage{Outage: c.String(), Event: events.Opened, Check: c, Opened: opened, Votes: votes}
+		states.Described = append(states.Described, events.DescribedCheck{Definition: events.Definition{Run: events.Run{Check: c}}, Outage: &o})
+	}
+	text := screen(judged(view.Facts{Known: view.KnownFrom(&states)}))
+	if !strings.Contains(text, "https on 52 hosts") || !strings.Contains(text, "and 5 more outages") {
+		t.Error(text)
+	}
+}
+
 func TestAStormFitsOneScreen(t *testing.T) {
 	var states events.States
 	for i := range 1000 {
