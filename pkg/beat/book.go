@@ -26,6 +26,7 @@ type Book struct {
 	entries   map[events.Check]*entry
 	down      map[events.Check]time.Time
 	paused    map[events.Check]time.Time // since when
+	resumed   map[events.Check]Span      // the last pause that has ended
 	listening Listening
 	nodes     map[string]time.Time // the other nodes that take beats, and when each was last heard
 	forgotten map[string]time.Time // when nodes were removed for good
@@ -54,15 +55,23 @@ type entry struct {
 
 // Self is what a node remembers about itself across a restart.
 type Self struct {
-	Spans []Span               `json:"spans,omitempty"`
-	Nodes map[string]time.Time `json:"nodes,omitempty"`
+	Spans   []Span               `json:"spans,omitempty"`
+	Nodes   map[string]time.Time `json:"nodes,omitempty"`
+	Resumed []Resumed            `json:"resumed,omitempty"`
+}
+
+// Resumed is a check and its last pause, in which its job owed no run.
+type Resumed struct {
+	events.Check
+	Span
 }
 
 // NewBook returns an empty book for a node. off says that the node has no address for beats.
 func NewBook(node string, off bool) *Book {
 	return &Book{
 		node: node, entries: map[events.Check]*entry{}, down: map[events.Check]time.Time{}, listening: Listening{Off: off}, nodes: map[string]time.Time{},
-		forgotten: map[string]time.Time{}, excuses: func(events.Check, Span, time.Time, time.Time) (Excuse, bool) { return Excuse{}, false },
+		forgotten: map[string]time.Time{}, resumed: map[events.Check]Span{},
+		excuses: func(events.Check, Span, time.Time, time.Time) (Excuse, bool) { return Excuse{}, false },
 	}
 }
 
@@ -88,8 +97,10 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 			continue
 		}
 		e := b.entry(c.Check, now)
-		if from := moment.Sooner(e.edited, wasPaused[c.Check]); from.Before(now) { // This node may have started during the pause.
-			e.away = &Span{from, now}
+		if since, resumes := wasPaused[c.Check]; resumes {
+			b.resumed[c.Check] = Span{moment.Sooner(e.edited, since), now} // This node may have started during the pause.
+		} else if e.edited.Before(now) {
+			e.away = &Span{e.edited, now}
 		}
 		if e.Schedule != c.Spec.Expect.String() || e.Since.After(now.Add(ahead)) {
 			e.Since = now
@@ -125,6 +136,7 @@ func (b *Book) Expire(now time.Time) (expired bool) {
 			expired = true
 		}
 	}
+	maps.DeleteFunc(b.resumed, func(c events.Check, _ Span) bool { return b.entries[c] == nil })
 	maps.DeleteFunc(b.nodes, func(_ string, heard time.Time) bool { return now.Sub(heard) > keptNodes })
 	return expired
 }
@@ -182,13 +194,19 @@ func (b *Book) Notes() []Note {
 	return notes
 }
 
-// Self returns what the node must remember about itself: everything, or only the last span.
+// Self returns what the node must remember about itself: everything, or only the last span and the pauses that have just ended.
 func (b *Book) Self(whole bool) Self {
 	spans := b.listening.Spans
 	if !whole {
 		spans = spans[max(0, len(spans)-2):] // The one before may have just been shortened.
 	}
-	return Self{Spans: slices.Clone(spans), Nodes: maps.Clone(b.nodes)}
+	s := Self{Spans: slices.Clone(spans), Nodes: maps.Clone(b.nodes)}
+	for c, pause := range b.resumed {
+		if whole || len(spans) > 0 && spans[len(spans)-1].To.Sub(pause.To).Abs() < 10*TickEvery {
+			s.Resumed = append(s.Resumed, Resumed{c, pause})
+		}
+	}
+	return s
 }
 
 // RecallSelf adds what Self has returned before a restart, in the same order.
@@ -199,6 +217,9 @@ func (b *Book) RecallSelf(s Self) {
 		b.listening.Spans = spans[max(0, len(spans)-keptSpans):]
 	}
 	maps.Copy(b.nodes, s.Nodes)
+	for _, r := range s.Resumed {
+		b.resumed[r.Check] = r.Span
+	}
 }
 
 // SetOff records whether the node has no address for beats, which can change while it runs.
@@ -242,14 +263,14 @@ func (b *Book) Follow(o *events.Outage, now time.Time) {
 func (b *Book) Answer(c events.Check, now time.Time) Answer {
 	a := Answer{Node: b.node, Note: Note{Check: c}}
 	if e := b.entries[c]; e != nil {
-		a.Record, a.Listening = e.Record, b.listened(e, now)
+		a.Record, a.Listening = e.Record, b.listened(c, e, now)
 	}
 	a.Listening.Off = b.listening.Off
 	return a
 }
 
 // listened returns when this node could receive the beats of one check.
-func (b *Book) listened(e *entry, now time.Time) Listening {
+func (b *Book) listened(c events.Check, e *entry, now time.Time) Listening {
 	from := e.Since
 	if len(e.Beats) > 0 {
 		from = e.Beats[0].Time
@@ -258,6 +279,9 @@ func (b *Book) listened(e *entry, now time.Time) Listening {
 	l.Now = l.Now && e.spec.Expect != nil
 	if e.away != nil {
 		l.cut(*e.away)
+	}
+	if pause, was := b.resumed[c]; was {
+		l.cut(pause)
 	}
 	return l
 }
@@ -311,7 +335,7 @@ func (b *Book) trial(c events.Check, answers []Answer, now time.Time) *trial {
 	}
 	t := &trial{
 		Spec: e.spec, Record: &e.Record, usual: e.usual(e.spec.Expect.period), down: b.down[c], ended: e.ended, edited: e.edited, now: now,
-		answers: map[string]Listening{b.node: b.listened(e, now)}, running: e.running,
+		answers: map[string]Listening{b.node: b.listened(c, e, now)}, running: e.running,
 		excuses: func(during Span) (Excuse, bool) { return b.excuses(c, during, e.heard(during.To), now) },
 	}
 	for _, a := range answers {

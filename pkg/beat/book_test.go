@@ -237,6 +237,7 @@ func TestPausedCheck(t *testing.T) {
 		"a restart in a short pause":                 {"ok pause ok 30m restart resume", false},
 		"a restart in a long one":                    {"ok pause ok 9h restart resume", false},
 		"a restart after a long one":                 {"ok pause ok 9h resume restart", false},
+		"a restart after a short one":                {"ok pause 30m resume restart", false},
 		"afterwards a missing run counts":            {"ok pause ok 9h resume 30m", true},
 	} {
 		now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
@@ -260,7 +261,7 @@ func TestPausedCheck(t *testing.T) {
 			case "restart":
 				old := b
 				b = NewBook("a", false)
-				b.RecallSelf(old.Self(true))
+				b.RecallSelf(old.Self(false))
 				for _, n := range old.Notes() {
 					b.Recall(n, now)
 				}
