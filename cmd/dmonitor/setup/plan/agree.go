@@ -32,12 +32,14 @@ func (m *maker) marked() bool {
 // outgrown reports whether a node must not have the marked line. It would also win over a line that people have written above it.
 func (m *maker) outgrown(p *Place) bool { return m.sites() > 1 || p.OwnAgree != "" }
 
-// turnsAuto reports whether the only node gets auto beside its remote probers. With the usual default, its heartbeat checks would be blind. With
+// needsAuto reports whether a node is the only one beside remote probers. With the usual default, its heartbeat checks would be blind. With
 // the marked line, a prober could raise false alarms alone.
-func (m *maker) turnsAuto(p *Place) bool {
-	mayKnowAuto := p.KnowsAuto || p.Version == ""
-	return len(m.after) == 1 && m.sites() > 1 && p.Service == NodeUnit && p.OwnAgree == "" && mayKnowAuto
+func (m *maker) needsAuto(p *Place) bool {
+	return len(m.after) == 1 && m.sites() > 1 && p.Service == NodeUnit && p.OwnAgree == ""
 }
+
+// turnsAuto reports whether a node gets auto before its next start. One of 1.2 must be upgraded first.
+func (m *maker) turnsAuto(p *Place) bool { return m.needsAuto(p) && (p.KnowsAuto || p.Version == "") }
 
 // lacksAgree reports whether a running node must start again to get auto or the marked line.
 func (m *maker) lacksAgree(p *Place) bool {
@@ -63,7 +65,11 @@ func (m *maker) prepareAgree(p *Place) {
 func (m *maker) unsetAgree() {
 	for _, p := range m.nodes {
 		if p.MarkedAgree && m.outgrown(p) && !m.joins(p) && !m.turnsAuto(p) {
-			m.add(UnsetAgree, p).AfterProbers = true
+			do := UnsetAgree
+			if m.needsAuto(p) && m.Has(Upgrade) {
+				do = SetAuto
+			}
+			m.add(do, p).AfterProbers = true
 		}
 	}
 	m.oneByOne(func(p *Place) (Do, bool) {

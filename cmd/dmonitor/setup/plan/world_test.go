@@ -159,6 +159,8 @@ func (w *world) take(m *Machine, s Step, want Want) {
 			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
 		}
 	case SetAuto:
+		delete(m.Env, AgreeVar)
+		m.MarkedAgree = false
 		if m.KnowsAuto {
 			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
 		}
