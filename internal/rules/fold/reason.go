@@ -18,7 +18,7 @@ func Reason(output string) string {
 }
 
 // duration matches how long a run took, but not a measurement such as "30 s behind".
-var duration = regexp.MustCompile(` (in|after) [\d.]+ ?(ms|s)\b`)
+var duration = regexp.MustCompile(` (in|after|within) [\d.]+ ?(ms|s)\b`)
 
 // Repeats reports whether a node's output says the same as a reason, apart from how long it took. Another address would be news.
 func Repeats(output, reason string) bool {

@@ -27,3 +27,18 @@ func TestUsualIgnoresHostsAndMeasurements(t *testing.T) {
 		t.Errorf("got %q, and %d reasons", usual, reasons)
 	}
 }
+
+func TestRepeats(t *testing.T) {
+	for _, c := range []struct {
+		output, reason string
+		want           bool
+	}{
+		{"FAIL refused after 2 ms", "refused after 31 ms", true},
+		{"FAIL no reply within 4.1 s", "no reply within 4.0 s", true},
+		{"FAIL 30 s behind", "90 s behind", false},
+	} {
+		if Repeats(c.output, c.reason) != c.want {
+			t.Errorf("%q and %q: want %t", c.output, c.reason, c.want)
+		}
+	}
+}
