@@ -98,7 +98,11 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 		}
 		e := b.entry(c.Check, now)
 		if since, resumes := wasPaused[c.Check]; resumes {
-			b.resumed[c.Check] = Span{moment.Sooner(e.edited, since), now} // This node may have started during the pause.
+			since = moment.Sooner(e.edited, since) // This node may have started during the pause.
+			if last, was := b.resumed[c.Check]; was && e.newest().Before(last.To) {
+				since = last.From // No run has followed that pause, so it still excuses one.
+			}
+			b.resumed[c.Check] = Span{since, now}
 		} else if e.edited.Before(now) {
 			e.away = &Span{e.edited, now}
 		}
