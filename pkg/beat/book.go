@@ -136,7 +136,6 @@ func (b *Book) Expire(now time.Time) (expired bool) {
 			expired = true
 		case e.Schedule != "":
 			e.Schedule = ""
-			e.Since = time.Time{}
 			expired = true
 		}
 	}
