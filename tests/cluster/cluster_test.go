@@ -112,10 +112,10 @@ func TestLoneNodeIsBlind(t *testing.T) {
 		t.Errorf("a lone node declared %+v", e)
 	}
 	out, code := s.Nodes[0].Run("status")
-	if code != 1 || !strings.Contains(out, "BLIND") || !strings.Contains(out, "DMONITOR_AGREE=1") {
+	if code != 1 || !strings.Contains(out, "BLIND") || !strings.Contains(out, "DMONITOR_AGREE=auto") {
 		t.Errorf("status: exit code %d\n%s", code, out)
 	}
-	rig.Until(t, "the log says that it is blind", func() bool { return strings.Contains(s.Nodes[0].Log(), "DMONITOR_AGREE=1") })
+	rig.Until(t, "the log says that it is blind", func() bool { return strings.Contains(s.Nodes[0].Log(), "DMONITOR_AGREE=auto") })
 }
 
 // If an edit has a mistake, dmonitor reports file and line, and keeps the last valid version.

@@ -243,7 +243,7 @@ func TestOwnProgram(t *testing.T) {
 	one := []string{"--yes", "ann@tokyo.test"}
 	login := with(one, "--smtp", "smtp://ann@mail.test:587")
 	w.setup(1, login, "needs a password; nothing was changed")
-	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program", "set DMONITOR_AGREE=1")
+	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program", "set DMONITOR_AGREE")
 	contains(t, tokyo.run("cd /etc/dmonitor; stat -c '%U:%G %a' secrets.d/smtp; cat secrets.d/smtp; dmonitor validate"), "root:dmonitor 640\n"+password+"\n")
 	if log := tokyo.run("journalctl -o cat"); !strings.Contains(log, "COMMAND=") || strings.Contains(log, "$secret") {
 		t.Errorf("sudo must log its commands, and they must not have the password:\n%s", log)

@@ -103,3 +103,18 @@ func TestTheOrderOfAListDoesntCount(t *testing.T) {
 		}
 	}
 }
+
+// A node of 1.2 uses the published number, and would be blind with more sites than may run the check.
+func TestMostForAuto(t *testing.T) {
+	for _, c := range []struct {
+		sites int
+		nodes []string
+		want  int
+	}{{0, nil, 2}, {1, nil, 1}, {2, nil, 2}, {0, []string{"fra"}, 1}, {0, []string{"fra", "nyc"}, 2}} {
+		var d events.Definition
+		d.Sites, d.Nodes = c.sites, c.nodes
+		if got := MostForAuto(&d); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
+	}
+}

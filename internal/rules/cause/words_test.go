@@ -3,7 +3,9 @@ package cause_test
 import (
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -52,4 +54,11 @@ func TestARefusalIsNoSilence(t *testing.T) {
 		"nyc times out at 192.0.2.7 on port 443.",
 		"fra traces the path to its end, where the connection is refused.",
 		"fra gets an answer from 192.0.2.7 to ping.")
+}
+
+func TestInZone(t *testing.T) {
+	got := cause.InZone("since 2026-03-01 23:30 UTC, until 2026-03-01 23:45:05 UTC", time.FixedZone("JST", 9*60*60))
+	if want := "since 2026-03-02 08:30 JST, until 2026-03-02 08:45:05 JST"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

@@ -183,3 +183,13 @@ func TestWhatCountsAsASecondSite(t *testing.T) {
 		{rule: "nobody is asked for a lost site if there are no sites", before: "a b c", change: empty("a"), line: "a b c", steps: anySteps, not: siteVar},
 	})
 }
+
+func TestGrows(t *testing.T) {
+	t.Parallel()
+	grows := func(want bool) func(*Plan) bool { return func(p *Plan) bool { return p.Grows() == want } }
+	wantPlans(t, []scene{
+		{rule: "not with its first node", line: "a", steps: anySteps, holds: grows(false)},
+		{rule: "with a second one", before: "a", line: "a b", steps: anySteps, holds: grows(true)},
+		{rule: "with a remote prober", before: "a", line: "a +p", steps: anySteps, holds: grows(true)},
+	})
+}
