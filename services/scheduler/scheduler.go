@@ -228,7 +228,8 @@ func (s *Scheduler) follow(ctx context.Context) error {
 			s.known.Store(new(cat.Known))
 		}
 		replaceLatest(s.rotas, &cat)
-		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Msg("using the merged configuration of all nodes")
+		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Int("people", len(cat.Logins.People)).
+			Msg("using the merged configuration of all nodes")
 		s.logConflicts(&conflicts, cat.Conflicts)
 	})
 }

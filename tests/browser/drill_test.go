@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -83,13 +84,10 @@ func TestDrillOnAPhone(t *testing.T) {
 	b.wantNoErrors()
 }
 
-// waitForFiles waits until a node that has just started uses its own files. A link to log in can be made before that, but not be used.
+// waitForFiles waits until a node that has just started uses its people's files. A link to log in can be made before that, but not be used.
 func waitForFiles(t *testing.T, n *rig.Node) {
 	t.Helper()
 	rig.WaitClients(t, []*rig.Node{n})
-	rig.Until(t, "the node uses its files", func() bool {
-		const using = "using the merged configuration"
-		before, since, _ := strings.Cut(n.Log(), "published this node's configuration")
-		return strings.Contains(since, using) || strings.Count(before, using) > 1 // The first one is empty, and the second may be logged early.
-	})
+	withPeople := regexp.MustCompile(`"people":[1-9].*using the merged configuration`)
+	rig.Until(t, "the node uses its files", func() bool { return withPeople.MatchString(n.Log()) })
 }
