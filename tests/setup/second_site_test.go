@@ -344,7 +344,8 @@ func TestSecondSiteWithDocker(t *testing.T) {
 	contains(t, advice, "nas-file.lan/it, nas-form.lan/it\n", "secret: shop-file.example.com/it, shop-form.example.com/it\n")
 	w.appendTo("cluster.yaml", regexp.MustCompile(`(?s)check_from:.*?\n\n`).FindString(advice))
 	guide("secrets.d/shop")
-	contains(t, guide("creds prober"), "secret: shop-file")
+	contains(t, w.paste("docker exec dmonitor dmonitor creds prober unused >/dev/null"), "secret: shop-file") // In the guide, the node may still be starting.
+	guide("creds prober")
 	w.await("nodes", `rented +- +up`)
 	w.await("checks www-form.example.com/it", `agree +2 `)
 	w.judge("", 2, 1)
