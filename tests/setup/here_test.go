@@ -65,7 +65,7 @@ func TestHere(t *testing.T) {
 	t.Log("Two more machines.")
 	fra := w.add("fra.test", "nyc.test")[0]
 	const nodes = "root@tokyo.test root@fra.test root@nyc.test"
-	w.setup(0, with(strings.Fields(nodes), "--package", todaysPackage(t), "--yes"), "tokyo: remove setup's line")
+	w.setup(0, with(strings.Fields(nodes), "--package", todaysPackage(t), "--yes"), "fra: copy DMONITOR_AGREE from tokyo")
 	fra.wantNodes("fra", "nyc", "tokyo")
 	tokyo.want(1, setupHere, "dmonitor setup "+nodes)
 	w.Host.Up()

@@ -175,9 +175,10 @@ func TestProber(t *testing.T) {
 	tokyo, office := all[0], all[1]
 	node := []string{"--package", todaysPackage(t), "--yes", "root@tokyo.test"}
 	w.setup(0, node)
-	w.setup(0, with(node, "--prober", "ann@office.test"), "tokyo: restart", "WARNING: nothing is monitored", "office: start dmonitor-prober", "tokyo: remove setup's line")
+	w.setup(0, with(node, "--prober", "ann@office.test"), "tokyo: restart", "WARNING: nothing is monitored", "office: start dmonitor-prober")
 	tokyo.wantNodes("office", "tokyo")
 	tokyo.watch()
+	contains(t, tokyo.run("grep ^DMONITOR_AGREE /etc/default/dmonitor"), "DMONITOR_AGREE=auto\n")
 	contains(t, office.run("stat -c '%U %a' /etc/dmonitor/prober.creds; test ! -e /etc/dmonitor/cluster.key"), "dmonitor 600")
 	w.setup(0, with(node, "--prober", "ann@office.test"), "Nothing has to be changed")
 	w.setup(0, with(node, "--remove", "ann@office.test"), "revoke the credentials of office", "office: stop")
