@@ -56,7 +56,7 @@ var mayRead = map[string][]string{
 		"cmd/dmonitor/apply_remote.go refusal", "cmd/dmonitor/validate/flaws.go notesOnFlaws", "pkg/confdir/inbound.go inboundKey",
 		"internal/mail/letter/current.go", "internal/mail/letter/view.go instead", "internal/mail/letter/where.go ownPart",
 		"internal/mail/letter/bulletin.go text", "internal/rules/alike/problems.go naming", "internal/rules/alike/problems.go Consequences",
-		"internal/rules/oncall/roster/news.go Title", "internal/view/why/fallback.go fallbacks",
+		"internal/rules/fold/reason.go duration", "internal/rules/oncall/roster/news.go Title", "internal/view/why/fallback.go fallbacks",
 	},
 	"it chooses between two wordings of a diagnosis, which notifies nobody": {"internal/rules/cause/diagnosis.go"},
 }
