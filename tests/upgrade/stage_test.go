@@ -334,14 +334,18 @@ type logLine struct {
 	Level, Error, Message string
 }
 
-// logs returns what all nodes have logged above the level info.
+// logs returns what all nodes have logged above the level info. It leaves out that a node waits for its very first configuration: all nodes
+// still have one version then, and how long they take to form a cluster depends on the machine.
 func (s *stage) logs() (all []logLine) {
 	s.t.Helper()
 	for _, n := range s.nodes {
+		formed := false
 		for line := range strings.Lines(n.Log()) {
 			l := logLine{Level: "error", Message: line} // If it is not JSON, the program crashed.
 			_ = json.Unmarshal([]byte(line), &l)
-			if l.Level != "info" && l.Level != "debug" {
+			formed = formed || strings.HasPrefix(l.Message, "using the merged configuration")
+			waits := !formed && strings.HasPrefix(l.Message, "can't read the merged configuration; until then")
+			if l.Level != "info" && l.Level != "debug" && !waits {
 				all = append(all, l)
 			}
 		}
