@@ -15,6 +15,8 @@ const (
 	keptRemoved = time.Hour
 	// retired is how long before a check was added a node must have vanished, so that it can't be the job's address.
 	retired = time.Hour
+	// keptPauses is how many pauses of a check excuse its missing runs.
+	keptPauses = 4
 	// keptNodes is how long a vanished node is remembered.
 	keptNodes = MaxPeriod
 )
@@ -26,7 +28,7 @@ type Book struct {
 	entries   map[events.Check]*entry
 	down      map[events.Check]time.Time
 	paused    map[events.Check]time.Time // since when
-	resumed   map[events.Check]Span      // the last pause that has ended
+	resumed   map[events.Check][]Span    // the last pauses that have ended
 	listening Listening
 	nodes     map[string]time.Time // the other nodes that take beats, and when each was last heard
 	forgotten map[string]time.Time // when nodes were removed for good
@@ -60,7 +62,7 @@ type Self struct {
 	Resumed []Resumed            `json:"resumed,omitempty"`
 }
 
-// Resumed is a check and its last pause, in which its job owed no run.
+// Resumed is a check and one of its last pauses, in which its job owed no run.
 type Resumed struct {
 	events.Check
 	Span
@@ -70,7 +72,7 @@ type Resumed struct {
 func NewBook(node string, off bool) *Book {
 	return &Book{
 		node: node, entries: map[events.Check]*entry{}, down: map[events.Check]time.Time{}, listening: Listening{Off: off}, nodes: map[string]time.Time{},
-		forgotten: map[string]time.Time{}, resumed: map[events.Check]Span{},
+		forgotten: map[string]time.Time{}, resumed: map[events.Check][]Span{},
 		excuses: func(events.Check, Span, time.Time, time.Time) (Excuse, bool) { return Excuse{}, false },
 	}
 }
@@ -99,10 +101,7 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 		e := b.entry(c.Check, now)
 		if since, resumes := wasPaused[c.Check]; resumes {
 			since = moment.Sooner(e.edited, since) // This node may have started during the pause.
-			if last, was := b.resumed[c.Check]; was && e.newest().Before(last.To) {
-				since = last.From // No run has followed that pause, so it still excuses one.
-			}
-			b.resumed[c.Check] = Span{since, now}
+			b.addPause(c.Check, Span{since, now})
 		} else if e.edited.Before(now) {
 			e.away = &Span{e.edited, now}
 		}
@@ -113,6 +112,14 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 		e.spec, e.edited, e.Schedule = c.Spec, c.Edited, c.Spec.Expect.String()
 	}
 	return news
+}
+
+func (b *Book) addPause(c events.Check, pause Span) {
+	pauses := b.resumed[c]
+	if !slices.ContainsFunc(pauses, func(old Span) bool { return old.To.Equal(pause.To) }) {
+		pauses = append(pauses, pause)
+	}
+	b.resumed[c] = pauses[max(0, len(pauses)-keptPauses):]
 }
 
 func (b *Book) entry(c events.Check, now time.Time) *entry {
@@ -139,7 +146,7 @@ func (b *Book) Expire(now time.Time) (expired bool) {
 			expired = true
 		}
 	}
-	maps.DeleteFunc(b.resumed, func(c events.Check, _ Span) bool { return b.entries[c] == nil })
+	maps.DeleteFunc(b.resumed, func(c events.Check, _ []Span) bool { return b.entries[c] == nil })
 	maps.DeleteFunc(b.nodes, func(_ string, heard time.Time) bool { return now.Sub(heard) > keptNodes })
 	return expired
 }
@@ -204,9 +211,12 @@ func (b *Book) Self(whole bool) Self {
 		spans = spans[max(0, len(spans)-2):] // The one before may have just been shortened.
 	}
 	s := Self{Spans: slices.Clone(spans), Nodes: maps.Clone(b.nodes)}
-	for c, pause := range b.resumed {
-		if whole || len(spans) > 0 && spans[len(spans)-1].To.Sub(pause.To).Abs() < 10*TickEvery {
-			s.Resumed = append(s.Resumed, Resumed{c, pause})
+	for c, pauses := range b.resumed {
+		for _, pause := range pauses {
+			justEnded := len(spans) > 0 && spans[len(spans)-1].To.Sub(pause.To).Abs() < 10*TickEvery
+			if whole || justEnded {
+				s.Resumed = append(s.Resumed, Resumed{c, pause})
+			}
 		}
 	}
 	return s
@@ -221,7 +231,7 @@ func (b *Book) RecallSelf(s Self) {
 	}
 	maps.Copy(b.nodes, s.Nodes)
 	for _, r := range s.Resumed {
-		b.resumed[r.Check] = r.Span
+		b.addPause(r.Check, r.Span)
 	}
 }
 
@@ -283,7 +293,7 @@ func (b *Book) listened(c events.Check, e *entry, now time.Time) Listening {
 	if e.away != nil {
 		l.cut(*e.away)
 	}
-	if pause, was := b.resumed[c]; was {
+	for _, pause := range b.resumed[c] {
 		l.cut(pause)
 	}
 	return l

@@ -240,6 +240,7 @@ func TestPausedCheck(t *testing.T) {
 		"a restart after a short one":                {"ok pause 30m resume restart", false},
 		"a second pause keeps the first":             {"ok pause 30m resume pause resume", false},
 		"a run that is missing after both counts":    {"ok pause 30m resume pause resume 30m", true},
+		"so does one between the two":                {"ok pause resume 30m pause resume", true},
 		"afterwards a missing run counts":            {"ok pause ok 9h resume 30m", true},
 	} {
 		now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
