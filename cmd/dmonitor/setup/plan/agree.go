@@ -39,7 +39,7 @@ func (m *maker) needsAuto(p *Place) bool {
 }
 
 // turnsAuto reports whether a node gets auto before its next start. One of 1.2 must be upgraded first.
-func (m *maker) turnsAuto(p *Place) bool { return m.needsAuto(p) && (p.KnowsAuto || p.Version == "") }
+func (m *maker) turnsAuto(p *Place) bool { return m.needsAuto(p) && (p.KnowsAuto || m.installs(p)) }
 
 // lacksAgree reports whether a running node must start again to get auto or the marked line.
 func (m *maker) lacksAgree(p *Place) bool {

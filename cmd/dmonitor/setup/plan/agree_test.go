@@ -132,6 +132,10 @@ func TestAuto(t *testing.T) {
 			rule: "or last, if that run upgrades it", before: "a", line: "a +p", want: upgrade("2"),
 			steps: "set:a upgrade:a! install:p creds:p set:p start:p auto:a restart:a!",
 		},
+		{
+			rule: "or before its start, if it is stopped", before: "a", line: "a +p", want: upgrade("2"),
+			change: stop("a"), steps: "install:a set:a auto:a start:a install:p creds:p set:p start:p",
+		},
 		{rule: "also if the prober is there already", before: "a +p", change: upgraded, line: "a +p", steps: "auto:a restart:a!"},
 		{rule: "several nodes get the usual default", before: "a", change: upgraded, line: "a b", steps: anySteps, says: "remove setup's line"},
 		{rule: "an interrupted run still restarts it", before: "a", change: written, line: "a", steps: "restart:a!"},
