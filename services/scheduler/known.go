@@ -1,10 +1,12 @@
 package scheduler
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -16,7 +18,12 @@ import (
 
 // needsKnown reports whether a check depends on the known nodes. Once they are published, they are kept up to date.
 func needsKnown(cat *events.Catalog) bool {
-	return len(cat.Known) > 0 || slices.ContainsFunc(cat.Definitions(), func(d events.Definition) bool { return d.AutoAgree || d.CheckFrom })
+	for _, d := range cat.Checks {
+		if d.AutoAgree || d.CheckFrom {
+			return true
+		}
+	}
+	return len(cat.Known) > 0
 }
 
 // keepKnown publishes the known nodes until ctx ends. After a failure, the node's next presence is the next attempt.
@@ -35,15 +42,28 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 		return fmt.Errorf("listen for nodes: %w", err)
 	}
 	defer sub.Stop()
+	var (
+		report       = reporter{to: s.o.Problems}
+		failingSince time.Time
+		over         <-chan time.Time // the node has left, or another scheduler has published it
+	)
 	for {
+		var n events.KnownNode
+		var err error
 		select {
 		case <-ctx.Done():
 			return nil
-		case n := <-heard:
-			if err := s.addKnown(ctx, n); err != nil {
-				s.log.Debug().Err(err).Msgf("can't publish that %s runs checks; trying again", n.Node)
-			}
+		case <-over:
+		case n = <-heard:
+			err = s.addKnown(ctx, n)
 		}
+		if err == nil {
+			failingSince, over = time.Time{}, nil
+		} else {
+			failingSince = cmp.Or(failingSince, time.Now())
+			over = time.After(events.PresenceTimeout)
+		}
+		report.reportUnknownSite(n.Node, err, time.Since(failingSince) > warnAfter)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -52,4 +53,32 @@ func TestAgreeFollowsTheKnownSites(t *testing.T) {
 	}
 	await("when it is forgotten", "1 1", "n0")
 	await("when it comes back", "2 1", "far")
+}
+
+// A node that can't be published as known stays out of the checks that one site decides. That is a problem until the write succeeds.
+func TestUnknownSiteIsReported(t *testing.T) {
+	t.Parallel()
+	b, problems := bustest.New(t, 1).Bus(0), &problemList{}
+	kv, err := b.JetStream().KeyValue(t.Context(), events.BucketConfig)
+	if err == nil {
+		_, err = kv.PutString(t.Context(), events.ConfigKey(events.RevokedName), "damaged")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &Scheduler{o: Options{Bus: b, Problems: problems}}
+	s.leading.Store(true)
+	s.known.Store(&[]events.KnownNode{{Node: "n0", Site: "n0"}})
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { _ = s.keepKnown(t.Context()) })
+	reported := func() bool {
+		_ = b.Publish(&events.Presence{Node: "far", Site: "far", Instance: "a", Format: events.Format})
+		return strings.Contains(problems.String(), "can't publish that far runs checks")
+	}
+	testkit.Eventually(t, "the problem is reported", reported)
+	if err := kv.Delete(t.Context(), events.ConfigKey(events.RevokedName)); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "it is resolved", func() bool { return !reported() })
 }

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	keyPublish = "config " // of the one problem that isn't in a file
-	maxReports = 20        // problems of files that are reported; the others are counted
+	keyPublish = "config " // of a problem that isn't in a file
+	keyKnown   = "config sites"
+	maxReports = 20 // problems of files that are reported; the others are counted
 )
 
 // reporter keeps the process's list of problems up to date with the configuration folder.
@@ -172,5 +173,20 @@ func (r *reporter) reportUnpublished(err error, checks int, urgent bool) {
 func (r *reporter) resolveUnpublished() {
 	if r.to != nil {
 		r.to.Resolve(keyPublish)
+	}
+}
+
+// reportUnknownSite reports that a new node can't be added to the known ones; nil: no node waits for that.
+func (r *reporter) reportUnknownSite(node string, err error, urgent bool) {
+	switch {
+	case r.to == nil:
+	case err == nil:
+		r.to.Resolve(keyKnown)
+	default:
+		r.to.Report(keyKnown, problem.New(problem.ConfigUnpublished, events.Problem{
+			Subject: node, Cause: err.Error(),
+			Text:   fmt.Sprintf("can't publish that %s runs checks, so it doesn't count as a site yet: %v", node, err),
+			Remedy: "do more than half of the nodes in nodes.txt run?", Urgent: urgent,
+		}))
 	}
 }
