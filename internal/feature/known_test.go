@@ -28,3 +28,11 @@ func TestKnownHasThoseThatAreDown(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+// A remote prober can't run heartbeat checks. If it counted as a site for them, no cron job could go DOWN.
+func TestKnownFromMarksAProber(t *testing.T) {
+	t.Parallel()
+	if n := KnownFrom(&events.Presence{Node: "far", Site: "far", Plugins: []string{"ping"}}); !n.Prober {
+		t.Errorf("got %+v, want a prober", n)
+	}
+}

@@ -82,3 +82,41 @@ func TestUnknownSiteIsReported(t *testing.T) {
 	}
 	testkit.Eventually(t, "it is resolved", func() bool { return !reported() })
 }
+
+// The first list also has a node that is down, or the node that hears only itself would decide alone.
+func TestFirstKnownHasThoseThatAreDown(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	if err := b.PutContribution(t.Context(), events.Contribution{Node: "gone", Time: time.Now()}); err != nil {
+		t.Fatal(err)
+	}
+	s := &Scheduler{o: Options{Bus: b}}
+	s.known.Store(new([]events.KnownNode))
+	if err := s.addKnown(t.Context(), events.KnownNode{Node: "n0", Site: "n0"}); err != nil {
+		t.Fatal(err)
+	}
+	cat, err := b.Catalog(t.Context())
+	if err != nil || !cat.Knows("gone") || !cat.Knows("n0") {
+		t.Errorf("known: %v, %v; want gone and n0", cat.Known, err)
+	}
+}
+
+// Without auto, check_from needs the known nodes, too: the nodes that it names may be one site.
+func TestNeedsKnown(t *testing.T) {
+	t.Parallel()
+	for rule, c := range map[string]struct {
+		def   events.Definition
+		known []events.KnownNode
+		want  bool
+	}{
+		"a number doesn't":                 {},
+		"auto does":                        {def: events.Definition{AutoAgree: true}, want: true},
+		"so does check_from":               {def: events.Definition{CheckFrom: true}, want: true},
+		"a published list is kept current": {known: []events.KnownNode{{Node: "n0", Site: "n0"}}, want: true},
+	} {
+		cat := events.Catalog{Checks: map[events.Check]events.Definition{c.def.Check: c.def}, Known: c.known}
+		if got := needsKnown(&cat); got != c.want {
+			t.Errorf("%s: got %v", rule, got)
+		}
+	}
+}
