@@ -62,7 +62,7 @@ type Self struct {
 	Resumed []Resumed            `json:"resumed,omitempty"`
 }
 
-// Resumed is a check and one of its last pauses, in which its job owed no run.
+// Resumed is a check and one of its last pauses, in which its job owed no run. A pause that goes on has no end.
 type Resumed struct {
 	events.Check
 	Span
@@ -72,7 +72,7 @@ type Resumed struct {
 func NewBook(node string, off bool) *Book {
 	return &Book{
 		node: node, entries: map[events.Check]*entry{}, down: map[events.Check]time.Time{}, listening: Listening{Off: off}, nodes: map[string]time.Time{},
-		forgotten: map[string]time.Time{}, resumed: map[events.Check][]Span{},
+		forgotten: map[string]time.Time{}, paused: map[events.Check]time.Time{}, resumed: map[events.Check][]Span{},
 		excuses: func(events.Check, Span, time.Time, time.Time) (Excuse, bool) { return Excuse{}, false },
 	}
 }
@@ -204,19 +204,26 @@ func (b *Book) Notes() []Note {
 	return notes
 }
 
-// Self returns what the node must remember about itself: everything, or only the last span and the pauses that have just ended.
+// Self returns what the node must remember about itself: everything, or only the last span and the pauses that have just begun or ended.
 func (b *Book) Self(whole bool) Self {
 	spans := b.listening.Spans
 	if !whole {
 		spans = spans[max(0, len(spans)-2):] // The one before may have just been shortened.
 	}
 	s := Self{Spans: slices.Clone(spans), Nodes: maps.Clone(b.nodes)}
+	isNews := func(at time.Time) bool {
+		return whole || len(spans) > 0 && spans[len(spans)-1].To.Sub(at).Abs() < 10*TickEvery
+	}
 	for c, pauses := range b.resumed {
 		for _, pause := range pauses {
-			justEnded := len(spans) > 0 && spans[len(spans)-1].To.Sub(pause.To).Abs() < 10*TickEvery
-			if whole || justEnded {
+			if isNews(pause.To) {
 				s.Resumed = append(s.Resumed, Resumed{c, pause})
 			}
+		}
+	}
+	for c, since := range b.paused { // Somebody may resume the check while this node is stopped.
+		if e := b.entries[c]; e != nil && isNews(e.edited) {
+			s.Resumed = append(s.Resumed, Resumed{c, Span{From: moment.Sooner(e.edited, since)}})
 		}
 	}
 	return s
@@ -231,6 +238,11 @@ func (b *Book) RecallSelf(s Self) {
 	}
 	maps.Copy(b.nodes, s.Nodes)
 	for _, r := range s.Resumed {
+		if r.To.IsZero() {
+			b.paused[r.Check] = r.From
+			continue
+		}
+		delete(b.paused, r.Check)
 		b.addPause(r.Check, r.Span)
 	}
 }

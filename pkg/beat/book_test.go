@@ -241,11 +241,14 @@ func TestPausedCheck(t *testing.T) {
 		"a second pause keeps the first":             {"ok pause 30m resume pause resume", false},
 		"a run that is missing after both counts":    {"ok pause 30m resume pause resume 30m", true},
 		"so does one between the two":                {"ok pause resume 30m pause resume", true},
+		"it is resumed while the node is stopped":    {"ok pause 30m stop resume", false},
+		"a restart doesn't reopen a pause":           {"ok pause resume restart 30m restart", true},
 		"afterwards a missing run counts":            {"ok pause ok 9h resume 30m", true},
 	} {
 		now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
 		running := Configured{Check: backup, Spec: Spec{Expect: schedule(t, "every 10m")}.Filled(), Edited: now}
 		configured := running
+		var stored []Self
 		b.Configure([]Configured{configured}, now)
 		for step := range strings.FieldsSeq(c.script) {
 			wait, _ := time.ParseDuration(step)
@@ -253,6 +256,7 @@ func TestPausedCheck(t *testing.T) {
 				now = now.Add(Pause)
 				b.Tick(true, now)
 				b.Expire(now)
+				stored = append(stored, b.Self(false))
 			}
 			switch step {
 			case "ok", "fail":
@@ -261,15 +265,19 @@ func TestPausedCheck(t *testing.T) {
 				configured = Configured{Check: backup, Edited: now}
 			case "resume":
 				configured = running
-			case "restart":
+			case "restart", "stop":
 				old := b
 				b = NewBook("a", false)
-				b.RecallSelf(old.Self(false))
+				for _, s := range stored {
+					b.RecallSelf(s)
+				}
 				for _, n := range old.Notes() {
 					b.Recall(n, now)
 				}
 			}
-			b.Configure([]Configured{configured}, now)
+			if step != "stop" {
+				b.Configure([]Configured{configured}, now)
+			}
 		}
 		b.Tick(true, now)
 		if v := b.Judge(backup, nil, now); (v.Status == events.Fail) != c.down {
