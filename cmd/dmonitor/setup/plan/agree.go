@@ -64,18 +64,22 @@ func (m *maker) prepareAgree(p *Place) {
 // unsetAgree comes last for a running node. Before the second site is up, all checks would be blind, and the operators would be notified.
 func (m *maker) unsetAgree() {
 	for _, p := range m.nodes {
-		if p.MarkedAgree && m.outgrown(p) && !m.joins(p) && !m.turnsAuto(p) {
-			do := UnsetAgree
-			if m.needsAuto(p) && m.Has(Upgrade) {
-				do = SetAuto
-			}
-			m.add(do, p).AfterProbers = true
+		switch {
+		case m.turnsAutoLast(p):
+			m.add(SetAuto, p).AfterProbers = true
+		case p.MarkedAgree && m.outgrown(p) && !m.joins(p) && !m.turnsAuto(p):
+			m.add(UnsetAgree, p).AfterProbers = true
 		}
 	}
 	m.oneByOne(func(p *Place) (Do, bool) {
 		runsWithIt := p.Running[AgreeVar] == "1" && p.OwnAgree != "1" && !m.lacksAgree(p)
-		return Restart, runsWithIt && m.outgrown(p) && !m.joins(p)
+		return Restart, m.turnsAutoLast(p) || runsWithIt && m.outgrown(p) && !m.joins(p)
 	})
+}
+
+// turnsAutoLast reports whether a running node of 1.2 gets auto after this plan has upgraded it.
+func (m *maker) turnsAutoLast(p *Place) bool {
+	return m.needsAuto(p) && !m.turnsAuto(p) && !m.joins(p) && m.Has(Upgrade)
 }
 
 // ownAgree returns the names of the nodes on which people's AgreeVar=1 is in force at the end.

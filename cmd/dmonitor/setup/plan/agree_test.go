@@ -137,6 +137,7 @@ func TestAuto(t *testing.T) {
 			change: stop("a"), steps: "install:a set:a auto:a start:a install:p creds:p set:p start:p",
 		},
 		{rule: "also if the prober is there already", before: "a +p", change: upgraded, line: "a +p", steps: "auto:a restart:a!"},
+		{rule: "and if both are upgraded", before: "a +p", line: "a +p", want: upgrade("2"), steps: "upgrade:a! upgrade:p auto:a restart:a!"},
 		{rule: "several nodes get the usual default", before: "a", change: upgraded, line: "a b", steps: anySteps, says: "remove setup's line"},
 		{rule: "an interrupted run still restarts it", before: "a", change: written, line: "a", steps: "restart:a!"},
 		{rule: "then nothing is left", before: "a", change: hasAuto, line: "a"},
