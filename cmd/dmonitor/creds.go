@@ -51,12 +51,15 @@ func (c credsProberCmd) Run(a *app) error {
 	if err := c.mint(a, events.CredentialProber, c.Node, c.Site); err != nil {
 		return err
 	}
-	e, _ := a.env()                                                                  // It has worked for mint.
-	_ = a.askAs(events.CredentialNode, func(ctx context.Context, b *bus.Bus) error { // The credentials are good without advice.
+	e, _ := a.env() // It has worked for mint.
+	err := a.askAs(events.CredentialNode, func(ctx context.Context, b *bus.Bus) error {
 		advice, err := newsite.Read(ctx, b)
 		fmt.Fprint(a.stderr, advice.Text(e.Config))
 		return err
 	})
+	if err != nil { // The credentials are good without advice.
+		fmt.Fprintln(a.stderr, "Before you start the prober, see which checks it can't run: dmonitor nodes advice")
+	}
 	return nil
 }
 

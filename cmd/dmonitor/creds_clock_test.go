@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"net/url"
 	"os"
@@ -115,7 +116,7 @@ func TestAccessIsDatedByTheCluster(t *testing.T) {
 			h := newKeyHost(t)
 			h.nodeAhead(ahead)
 			earliest := time.Now().Add(ahead - 20*time.Second)
-			file, err := key.ParseCreds("", []byte(h.run("creds prober osaka --expires 1d", 0, warning)+"\n"))
+			file, err := key.ParseCreds("", []byte(h.run("creds prober osaka --expires 1d", 0, cmp.Or(warning, "nodes advice"))+"\n"))
 			h.must(err)
 			dates := map[string]time.Time{"file": file.Issued, "file's end": file.Expires.Add(-24 * time.Hour)}
 			dates["token"] = h.issued(h.run("creds token ann", 0, warning))
