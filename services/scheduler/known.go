@@ -57,6 +57,9 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 		case n = <-heard:
 			err = s.addKnown(ctx, n)
 		}
+		if ctx.Err() != nil {
+			return nil
+		}
 		if err == nil {
 			failingSince, over = time.Time{}, nil
 		} else {
