@@ -95,7 +95,7 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 	b.paused = map[events.Check]time.Time{}
 	for _, c := range checks {
 		if c.Spec.Expect == nil {
-			b.paused[c.Check] = c.Edited
+			b.paused[c.Check] = moment.Sooner(wasPaused[c.Check], c.Edited)
 			continue
 		}
 		e := b.entry(c.Check, now)

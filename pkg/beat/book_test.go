@@ -243,6 +243,7 @@ func TestPausedCheck(t *testing.T) {
 		"so does one between the two":                {"ok pause resume 30m pause resume", true},
 		"it is resumed while the node is stopped":    {"ok pause 30m stop resume", false},
 		"a restart doesn't reopen a pause":           {"ok pause resume restart 30m restart", true},
+		"a paused file is edited":                    {"ok pause 30m pause restart resume", false},
 		"afterwards a missing run counts":            {"ok pause ok 9h resume 30m", true},
 	} {
 		now, b := at(t, "2026-01-01 12:00:00"), NewBook("a", false)
