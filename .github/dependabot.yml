@@ -5,7 +5,20 @@ updates:
     directories: ["/", "/tests"]
     schedule:
       interval: monthly
+    ignore:
+      # From 1.11 on, the driver supports no server before MySQL 8.0 and MariaDB 10.11. People still monitor those.
+      - dependency-name: github.com/go-sql-driver/mysql
+        versions: [">= 1.11"]
+      # Later releases take ^ and $ in match() and search() for plain characters, which would make people's checks fail.
+      - dependency-name: github.com/theory/jsonpath
+        versions: [">= 0.14"]
     groups:
+      # An update of NATS needs the long tests: see "Update NATS" in docs/development/recipes.md. The first group that fits counts.
+      nats:
+        patterns: ["github.com/nats-io/*"]
+      nats-security:
+        applies-to: security-updates
+        patterns: ["github.com/nats-io/*"]
       go:
         patterns: ["*"]
       go-security:
@@ -20,7 +33,7 @@ updates:
       actions:
         patterns: ["*"]
 
-  # Dependabot reads the FROM lines. Update GO_IMAGE by hand, together with the Go version in go.mod.
+  # Dependabot reads the FROM lines. Update GO_IMAGE by hand, together with the Go version in go.mod and in the workflow.
   - package-ecosystem: docker
     directory: /
     schedule:

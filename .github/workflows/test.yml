@@ -20,7 +20,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          # go-version-file would install exactly the oldest Go that go.mod allows, without its security fixes.
+          go-version: 1.26.x
+          check-latest: true
           # The Makefile names the linter's version. It also gives this job its own cache: only one job can save under a key.
           cache-dependency-path: |
             go.sum
@@ -42,7 +44,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          # go-version-file would install exactly the oldest Go that go.mod allows, without its security fixes.
+          go-version: 1.26.x
+          check-latest: true
           cache-dependency-path: |
             go.sum
             tests/go.sum
