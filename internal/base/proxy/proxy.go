@@ -3,23 +3,54 @@
 package proxy
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
+	"os"
 	"strings"
 
 	"golang.org/x/net/http/httpproxy"
 )
 
-// Variables returns those of this process, as NAME=value. Each is there in both spellings, because curl ignores HTTP_PROXY, and wget all in
-// capitals. A value may have a password.
-func Variables() (env []string) {
-	c := httpproxy.FromEnvironment()
+// loopback is where package http never uses a proxy, while curl and wget do. Only newer programs know networks.
+const loopback = "localhost,127.0.0.1,127.0.0.0/8,::1"
+
+// settings reads the variables as package http does. If both spellings are set, httpproxy.FromEnvironment prefers the other one.
+func settings() *httpproxy.Config {
+	get := func(name string) string { return cmp.Or(os.Getenv(name), os.Getenv(strings.ToLower(name))) }
+	return &httpproxy.Config{HTTPSProxy: get("HTTPS_PROXY"), HTTPProxy: get("HTTP_PROXY"), NoProxy: get("NO_PROXY")}
+}
+
+// Variables returns those of this process for a program, as NAME=value. Each is there in both spellings, because curl ignores HTTP_PROXY,
+// and wget all in capitals. A value may have a password.
+func Variables() []string { return VariablesFor("") }
+
+// VariablesFor is Variables for a program that will request a URL. If a webhook would go there directly, NO_PROXY names its host: programs
+// don't understand all entries, such as *.example.com or one with a port.
+func VariablesFor(address string) (env []string) {
+	c := settings()
+	if c.HTTPSProxy+c.HTTPProxy != "" && c.NoProxy != "*" { // curl knows the star only by itself.
+		c.NoProxy = strings.Trim(c.NoProxy+","+loopback+","+directHost(c, address), ",")
+	}
 	for _, v := range [][2]string{{"HTTPS_PROXY", c.HTTPSProxy}, {"HTTP_PROXY", c.HTTPProxy}, {"NO_PROXY", c.NoProxy}} {
 		if name, value := v[0], v[1]; value != "" {
 			env = append(env, name+"="+value, strings.ToLower(name)+"="+value)
 		}
 	}
 	return env
+}
+
+// directHost returns the host of a URL that NO_PROXY or loopback keeps from the proxy; otherwise nothing.
+func directHost(c *httpproxy.Config, address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
+		return ""
+	}
+	always := httpproxy.Config{HTTPSProxy: "proxy", HTTPProxy: "proxy", NoProxy: c.NoProxy}
+	if through, _ := always.ProxyFunc()(u); through != nil { // That address is valid.
+		return ""
+	}
+	return u.Hostname()
 }
 
 // Mistakes returns an error for each of these variables that names no proxy. Package http ignores such a value, or connects to a part of it.
@@ -52,7 +83,7 @@ func isAddress(value string) bool {
 
 // Hide removes the proxies' logins from what a program has said. curl and wget repeat an address that they can't read.
 func Hide(text string) string {
-	c := httpproxy.FromEnvironment()
+	c := settings()
 	for _, address := range []string{c.HTTPSProxy, c.HTTPProxy} {
 		if _, rest, hasScheme := strings.Cut(address, "://"); hasScheme {
 			address = rest
@@ -66,7 +97,7 @@ func Hide(text string) string {
 
 // WouldServe returns a function that reports whether dmonitor's own requests to a host would go through a proxy, by the present variables.
 func WouldServe() func(host string) bool {
-	proxyFor := httpproxy.FromEnvironment().ProxyFunc()
+	proxyFor := settings().ProxyFunc()
 	return func(host string) bool {
 		for _, scheme := range []string{"https", "http"} {
 			if through, _ := proxyFor(&url.URL{Scheme: scheme, Host: host}); through != nil { // An invalid address is no proxy.

@@ -180,7 +180,7 @@ func environment(s events.ChannelSettings, n events.Notification) ([]string, err
 		"DMONITOR_HOST=" + n.Host, "DMONITOR_TEST=" + n.Test, "DMONITOR_STATE=" + n.State,
 		"DMONITOR_RECIPIENT=" + n.Recipient, "DMONITOR_URL=" + s.URL,
 	}
-	env = slices.Concat(env, child.Authorities(), proxy.Variables())
+	env = slices.Concat(env, child.Authorities(), proxy.VariablesFor(s.URL))
 	for key, value := range s.Values {
 		env = append(env, "DMONITOR_SETTING_"+variable(key)+"="+value)
 	}
