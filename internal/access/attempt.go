@@ -39,15 +39,14 @@ func (g *Guard) keepAttempt(w http.ResponseWriter, r *http.Request, a attempt) e
 	if err != nil {
 		return err
 	}
-	size := 2 * len(text)
+	size := len(text)
 	for _, c := range slices.Backward(attemptCookies(r)) {
 		size += len(c.Value)
-		if size > mostAttempts && c.Name != attemptCookie {
+		if size > mostAttempts {
 			setCookie(w, r, c.Name, "", time.Time{})
 		}
 	}
 	setCookie(w, r, attemptCookie+"-"+a.State[:8], text, a.Expires)
-	setCookie(w, r, attemptCookie, text, a.Expires) // Nodes of format 3 read only this one.
 	return nil
 }
 

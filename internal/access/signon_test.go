@@ -125,7 +125,7 @@ func (p *provider) begin(n *node) (*http.Request, object) {
 	w := httptest.NewRecorder()
 	q := must(url.Parse(must(n.BeginSignOn(w, request("/sso"), "http://localhost/sso", "/nodes")))).Query()
 	p.challenge, p.info = q.Get("code_challenge"), object{"sub": "1"}
-	return request("/sso?code=c&state="+q.Get("state"), cookieOf(w, attemptCookie)), p.claims(q)
+	return request("/sso?code=c&state="+q.Get("state"), cookieOf(w, attemptCookie+"-"+q.Get("state")[:8])), p.claims(q)
 }
 
 func (p *provider) claims(q url.Values) object {
