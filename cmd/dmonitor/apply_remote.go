@@ -147,8 +147,6 @@ func (n remoteNode) refusal(answer *http.Response, text string) error {
 	case to != nil && code/100 == 3:
 		to.RawQuery = ""
 		return hintError{err, "nothing was applied, because the token must not follow a redirect. It leads to " + to.Redacted()}
-	case lacksSince(text):
-		return hintError{backtestFailure("--since needs a newer dmonitor on " + n.page.String()), "use a node that is upgraded, or finish the upgrade"}
 	case strings.HasPrefix(text, backtestdesk.ErrFailed.Error()): // The text has the remedy.
 		return unreachableError{err}
 	case code >= http.StatusInternalServerError:

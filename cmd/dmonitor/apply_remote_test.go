@@ -88,7 +88,6 @@ func TestABacktestThatTheNodeLeavesOutIsAnError(t *testing.T) {
 	}{
 		{http.StatusOK, `{"source":"git","outcome":"applied","dry_run":true}`, "has ignored --since", proc.ExitBusGone},
 		{http.StatusConflict, `{"source":"git","outcome":"unconfirmed","error":"damage"}`, "has ignored --since", proc.ExitBusGone},
-		{http.StatusBadRequest, `{"error":"unknown parameter \"since\": want dry_run, yes"}`, "--since needs a newer dmonitor on http://", proc.ExitBusGone},
 		{http.StatusUnprocessableEntity, `{"source":"git","outcome":"invalid","error":"the folder has 1 problem"}`, "has 1 problem", proc.ExitFailed},
 		{http.StatusOK, `{"source":"git","outcome":"applied","trial":{"unknown":[{"text":"a\u001b[2J\nb"}]}}`, "Not replayed", proc.ExitFine},
 	} {
