@@ -14,6 +14,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/bus/internal/replica"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // headerBehind marks a member's refusal of a read. The value is the last sequence of its copy; 0 if it has none.
@@ -30,6 +31,8 @@ func newPace() *pace {
 	p.size.Store(replica.SmallestPage)
 	return p
 }
+
+const apiDirectGet = events.JetStreamAPI + "DIRECT.GET."
 
 // direct answers a direct read of this process.
 func (m *member) direct(ctx context.Context, stream string, req directReq) directAnswers {

@@ -188,8 +188,7 @@ type reply struct {
 // maxDo is the longest time for an order: the longest timeout of a check, and some calls.
 const maxDo = events.MaxTimeout + tryGrace + 4*callWait
 
-// requestOrder asks a member to carry out an order, and returns its answer. A member of format 6 takes only 32 orders at a time, which is
-// less than one command may send. So a change waits for its turn.
+// requestOrder asks a member to carry out an order, and returns its answer. If the member is busy, a change waits for its turn.
 func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(events.Result)) (Done, error) {
 	ctx, stop := context.WithTimeout(ctx, maxDo)
 	defer stop()
@@ -199,7 +198,7 @@ func (b *Bus) requestOrder(ctx context.Context, o events.Order, answer func(even
 			return Done{}, err
 		}
 		mayWait := o.Kind != events.OrderTry && time.Since(began) < 4*callWait
-		if r.cause(o.Kind) != causeBusy || !mayWait {
+		if r.Cause != causeBusy || !mayWait {
 			return r.done(o)
 		}
 		if !sleep.For(ctx, busyPause) {
@@ -242,9 +241,9 @@ func (r reply) done(o events.Order) (d Done, err error) {
 	switch {
 	case r.Nothing:
 		return d, fmt.Errorf("%s: %w", o.Kind, ErrNotFound)
-	case r.cause(o.Kind) == causeUnknownKind:
+	case r.Cause == causeUnknownKind:
 		return d, fmt.Errorf("%s: %w", o.Kind, ErrOldMember)
-	case r.cause(o.Kind) == causeTimeout:
+	case r.Cause == causeTimeout:
 		return d, fmt.Errorf("%s: the history did not store it in time", o.Kind)
 	case r.Error != "":
 		return d, fmt.Errorf("%s: a node refused: %s", o.Kind, events.CleanText(r.Error, events.MaxReason))

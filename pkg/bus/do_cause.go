@@ -1,7 +1,6 @@
 package bus
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,10 +18,6 @@ const (
 	causeTimeout     orderCause = "timeout"
 	causeOther       orderCause = "other"
 )
-
-func (r reply) cause(kind events.OrderKind) orderCause {
-	return cmp.Or(r.Cause, legacyCause(r.Error, kind))
-}
 
 func tooManyOrders() reply {
 	return reply{End: true, Cause: causeBusy, Error: "too many orders at the same time; try again in a moment"}

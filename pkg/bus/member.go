@@ -125,7 +125,7 @@ func (m *member) join(ctx context.Context) error {
 	if err := m.openPast(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.guardDoor(), m.readForOthers(), m.serveCopies(), m.serveTools()); err != nil {
+	if err := errors.Join(m.answerMembers(), m.answerForget(), m.answerOrders(), m.guardDoor(), m.serveCopies(), m.serveTools()); err != nil {
 		return fmt.Errorf("answer the other members: %w", err)
 	}
 	m.background(m.followRevoked)

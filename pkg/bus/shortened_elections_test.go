@@ -40,7 +40,7 @@ func alwaysReads(t *testing.T, b *bus.Bus, outages int) bool {
 	return true
 }
 
-func TestACopyWithoutItsBeginningIsWithheldAndRepaired(t *testing.T) {
+func TestACopyWithoutItsBeginningIsAvoidedAndRepaired(t *testing.T) {
 	t.Parallel()
 	c := bustest.New(t, 3)
 	for _, host := range []string{"a", "b", "c"} {

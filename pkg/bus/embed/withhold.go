@@ -13,8 +13,8 @@ import (
 // The keys are subjects. Other members no longer learn that this one listens on them. What this member's own clients send there goes to the
 // key's value instead, unless that is empty. Each call replaces the last one. A reload may forget the values, so call it again and again.
 //
-// The server passes the change on to only one of the other members, and a copy still answers at its own address. So this only helps
-// readers of older releases. Today's ask the member, which knows whether its copy can be trusted.
+// The server passes the change on to only one of the other members, and a copy still answers at its own address. So dmonitor doesn't
+// use it: its readers ask the member, which knows whether its copy can be trusted.
 func (s *Server) Withhold(subjects map[string]string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
