@@ -46,6 +46,16 @@ func TestARecoveryEndsWithHerOtherOutages(t *testing.T) {
 	}
 }
 
+// An alert of another tool is in no catalog, as a check that was removed isn't. But it goes on.
+func TestStillDownHasAlerts(t *testing.T) {
+	ended := events.Outage{Outage: "a", Check: events.Check{Host: "a", Test: "ssh"}, Event: events.Closed}
+	alert := events.Check{Host: "db", Test: "disk" + events.AlertMark + strings.Repeat("a", events.AlertDigits)}
+	open := []Open{{Check: alert, Outage: "db", Hers: true, Title: "Disk is full"}}
+	if got := StillDown(&events.Catalog{}, []Item{{Notice: events.Notice{ID: "a", Outage: ended}}}, open); got != "Still down: db: Disk is full" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestTheEndOfBlindNamesSilencedChecks(t *testing.T) {
 	s := describeBlind(events.Trouble{Code: string(troublecode.Covered)}, true)
 	if !strings.Contains(s.Title, "except on silenced checks") {

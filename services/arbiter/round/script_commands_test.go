@@ -17,6 +17,7 @@ var commands = map[string]func(*script, []string){
 	"remove":   (*script).removeCheck,
 	"node":     (*script).nodeCommand,
 	"gone":     func(s *script, w []string) { s.apply(round.NodeGone{Node: w[0]}) },
+	"retired":  (*script).retired,
 	"result":   func(s *script, w []string) { s.result(w, "") },
 	"answer":   (*script).answer,
 	"again":    (*script).again,
@@ -212,6 +213,12 @@ func (s *script) conflict(w []string) {
 	}
 	s.apply(s.log[d.Check])
 	s.apply(round.ProposalFailed{Check: d.Check, ID: d.Outage.ID})
+}
+
+// retired: NODE MOMENT; somebody had the node forgotten at that moment.
+func (s *script) retired(w []string) {
+	at, _ := time.ParseDuration(w[1])
+	s.apply(round.Forgotten{Node: w[0], At: start.Add(at)})
 }
 
 // forget: CHECK; the log drops all events of the check, because they are too old. It then refuses a proposal that is being
