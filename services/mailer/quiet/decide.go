@@ -35,6 +35,9 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 	if !x.notified.IsZero() { // People who have not been notified yet are now, whatever covers the check since.
 		return Decision{Check: o.Check, Notify: true}
 	}
+	if _, isOff := b.catalog.Stopped[o.Check]; isOff { // Its `for` is gone with it, and its outage is about to end.
+		return Decision{Check: o.Check}
+	}
 	if cov, ok := b.coverButFor(o.Check, x, now, false); ok {
 		return b.withhold(o.Check, x, events.Opened, cov, now)
 	}

@@ -86,3 +86,13 @@ func TestParentThatStillWaitsCoversItsChild(t *testing.T) {
 	w.wait(9*minute + time.Second)
 	w.want("12:00 (opened www/ssh: for)", "12:01 (opened gw/ping: for)", "12:10 (opened www/ssh: parent)")
 }
+
+// At a first install, the recipients and "off: true" arrive together, while an outage is open that nobody has judged.
+func TestOutageOfACheckThatIsOffWakesNobody(t *testing.T) {
+	t.Parallel()
+	conf := waiting(checks("www/ssh"), 10*minute)
+	conf.Off = []events.OffCheck{{Check: check("www/ssh"), Edited: noon.Add(minute)}}
+	w := newWorld(t, conf, 1)
+	w.down("www/ssh")
+	w.want()
+}
