@@ -1332,6 +1332,8 @@ components:
         tests: {type: integer, minimum: 0, description: How many files of tests the group has.}
         waits: {$ref: '#/components/schemas/WaitingList'}
         node: {$ref: '#/components/schemas/Node', description: The node that has the files; not on the bus.}
+        complete: {type: string, format: date-time, description: 'Since when the program gives this list as the whole group. The newest such list counts.'}
+        replaced_by: {$ref: '#/components/schemas/Node', description: The node whose complete list is newer and differs; not on the bus.}
     WaitingList:
       type: object
       description: A newer list of a group that isn't in force yet, because it lacks many hosts.

@@ -74,6 +74,8 @@ func sourceOf(l events.GroupList) string {
 	switch {
 	case l.Source == "":
 		return "none"
+	case l.ReplacedBy != "":
+		return fmt.Sprintf("%s (program): replaced by the newer list of %s", l.Source, l.ReplacedBy)
 	case l.Runs:
 		return fmt.Sprintf("%s (program): %s", l.Source, events.Count(l.Hosts, "host"))
 	default:

@@ -95,7 +95,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Summary: o.Summary, Nodes: list(f.Nodes), Checks: o.Checks, Down: []events.Outage{}, Blind: b.BlindChecks(now), MoreBlind: f.Others[events.StateBlind],
 		Conflicts: list(f.Catalog.Conflicts), Overload: list(f.Overload), Troubles: list(f.Troubles), Problems: ProblemsOf(f.Health), Members: f.Members,
 		Recipients: len(f.Catalog.Recipients), Operators: len(f.Catalog.Operators()), OnCall: oncall.OnCall(f.Catalog, now),
-		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: []string{}, Behind: map[events.Check]events.Check{},
+		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: emptyGroups(&f.Catalog), Behind: map[events.Check]events.Check{},
 		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members), Failing: map[events.Check][]events.NodeVote{},
 	}
 	s.NodesUp = o.NodesUp

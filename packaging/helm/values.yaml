@@ -21,7 +21,7 @@ discover: {}
 #  shop:
 #    selector: team=shop    # of labels; without it, all
 #    namespace: shop        # without it, all
-#    tests:                 # without it: https, with "for: 2m"
+#    tests:                 # without it: https, with "for: 2m", for which a 404 is down
 #      health: |
 #        url: "https://{{host}}/healthz"
 #        for: 2m            # a deleted Ingress stays in the list for up to a minute

@@ -190,7 +190,7 @@ func Stored(c events.Contribution) Snapshot {
 	}
 	for _, l := range c.Lists {
 		g := group(l.Group)
-		g.Source, g.Runs, g.Waits = l.Source, l.Runs, l.Waits
+		g.Source, g.Runs, g.Waits, g.Complete = l.Source, l.Runs, l.Waits, l.Complete
 	}
 	for _, h := range c.Hosts {
 		for _, name := range h.Groups {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -26,6 +27,9 @@ type Group struct {
 	About  events.HostFile     // without a host: _host and _maintenance
 	Waits  *events.WaitingList // set by HoldLists
 
+	// Complete is when the program has answered, if its first line says that it lists the whole group. See events.GroupList.
+	Complete time.Time
+
 	// StoredArgs has the args of each check whose test has another value for each host. Stored can't know the group's file, which has
 	// placeholders. The key without a host says that a test is such a one.
 	StoredArgs map[events.Check][]string
@@ -36,6 +40,20 @@ type Programs interface {
 	// HostList returns the latest output of the program, whose path is relative to the directory. It returns an error if the latest run
 	// failed, and false if there is no result yet.
 	HostList(file string) (output []byte, ok bool, err error)
+}
+
+// timedPrograms are Programs that know when each has answered. Other ones have no complete lists.
+type timedPrograms interface {
+	Answered(file string) time.Time
+}
+
+// cutComplete returns a program's output with an empty line in place of the first one, if that says "# complete". JSON may follow.
+func cutComplete(output []byte) (list []byte, complete bool) {
+	first, _, _ := bytes.Cut(output, []byte("\n"))
+	if string(bytes.TrimSpace(first)) != "# complete" {
+		return output, false
+	}
+	return output[len(first):], true
 }
 
 func (r *reader) groups() {
@@ -149,7 +167,11 @@ func (r *reader) hostList(g *Group) {
 			r.report(file, err.Error(), "the last list stays in force")
 			return
 		}
+		output, complete := cutComplete(output)
 		g.Hosts, problems = ParseHostList(file, output)
+		if timed, ok := r.defaults.Programs.(timedPrograms); ok && complete && len(problems) == 0 {
+			g.Complete = timed.Answered(file)
+		}
 		for i, p := range problems {
 			if p.Line > 0 {
 				problems[i].Line, problems[i].Message = 0, fmt.Sprintf("line %d of its output: %s", p.Line, p.Message)
@@ -212,7 +234,7 @@ func keepGroups(old, fresh []Group, problems Problems) (kept []Group) {
 			continue
 		}
 		if !g.Known {
-			g.Hosts, g.Known, g.Waits = was.Hosts, was.Known, was.Waits
+			g.Hosts, g.Known, g.Waits, g.Complete = was.Hosts, was.Known, was.Waits, was.Complete
 		}
 		g.Tests = slices.Clone(g.Tests)
 		for _, d := range was.Tests {
@@ -250,7 +272,9 @@ func keepGroups(old, fresh []Group, problems Problems) (kept []Group) {
 // Lists returns what the directory has of each group, as nodes publish it.
 func (s Snapshot) Lists() (all []events.GroupList) {
 	for _, g := range s.Groups {
-		all = append(all, events.GroupList{Group: g.Name, Source: g.Source, Runs: g.Runs, Hosts: len(g.Hosts), Tests: len(g.Tests), Waits: g.Waits})
+		all = append(all, events.GroupList{
+			Group: g.Name, Source: g.Source, Runs: g.Runs, Hosts: len(g.Hosts), Tests: len(g.Tests), Waits: g.Waits, Complete: g.Complete,
+		})
 	}
 	return all
 }

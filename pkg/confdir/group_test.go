@@ -2,12 +2,14 @@ package confdir
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -210,5 +212,31 @@ func TestListWithTheWrongName(t *testing.T) {
 	_, problems := Read(fstest.MapFS{"groups.d/web/_hosts": {Data: []byte("www\n")}}, Defaults{})
 	if want := `groups.d/web/_hosts: "_hosts" is a reserved name; rename it to hosts: that is the group's list`; len(problems) != 1 || problems[0].String() != want {
 		t.Errorf("got %v\nwant %s", problems, want)
+	}
+}
+
+type printedAt struct{ printed }
+
+func (printedAt) Answered(string) time.Time { return edited }
+
+// A complete list never waits. One with a mistake isn't complete: as an empty list it would end all checks of its group.
+func TestCompleteList(t *testing.T) {
+	t.Parallel()
+	files := fstest.MapFS{"groups.d/web/hosts": {Data: []byte("#!/bin/sh\n"), ModTime: edited}}
+	old := []Group{{Name: "web", Known: true, Hosts: strings.Fields("a b c d e")}}
+	for output, want := range map[string]string{
+		"# complete\na\n": "[a] true", "# complete\r\n[{\"targets\":[\"a\"]}]": "[a] true", "# complete": "[] true",
+		"a\n# complete\n": "[a b c d e] false", "# completely\na\n": "[a b c d e] false", "# complete\na b\n": "[] false",
+	} {
+		fresh, _ := Read(files, Defaults{Programs: printedAt{printed{"groups.d/web/hosts": output}}})
+		fresh.Groups = HoldLists(old, fresh.Groups, func(string) bool { return false }, edited)
+		if got := fmt.Sprint(fresh.Groups[0].Hosts, fresh.Lists()[0].Complete.Equal(edited)); got != want {
+			t.Errorf("%q: got %s, want %s", output, got, want)
+		}
+	}
+	stored := Stored(events.Contribution{Lists: []events.GroupList{{Group: "web", Source: "hosts", Runs: true, Complete: edited}}})
+	fresh, problems := Read(files, Defaults{Programs: printedAt{printed{"groups.d/web/hosts": "error: exit code 1"}}})
+	if l := Keep(stored, fresh, problems).Lists(); !l[0].Complete.Equal(edited) {
+		t.Errorf("after a failure, the list is %+v", l)
 	}
 }

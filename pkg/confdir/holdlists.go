@@ -20,7 +20,8 @@ const (
 )
 
 // HoldLists returns the groups in fresh, in which each list that has shrunk too much also has its hosts of old. Old are the groups in force.
-// Hosts that are new in a list count at once. A list waits no longer if accepted returns true for its group.
+// Hosts that are new in a list count at once. A list waits no longer if accepted returns true for its group. A complete
+// list never waits.
 func HoldLists(old, fresh []Group, accepted func(group string) bool, now time.Time) []Group {
 	inForce := map[string]*Group{}
 	for i := range old {
@@ -28,7 +29,7 @@ func HoldLists(old, fresh []Group, accepted func(group string) bool, now time.Ti
 	}
 	all := make([]Group, len(fresh))
 	for i, g := range fresh {
-		if was := inForce[g.Name]; was != nil && g.Known && !accepted(g.Name) {
+		if was := inForce[g.Name]; was != nil && g.Known && g.Complete.IsZero() && !accepted(g.Name) {
 			g = hold(was, g, now)
 		}
 		all[i] = g

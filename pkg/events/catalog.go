@@ -63,6 +63,7 @@ func Merge(contributions []Contribution) Catalog {
 		return strings.Compare(a.Node, b.Node)
 	})
 	sources := nameSources(sorted)
+	replaceLists(sorted)
 	hosts, disputed := mergeHosts(sorted)
 	cat := Catalog{Sources: sources, Hosts: hosts, Lists: mergeLists(sorted), Rotas: mergeRotas(sorted), definitions: &definitions{}}
 	cat.Groups, cat.Secrets, cat.Logins = groupsOf(cat.Hosts), mergeSecrets(sorted), mergeLogins(sorted)

@@ -87,6 +87,11 @@ type GroupList struct {
 	Tests  int          `json:"tests"`            // files of tests
 	Waits  *WaitingList `json:"waits,omitempty"`  // a newer list that isn't in force yet
 	Node   string       `json:"node,omitempty"`   // the node that has the files; set by Merge
+
+	// Complete is set if the program says that it lists the whole group, from wherever one asks. It is the time of that answer.
+	Complete time.Time `json:"complete,omitzero"`
+	// ReplacedBy is the node whose complete list is newer than this one, and differs; set by Merge.
+	ReplacedBy string `json:"replaced_by,omitempty"`
 }
 
 // WaitingList is a list that lacks many of the hosts in force. They may be missing by mistake, so it waits.
@@ -118,7 +123,8 @@ func (l GroupList) tidied() GroupList {
 		w.Since, w.Until = stamp(w.Since), stamp(w.Until)
 		l.Waits = &w
 	}
-	l.Node = ""
+	l.Complete = stamp(l.Complete)
+	l.Node, l.ReplacedBy = "", ""
 	return l
 }
 

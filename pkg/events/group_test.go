@@ -1,6 +1,7 @@
 package events_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -76,5 +77,60 @@ func TestGroupPatterns(t *testing.T) {
 		if got := cat.Groups.Match(pattern, ssh); got != want {
 			t.Errorf("%s matches: %v", pattern, got)
 		}
+	}
+}
+
+// Of a group's complete lists only the newest counts, whichever node has it. Other lists, other groups and a host's own files stay.
+func TestNewestCompleteListCounts(t *testing.T) {
+	t.Parallel()
+	edited := time.Unix(1, 0).UTC()
+	list := func(node string, answered int64, hosts ...string) events.Contribution {
+		c := events.Contribution{Node: node, Lists: []events.GroupList{{Group: "web", Runs: true}}}
+		if answered > 0 {
+			c.Lists[0].Complete = time.Unix(answered, 0)
+		}
+		for _, host := range hosts {
+			d := sampleDefinition()
+			d.Host, d.Group, d.Edited = host, "web", edited
+			c.Checks = append(c.Checks, d)
+			c.Hosts = append(c.Hosts, events.HostFile{Host: host, Groups: []string{"web"}, Group: "web", Note: "web", Edited: edited})
+		}
+		return c
+	}
+	away := list("away", 5, "WWW", "gone", "own")
+	away.Checks[2].Group = ""
+	away.Hosts[2] = events.HostFile{Host: "own", Groups: []string{"db", "web"}, Note: "own", Edited: edited}
+	for rule, c := range map[string]struct {
+		other                    events.Contribution
+		hosts, inGroup, replaced string
+	}{
+		"a newer list replaces it":   {list("b", 9, "WWW", "new"), "WWW new own", "new www", "away by b"},
+		"so does an empty one":       {list("b", 9), "own", "", "away by b"},
+		"an older one is replaced":   {list("b", 2, "old"), "WWW gone own", "gone own www", "b by away"},
+		"an equal one isn't marked":  {list("b", 2, "WWW", "gone", "own"), "WWW gone own", "gone own www", ""},
+		"an ordinary list is merged": {list("b", 0, "plain"), "WWW gone own plain", "gone own plain www", ""},
+	} {
+		cat := events.Merge([]events.Contribution{c.other, away})
+		var checked, replaced []string
+		for _, d := range cat.Sorted() {
+			checked = append(checked, d.Host)
+		}
+		for _, l := range cat.Lists {
+			if l.ReplacedBy != "" {
+				replaced = append(replaced, l.Node+" by "+l.ReplacedBy)
+			}
+		}
+		got := [][]string{checked, slices.Sorted(maps.Keys(cat.Hosts)), slices.Sorted(maps.Keys(cat.Groups["web"])), replaced}
+		for i, want := range []string{c.hosts, c.hosts, c.inGroup, c.replaced} {
+			if strings.Join(got[i], " ") != want {
+				t.Errorf("%s: got %q, want %q", rule, got[i], want)
+			}
+		}
+		if !cat.Groups.Has("db", "own") || cat.Hosts["own"].Note != "own" {
+			t.Errorf("%s: the host with its own files is %+v", rule, cat.Hosts["own"])
+		}
+	}
+	if len(away.Checks) != 3 || away.Checks[1].Host != "gone" || len(away.Hosts[2].Groups) != 2 || away.Lists[0].ReplacedBy != "" {
+		t.Errorf("Merge has changed a contribution: %+v", away)
 	}
 }

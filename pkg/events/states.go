@@ -36,6 +36,7 @@ type States struct {
 	Recipients []Recipient        `json:"recipients,omitempty"`
 	Rotas      []Rota             `json:"rotas,omitempty"`
 	Conflicts  []Conflict         `json:"conflicts,omitempty"`
+	Empty      []GroupList        `json:"empty,omitempty"` // the complete lists of the groups that have no hosts
 	Dropped    []DroppedRuns      `json:"dropped,omitempty"`
 
 	FileConflicts []FileConflict `json:"file_conflicts,omitempty"`
@@ -118,6 +119,7 @@ func (s *States) Add(part *States) {
 	s.Rotas, s.Conflicts, s.Dropped = append(s.Rotas, part.Rotas...), append(s.Conflicts, part.Conflicts...), append(s.Dropped, part.Dropped...)
 	s.FileConflicts, s.Inbound = append(s.FileConflicts, part.FileConflicts...), append(s.Inbound, part.Inbound...)
 	s.People, s.Swaps, s.Absences = append(s.People, part.People...), append(s.Swaps, part.Swaps...), append(s.Absences, part.Absences...)
+	s.Empty = append(s.Empty, part.Empty...)
 	s.Extents = append(s.Extents, part.Extents...)
 	s.Outliers = append(s.Outliers, part.Outliers...)
 	for state, n := range part.Others {
@@ -154,6 +156,7 @@ func (s *States) Catalog() Catalog {
 		c.Hosts[h.Host] = h
 	}
 	c.Groups = groupsOf(c.Hosts)
+	c.Lists = s.Empty
 	for _, l := range s.Off {
 		for _, test := range l.Tests {
 			if c.Off == nil {
@@ -180,6 +183,11 @@ func (s *States) Catalog() Catalog {
 // checks are only listed, it adds the groups and the maintenance windows.
 func (s *States) Configure(c *Catalog, described []Check, at time.Time, listed bool) {
 	s.Recipients, s.Conflicts, s.FileConflicts, s.Paused = c.Recipients, c.Conflicts, c.FileConflicts, c.Paused
+	for _, l := range c.Lists {
+		if !l.Complete.IsZero() && len(c.Groups[l.Group]) == 0 {
+			s.Empty = append(s.Empty, l)
+		}
+	}
 	for _, r := range c.Rotas {
 		s.Rotas = append(s.Rotas, r.With(nil, nil))
 	}

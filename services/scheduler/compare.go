@@ -12,6 +12,9 @@ import (
 // revocations, and nothing else under this node's name. The bus may have lost the contribution, if all members lost their
 // disks; then no node would run its checks any more.
 func reflects(cat events.Catalog, c events.Contribution) bool {
+	if slices.ContainsFunc(cat.Lists, func(l events.GroupList) bool { return l.Node == c.Node && l.ReplacedBy != "" }) {
+		return true // It lacks some hosts on purpose, until the program's next answer.
+	}
 	mine := make(map[events.Check]bool, len(c.Checks))
 	for _, d := range c.Checks {
 		mine[d.Check] = true

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -13,9 +15,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/proxy"
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -26,6 +30,7 @@ const (
 	programsEvery   = time.Minute
 	programTimeout  = 30 * time.Second
 	programsAtOnce  = 4
+	catalogWait     = 10 * time.Second       // how long the first run waits for the merged configuration
 	programGrace    = 500 * time.Millisecond // how long output may still arrive after a program has ended
 	maxProgramError = 4 << 10                // bytes of its error output that are kept
 	programPath     = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -39,6 +44,9 @@ type HostPrograms struct {
 	changed chan struct{} // receives when an output differs from the one before
 	missed  chan struct{} // receives when somebody wants the output of a program that hasn't run
 
+	node    string
+	catalog *atomic.Pointer[events.Catalog] // the merged configuration; it points to nil until that is known
+
 	mu      sync.Mutex
 	results map[string]programResult
 }
@@ -47,6 +55,7 @@ type HostPrograms struct {
 type programResult struct {
 	output []byte
 	err    error
+	at     time.Time // since when the program has given this answer; see store
 }
 
 // NewHostPrograms makes HostPrograms for a configuration folder. They run when RunAll is called.
@@ -56,7 +65,7 @@ func NewHostPrograms(dir string, limits child.Limits) *HostPrograms {
 	}
 	return &HostPrograms{
 		dir: dir, limiter: child.NewLimiter(limits), timeout: programTimeout, changed: make(chan struct{}, 1), missed: make(chan struct{}, 1),
-		results: map[string]programResult{},
+		results: map[string]programResult{}, catalog: new(atomic.Pointer[events.Catalog]),
 	}
 }
 
@@ -71,6 +80,13 @@ func (p *HostPrograms) HostList(file string) ([]byte, bool, error) {
 	return r.output, ok, r.err
 }
 
+// Answered returns the time of the result that HostList returns.
+func (p *HostPrograms) Answered(file string) time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.results[file].at
+}
+
 // signal sends to a channel with room for one, unless something waits there.
 func signal(ch chan struct{}) {
 	select {
@@ -81,6 +97,12 @@ func signal(ch chan struct{}) {
 
 // follow runs all programs now, every minute, and soon after one is new, until ctx ends.
 func (p *HostPrograms) follow(ctx context.Context) error {
+	// A program that doesn't get the last list takes each host for new, and may leave it out.
+	for end := time.Now().Add(catalogWait); p.catalog.Load() == nil && time.Now().Before(end); {
+		if !sleep.For(ctx, catalogWait/100) {
+			return ctx.Err()
+		}
+	}
 	tick := proc.NewTicker(programsEvery)
 	defer tick.Stop()
 	for {
@@ -124,15 +146,44 @@ func (p *HostPrograms) forget(present []string) {
 	}
 }
 
+// store notes a result. The same answer as before keeps its time, so that no node publishes its configuration every minute. But if another
+// node's list is in force, this answer is newer than that list.
 func (p *HostPrograms) store(file string, r programResult) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	old, known := p.results[file]
-	p.results[file] = r
-	if !known || !bytes.Equal(old.output, r.output) || fmt.Sprint(old.err) != fmt.Sprint(r.err) {
-		signal(p.changed)
+	isSame := known && bytes.Equal(old.output, r.output) && fmt.Sprint(old.err) == fmt.Sprint(r.err)
+	isReplaced := slices.ContainsFunc(p.completeLists(file), func(l events.GroupList) bool { return l.Node == p.node && l.ReplacedBy != "" })
+	if isSame && !isReplaced {
+		return
 	}
+	r.at = time.Now()
+	p.results[file] = r
+	signal(p.changed)
 }
+
+// completeLists returns what the nodes have published as the complete list of a program's group.
+func (p *HostPrograms) completeLists(file string) []events.GroupList {
+	cat := p.catalog.Load()
+	if cat == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(cat.Lists), func(l events.GroupList) bool { return l.Group != groupOf(file) || l.Complete.IsZero() })
+}
+
+// lastList returns a program's standard input: the hosts of its group, one a line, if that has a complete list. Otherwise it is nil.
+func (p *HostPrograms) lastList(file string) io.Reader {
+	if len(p.completeLists(file)) == 0 {
+		return nil
+	}
+	var list bytes.Buffer
+	for _, host := range slices.Sorted(maps.Keys(p.catalog.Load().Groups[groupOf(file)])) {
+		list.WriteString(host + "\n")
+	}
+	return &list
+}
+
+func groupOf(file string) string { return path.Base(path.Dir(file)) }
 
 // run runs a program, and returns when it and all that it has started are gone.
 func (p *HostPrograms) run(ctx context.Context, file string) programResult {
@@ -154,6 +205,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 		cmd = exec.CommandContext(ctx, program)
 		cmd.Env, cmd.Dir, cmd.SysProcAttr = programEnvironment(file), "/", child.Attributes()
 		cmd.Stdout, cmd.Stderr = outputs.Stdout, outputs.Stderr
+		cmd.Stdin, cmd.WaitDelay = p.lastList(file), programGrace // A program need not read its input.
 		cmd.Cancel = func() error { return child.KillGroup(cmd.Process.Pid) }
 		return cmd.Start()
 	})
@@ -183,7 +235,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 
 // programEnvironment returns all variables of a program. Those of dmonitor may have secrets.
 func programEnvironment(file string) []string {
-	env := append(child.Authorities(), "LANG=C.UTF-8", "DMONITOR_GROUP="+path.Base(path.Dir(file)))
+	env := append(child.Authorities(), "LANG=C.UTF-8", "DMONITOR_GROUP="+groupOf(file))
 	env = append(env, proxy.Variables()...)
 	for name, value := range map[string]string{"PATH": programPath, "HOME": "/"} {
 		if own := os.Getenv(name); own != "" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
@@ -88,5 +89,38 @@ func TestHostProgramHangs(t *testing.T) {
 	output, _, err := p.HostList("groups.d/slow/hosts")
 	if want := "the program did not end within " + p.timeout.String(); err == nil || err.Error() != want || len(output) > 0 {
 		t.Errorf("output %q, %v, want %s", output, err, want)
+	}
+}
+
+// A program gets the group's hosts once a node has a complete list. The same answer is news only while another node's list is in force.
+func TestCompleteLists(t *testing.T) {
+	t.Parallel()
+	const file = "groups.d/web/hosts"
+	r := &rig{T: t, parts: []*part{{dir: t.TempDir()}}}
+	r.write(0, file, "#!/bin/sh\necho '# complete'\ncat\n")
+	if err := os.Chmod(filepath.Join(r.parts[0].dir, file), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	p := NewHostPrograms(r.parts[0].dir, child.Limits{})
+	p.node = "n0"
+	complete := events.GroupList{Node: "n0", Group: "web", Complete: time.Now()}
+	replaced := complete
+	replaced.ReplacedBy = "n1"
+	for _, step := range []struct {
+		list   events.GroupList
+		output string
+		isNews bool
+	}{{events.GroupList{Node: "n0", Group: "web"}, "", true}, {complete, "a\nb\n", true}, {complete, "a\nb\n", false}, {replaced, "a\nb\n", true}} {
+		before := p.Answered(file)
+		p.catalog.Store(&events.Catalog{Lists: []events.GroupList{step.list}, Groups: events.Groups{"web": {"b": true, "a": true}}})
+		p.RunAll(t.Context())
+		output, _, err := p.HostList(file)
+		if string(output) != "# complete\n"+step.output || p.Answered(file).After(before) != step.isNews {
+			t.Errorf("%+v: the output is %q (%v), from %v after %v", step, output, err, p.Answered(file), before)
+		}
+	}
+	own := contribution("n0", "gone")
+	if !reflects(events.Catalog{Lists: []events.GroupList{replaced}}, own) || reflects(events.Catalog{Lists: []events.GroupList{complete}}, own) {
+		t.Error("a node takes its replaced list for a lost contribution, or the reverse")
 	}
 }

@@ -60,7 +60,7 @@ type Scheduler struct {
 	names       nodeNames
 	dropped     chan struct{} // closed when the bus has nothing under this node's former names any more
 	leading     atomic.Bool   // this node holds the lease
-	groups      atomic.Pointer[events.Groups]
+	catalog     atomic.Pointer[events.Catalog]
 	known       atomic.Pointer[[]events.KnownNode] // as published; nil until they are needed
 	versions    store.Versions
 	formats     *feature.Watch
@@ -128,6 +128,8 @@ func (s *Scheduler) Run(ctx context.Context) error {
 
 	group, ctx := errgroup.WithContext(ctx)
 	programs, defaults := NewHostPrograms(s.o.Dir, s.o.Limits), s.o.Defaults
+	programs.node = s.o.Node
+	programs.catalog = &s.catalog
 	defaults.Programs = programs
 	group.Go(func() error { return programs.follow(ctx) })
 	group.Go(func() error {
@@ -222,7 +224,7 @@ func (s *Scheduler) follow(ctx context.Context) error {
 		s.contrib.handleCatalog(cat)
 		replaceLatest(s.merged, struct{}{})
 		cat = s.withoutFormer(ctx, cat)
-		s.groups.Store(new(cat.Groups))
+		s.catalog.Store(&cat)
 		s.state.setChecks(cat.Definitions())
 		if s.o.Defaults.AutoAgree || s.known.Load() != nil || needsKnown(&cat) {
 			s.known.Store(new(cat.Known))

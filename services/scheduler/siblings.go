@@ -17,8 +17,8 @@ func (s *Scheduler) runSiblings(ctx context.Context) (*bus.Subscription, error) 
 	sampled := s.sampledLog()
 	return bus.Subscribe(s.o.Bus, events.AllOutages, func(o events.Outage) {
 		var ofGroup []events.Job
-		if groups := s.groups.Load(); groups != nil { // Every node follows what is down, because it may be the next scheduler.
-			ofGroup = extent.Jobs(s.state.plan().Plan, *groups, &o, time.Now())
+		if cat := s.catalog.Load(); cat != nil { // Every node follows what is down, because it may be the next scheduler.
+			ofGroup = extent.Jobs(s.state.plan().Plan, cat.Groups, &o, time.Now())
 		}
 		if !s.leading.Load() {
 			return

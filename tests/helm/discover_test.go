@@ -28,7 +28,7 @@ func TestDiscovery(t *testing.T) {
 	must(t, os.Mkdir(account, 0o755))
 	api := testkube.Start(t, r.here()+":443", account, testkube.State{Objects: []testkube.Object{www, blog}, NoRoutes: true})
 	port := r.serveIngresses(api)
-	r.installDiscovery(port)
+	r.installDiscovery("shop", strings.Replace(guide(t, "shop-values.yaml"), "https://{{host}}", "http://{{host}}"+port, 1))
 	r.shows("dmonitor status; echo code $?", "1 OK; 3 of 3 nodes up", "code 0")
 	// As a proxy, the Ingress controller would refuse the request.
 	if got := r.exec("dmonitor-0", "HTTPS_PROXY=http://www.test"+port+" dmonitor groups discover kubernetes"); got != "blog.test\nwww.test\n" {
@@ -58,6 +58,33 @@ func TestDiscovery(t *testing.T) {
 	r.wantMails(0)
 }
 
+// TestDiscoveredSiteTurnsTo404: with the chart's own test, a 404 is mailed, and a request for a password isn't.
+func TestDiscoveredSiteTurnsTo404(t *testing.T) {
+	r := newRelease(t, rig.Image(t))
+	account := filepath.Join(r.dir, "account")
+	must(t, os.Mkdir(account, 0o755))
+	state := testkube.State{
+		Objects: []testkube.Object{{Hosts: []string{"www.test", "shop.test"}, Created: time.Now().Add(-time.Hour)}},
+		Sites:   map[string]int{"shop.test": http.StatusUnauthorized},
+	}
+	api := testkube.Start(t, r.here()+":443", account, state)
+	r.installDiscovery("all", guide(t, "discover-values.yaml"), "env: {SSL_CERT_FILE: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt}")
+	r.shows("dmonitor status; echo code $?", "2 OK; 3 of 3 nodes up", "code 0")
+
+	state.Sites = map[string]int{"shop.test": http.StatusUnauthorized, "www.test": http.StatusNotFound}
+	api.Set(state)
+	r.shows("dmonitor outages", "www.test/https")
+	r.awaitMail("DOWN https on www.test", 1)
+	if mails := r.inbox.Mails(); len(mails) != 1 || strings.Contains(r.exec("dmonitor-0", "dmonitor outages"), "shop.test") {
+		t.Errorf("%d mails, or an outage of the site that asks for a password", len(mails))
+	}
+
+	t.Log("the last Ingress is deleted while a pod is away")
+	r.remove("dmonitor-2")
+	api.Set(testkube.State{})
+	r.shows("dmonitor status", "the group all has no hosts")
+}
+
 // serveIngresses is the Ingress controller, which answers for the hosts that the API has. It returns its port.
 func (r *release) serveIngresses(api *testkube.API) string {
 	listener, err := net.Listen("tcp", r.here()+":0")
@@ -73,11 +100,10 @@ func (r *release) serveIngresses(api *testkube.API) string {
 	return port
 }
 
-// installDiscovery installs the guide's group, with plain HTTP. Only a recipient in config names that group.
-func (r *release) installDiscovery(port string) {
-	r.config = map[string]string{"alert.d/ops@example.com": `{hosts: "@shop", operator: true}`, "cluster.yaml": r.config["cluster.yaml"]}
-	values := strings.Replace(guide(r.t, "shop-values.yaml"), "https://{{host}}", "http://{{host}}"+port, 1)
-	r.store(render(r.t, r.with(values)...))
+// installDiscovery installs values with a group. Only a recipient in config names that group.
+func (r *release) installDiscovery(group string, values ...string) {
+	r.config = map[string]string{"alert.d/ops@example.com": `{hosts: "@` + group + `", operator: true}`, "cluster.yaml": r.config["cluster.yaml"]}
+	r.store(render(r.t, r.with(values...)...))
 	r.store(objects{"Secret/dmonitor-secrets": secret("dmonitor-secrets", "smtp", "smtp://mail.test"+strings.TrimPrefix(r.inbox.SMTPAddr(), r.here()))})
 	pods := []*pod{r.startNode(0), r.startNode(1), r.startNode(2)}
 	if log, ok := r.startJob("apply")(); !ok {
@@ -116,7 +142,7 @@ func TestDiscoveryFolder(t *testing.T) {
 	const program = "#!/bin/sh\nexec dmonitor groups discover kubernetes"
 	pods := map[string]bool{}
 	for settings, want := range map[string]map[string]string{
-		`{}`: {"hosts": program + "\n", "https": "for: 2m\n"},
+		`{}`: {"hosts": program + "\n", "https": "for: 2m\nargs: [--status, \"200-403,405-499\"]\n"},
 		`{selector: "a in (b, c),!d'", namespace: e, tests: {ping: "", _host: "note: x"}}`: {
 			"hosts": program + ` --selector='a in (b, c),!d'\''' --namespace='e'` + "\n", "ping": "", "_host": "note: x",
 		},

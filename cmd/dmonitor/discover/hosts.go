@@ -24,18 +24,26 @@ type object struct {
 	} `json:"spec"`
 }
 
-// hostsOf returns the hosts that should work now, sorted, and each once.
-func hostsOf(objects []object, now time.Time) []string {
+// hostsOf returns the hosts that should work now, sorted, and each once. A host on the last list doesn't wait, although its object is new:
+// somebody may have installed a broken release again.
+func hostsOf(objects []object, last []string, now time.Time) []string {
+	known := make(map[string]bool, len(last))
+	for _, host := range last {
+		known[host] = true
+	}
 	var hosts []string
 	for _, o := range objects {
-		isNew := now.Sub(o.Metadata.Created) < minAge
-		if isNew || !o.Metadata.Deleted.IsZero() {
+		if !o.Metadata.Deleted.IsZero() {
 			continue
 		}
-		hosts = append(hosts, o.Spec.Hostnames...)
+		names := slices.Clone(o.Spec.Hostnames)
 		for _, rule := range o.Spec.Rules {
-			hosts = append(hosts, rule.Host)
+			names = append(names, rule.Host)
 		}
+		if isNew := now.Sub(o.Metadata.Created) < minAge; isNew {
+			names = slices.DeleteFunc(names, func(host string) bool { return !known[host] })
+		}
+		hosts = append(hosts, names...)
 	}
 	hosts = slices.DeleteFunc(hosts, func(host string) bool { return events.ValidateHost(host) != nil }) // wildcards, and empty names
 	slices.Sort(hosts)

@@ -45,10 +45,11 @@ var kinds = []kind{
 
 // Kubernetes says which cluster to ask, and for which objects.
 type Kubernetes struct {
-	Server    string // the URL of the API
-	Account   string // the folder with token and ca.crt
-	Selector  string // of labels; empty: all objects
-	Namespace string // empty: all namespaces
+	Server    string   // the URL of the API
+	Account   string   // the folder with token and ca.crt
+	Selector  string   // of labels; empty: all objects
+	Namespace string   // empty: all namespaces
+	Last      []string // the hosts that are checked already
 }
 
 // page is a reply of the API: a part of a list, or the reason for an error.
@@ -89,7 +90,7 @@ func (k Kubernetes) Hosts(ctx context.Context, now time.Time) ([]string, error) 
 		}
 		all = append(all, objects...)
 	}
-	return hostsOf(all, now), nil
+	return hostsOf(all, k.Last, now), nil
 }
 
 // client returns a client that trusts only the cluster's own authority.

@@ -44,10 +44,11 @@ func wantHosts(t *testing.T, k Kubernetes, want, failure string) {
 func TestHosts(t *testing.T) {
 	const all = "api.test blog.test cart.test shop.test"
 	for name, c := range map[string]struct {
-		state                              testkube.State
-		selector, namespace, want, failure string
+		state                                    testkube.State
+		selector, namespace, last, want, failure string
 	}{
 		"all pages count, without wildcards, young objects and leaving ones": {want: all},
+		"a host on the last list doesn't wait, but it may leave":             {last: "young.test leaving.test gone.test", want: all + " young.test"},
 
 		"a selector holds for each page":       {selector: "team=shop", want: "api.test shop.test"},
 		"a namespace holds for both kinds":     {namespace: "shop", want: "cart.test shop.test"},
@@ -60,7 +61,7 @@ func TestHosts(t *testing.T) {
 		"refused HTTPRoutes give no half list": {state: testkube.State{Forbidden: "httproutes"}, failure: "list httproutes: 403 Forbidden"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := Kubernetes{Account: t.TempDir(), Selector: c.selector, Namespace: c.namespace}
+			k := Kubernetes{Account: t.TempDir(), Selector: c.selector, Namespace: c.namespace, Last: strings.Fields(c.last)}
 			c.state.Objects = objects
 			k.Server = testkube.Start(t, "127.0.0.1:0", k.Account, c.state).URL
 			wantHosts(t, k, c.want, c.failure)

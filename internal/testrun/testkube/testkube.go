@@ -36,10 +36,11 @@ type Object struct {
 // State is what a test may change.
 type State struct {
 	Objects   []Object
-	NoRoutes  bool   // The cluster lacks the Gateway API.
-	Forbidden string // a resource that the account may not list
-	Expire    int    // how many requests for a further page get 410
-	Rotate    bool   // Each request replaces the token.
+	NoRoutes  bool           // The cluster lacks the Gateway API.
+	Forbidden string         // a resource that the account may not list
+	Expire    int            // how many requests for a further page get 410
+	Rotate    bool           // Each request replaces the token.
+	Sites     map[string]int // the status of www.test and shop.test, for which it stands in as the Ingress controller
 }
 
 // API is the stand-in.
@@ -61,8 +62,8 @@ func Start(t testing.TB, address, account string, state State) *API {
 		t.Fatal(err)
 	}
 	cert := testcert.New(&x509.Certificate{
-		DNSNames: []string{"kubernetes.default.svc"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
+		DNSNames: []string{"kubernetes.default.svc", "www.test", "shop.test"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0),
 	}, nil)
 	api := &API{t: t, account: account, state: state}
 	api.write("ca.crt", cert.PEM())
@@ -70,6 +71,7 @@ func Start(t testing.TB, address, account string, state State) *API {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /apis/{group}/v1/{resource}", api.list)
 	mux.HandleFunc("GET /apis/{group}/v1/namespaces/{namespace}/{resource}", api.list)
+	mux.HandleFunc("GET /{$}", api.site)
 	server := &httptest.Server{
 		Listener: listener,
 		TLS:      &tls.Config{Certificates: []tls.Certificate{cert.TLS()}},
@@ -111,6 +113,12 @@ func (a *API) write(name string, data []byte) {
 	if err := os.WriteFile(filepath.Join(a.account, name), data, 0o644); err != nil {
 		a.t.Error(err)
 	}
+}
+
+func (a *API) site(w http.ResponseWriter, r *http.Request) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	w.WriteHeader(max(a.state.Sites[r.Host], http.StatusOK))
 }
 
 type fields = map[string]any
