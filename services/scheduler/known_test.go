@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -56,9 +57,10 @@ func TestAgreeFollowsTheKnownSites(t *testing.T) {
 }
 
 // A node that can't be published as known stays out of the checks that one site decides. That is a problem until the write succeeds.
-func TestUnknownSiteIsReported(t *testing.T) {
-	t.Parallel()
-	b, problems := bustest.New(t, 1).Bus(0), &problemList{}
+func TestUnknownSiteIsReported(t *testing.T) { faketime.Test(t, unknownSiteIsReported) }
+
+func unknownSiteIsReported(t *testing.T) {
+	b, problems := faketime.Member(t).Bus(0), &problemList{}
 	kv, err := b.JetStream().KeyValue(t.Context(), events.BucketConfig)
 	if err == nil {
 		_, err = kv.PutString(t.Context(), events.ConfigKey(events.RevokedName), "damaged")
@@ -77,6 +79,12 @@ func TestUnknownSiteIsReported(t *testing.T) {
 		return strings.Contains(problems.String(), "can't publish that far runs checks")
 	}
 	testkit.Eventually(t, "the problem is reported", reported)
+	testkit.Eventually(t, "it becomes urgent", func() bool { return reported() && strings.HasPrefix(problems.String(), "URGENT") })
+	time.Sleep(2 * events.PresenceTimeout)
+	if left := problems.String(); left != "" {
+		t.Errorf("after the node has left: %s", left)
+	}
+	testkit.Eventually(t, "the node is back", reported)
 	if err := kv.Delete(t.Context(), events.ConfigKey(events.RevokedName)); err != nil {
 		t.Fatal(err)
 	}
@@ -84,9 +92,10 @@ func TestUnknownSiteIsReported(t *testing.T) {
 }
 
 // The first list also has a node that is down, or the node that hears only itself would decide alone.
-func TestFirstKnownHasThoseThatAreDown(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
+func TestFirstKnownHasThoseThatAreDown(t *testing.T) { faketime.Test(t, firstKnownHasThoseThatAreDown) }
+
+func firstKnownHasThoseThatAreDown(t *testing.T) {
+	b := faketime.Member(t).Bus(0)
 	if err := b.PutContribution(t.Context(), events.Contribution{Node: "gone", Time: time.Now()}); err != nil {
 		t.Fatal(err)
 	}
