@@ -17,6 +17,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -162,7 +163,7 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 		return "the credentials are revoked, or of an old cluster key, or their file in people.d is gone: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):
 		return "the node refused the connection; its log has the reason"
-	case strings.Contains(err.Error(), "route port"), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.
+	case natstext.RoutePort.In(err.Error()), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.
 		return "this port is for the other nodes; clients use another one, 4222 by default"
 	case e.BusURL == "" && o.Creds == "" && o.Key == nil && single.HasOtherNodes(&e):
 		path, _ := e.KeyPath()

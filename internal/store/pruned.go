@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/pkg/bus"
@@ -150,7 +151,11 @@ func (s Shifts) putPruned(ctx context.Context, p Pruned) (kept bool, err error) 
 // IsFull reports whether a stream has refused a message for lack of room. A disk that fails has the same code.
 func IsFull(err error) bool {
 	refused, ok := errors.AsType[*jetstream.APIError](err)
-	return ok && refused.ErrorCode == codeNotStored && strings.HasPrefix(refused.Description, "maximum ")
+	if !ok || refused.ErrorCode != codeNotStored {
+		return false
+	}
+	why := refused.Description
+	return natstext.TooManyBytes.In(why) || natstext.TooManyMessages.In(why) || natstext.TooManyOfSubject.In(why)
 }
 
 // tidyPruned deletes the records that were stored before a time, and returns the sizes of the others by name.

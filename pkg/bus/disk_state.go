@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -124,7 +125,7 @@ func (d *diskState) newFault(code problem.Code, cause, text, remedy string) *eve
 // The embedded server passes on only the text of an error.
 func isFull(err error) bool {
 	return strings.Contains(err.Error(), "no space left") || strings.Contains(err.Error(), "quota exceeded") ||
-		strings.Contains(err.Error(), "out of resources")
+		natstext.NoResources.In(err.Error())
 }
 
 func isReadOnly(err error) bool { return strings.Contains(err.Error(), "read-only file system") }

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -108,7 +108,7 @@ func (r Raw) Delete(ctx context.Context, stream string, seq uint64) error {
 func isGone(err error) bool {
 	const sequenceNotFound, deleteFailed jetstream.ErrorCode = 10043, 10057
 	code, why := refusal(err)
-	return code == sequenceNotFound || code == deleteFailed && strings.Contains(why, "no message found")
+	return code == sequenceNotFound || code == deleteFailed && natstext.NoMessage.In(why)
 }
 
 // WaitingNews has a function for each change of the notices that wait. Each is called from a goroutine of its own.

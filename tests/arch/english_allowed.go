@@ -16,18 +16,15 @@ var mayRead = map[string][]string{
 		"pkg/confdir/window_days.go dayListPart", "pkg/confdir/yaml.go bareCron", "pkg/events/secret_args.go secretPatterns",
 		"services/dashboard/edit_form.go CanTry", "services/prober/plugin/mask.go newMasker",
 	},
-	"the errors and the log of NATS": {
-		"cmd/dmonitor/connect.go whyNot", "internal/store/pruned.go IsFull", "pkg/bus/disk_state.go", "pkg/bus/records.go isGone",
-		"pkg/bus/embed/log.go", "pkg/bus/embed/recovery.go recovering", "pkg/bus/embed/storage.go", "services/prober/trace/trace.go refused",
-	},
-	"the errors of other libraries": {
+	"the errors of other libraries; those of NATS belong in internal/base/natstext": {
+		"pkg/bus/embed/log.go explainHandshake",
 		"internal/access/provider.go verify", "internal/mail/smtp/login.go isNetwork", "pkg/bus/embed/probe.go handshakeError",
 		"internal/base/problem/cause.go", "pkg/confdir/yaml.go parse", "services/api/v1/call.go decode", "services/mailer/channels/failure.go unanswered",
 	},
 	"what ssh, Linux and other people's servers say": {
 		"cmd/dmonitor/setup/look.go", "cmd/dmonitor/setup/ssh.go realHost", "pkg/proc/child/stray_killer_linux.go markFromProc",
 		"internal/mail/smtp/microsoft.go says", "internal/mail/smtp/token/failure.go refusal", "services/mailer/channels/twilio_login.go onlyMayNotList",
-		"services/prober/plugin/oom.go countOOMKills",
+		"services/prober/plugin/oom.go countOOMKills", "internal/base/machine/machine.go memTotal", "pkg/bus/disk_state.go isFull", "pkg/bus/disk_state.go isReadOnly",
 	},
 	"the output of a plugin, which has no fields": {
 		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
@@ -37,6 +34,7 @@ var mayRead = map[string][]string{
 	"the fixed marks of a format or a protocol, which only look like English": {
 		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go", "pkg/bus/door.go mayRequest",
 		"pkg/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
+		"pkg/confdir/group.go cutComplete",
 	},
 	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go", "cmd/dmonitor/demo/group.go groupFails"},
 
@@ -57,6 +55,7 @@ var mayRead = map[string][]string{
 		"internal/mail/letter/current.go", "internal/mail/letter/view.go instead", "internal/mail/letter/where.go ownPart",
 		"internal/mail/letter/bulletin.go text", "internal/rules/alike/problems.go naming", "internal/rules/alike/problems.go Consequences",
 		"internal/rules/fold/reason.go duration", "internal/rules/oncall/roster/news.go Title", "internal/view/why/fallback.go fallbacks",
+		"pkg/bus/embed/storage.go noteWriteError",
 	},
 	"it chooses between two wordings of a diagnosis, which notifies nobody": {"internal/rules/cause/diagnosis.go"},
 }

@@ -46,7 +46,7 @@ var house = []layer{
 	{"pkg/testkit", []string{"pkg/port"}},
 	{"pkg/ticker", nil},
 	{"pkg/key", []string{"pkg/events"}},
-	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker", "internal/base/owner", "internal/base/pause", "internal/base/problem", "internal/base/progress", "internal/base/remarkcode", "internal/base/rights", "internal/base/sleep"}},
+	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker", "internal/base/natstext", "internal/base/owner", "internal/base/pause", "internal/base/problem", "internal/base/progress", "internal/base/remarkcode", "internal/base/rights", "internal/base/sleep"}},
 	{"pkg/oncall", []string{"pkg/events", "internal/base"}},
 	{"pkg/beat", []string{"pkg/events"}},
 	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},

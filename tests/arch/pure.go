@@ -14,6 +14,7 @@ var purePackages = []string{
 	"pkg/beat",
 	"pkg/oncall",
 	"internal/base/moment",
+	"internal/base/natstext",
 	"internal/base/pause",
 	"internal/base/phrase",
 	"internal/base/problem",

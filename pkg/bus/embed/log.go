@@ -11,6 +11,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
@@ -56,10 +57,12 @@ func (l *serverLog) client(addr, why string) {
 	}
 }
 
-// The server's lines about a failed handshake, and about a member that starts a handshake while we have no key.
+// The server's lines about a failed handshake, about a member that starts a handshake while we have no key, and about its own removal.
 var (
-	handshake = regexp.MustCompile(`^(\S+) - ([rc])id:\d+ - TLS (?:route )?handshake error: (.*)$`)
-	uninvited = regexp.MustCompile(`^(\S+) - rid:\d+ - authentication error$`)
+	memberHandshake = regexp.MustCompile("^" + natstext.FromMember.Pattern() + " - " + natstext.MemberHandshake.Pattern() + "(.*)$")
+	clientHandshake = regexp.MustCompile("^" + natstext.FromClient.Pattern() + " - " + natstext.ClientHandshake.Pattern() + "(.*)$")
+	uninvited       = regexp.MustCompile("^" + natstext.FromMember.Pattern() + " - " + natstext.NotAuthorized.Pattern() + "$")
+	removal         = regexp.MustCompile(natstext.Removed.Pattern() + "$")
 )
 
 // explainHandshake replaces the server's line about a failed handshake with one of ours, and reports whether the line was about that. A
@@ -71,11 +74,15 @@ func (l *serverLog) explainHandshake(line string) bool {
 		}
 		return true
 	}
-	m := handshake.FindStringSubmatch(line)
+	m := memberHandshake.FindStringSubmatch(line)
+	member := m != nil
+	if !member {
+		m = clientHandshake.FindStringSubmatch(line)
+	}
 	if m == nil {
 		return false
 	}
-	addr, member, what := m[1], m[2] == "r", m[3]
+	addr, what := m[1], m[len(m)-1] // The reason is in the words of crypto/tls.
 	switch {
 	case !member && strings.Contains(what, "remote error: tls:"):
 		l.client(addr, "it doesn't trust this node's certificate; credentials that were made with this cluster key do")
@@ -107,12 +114,12 @@ func (l *serverLog) Warnf(format string, v ...any) { l.write(zerolog.WarnLevel, 
 
 // Errorf writes the server's errors.
 func (l *serverLog) Errorf(format string, v ...any) {
-	if line := fmt.Sprintf(format, v...); strings.Contains(line, "duplicate name") {
+	if line := fmt.Sprintf(format, v...); natstext.DuplicateName.In(line) {
 		l.taken(line)
 		return
 	} else if l.explainHandshake(line) {
 		return
-	} else if strings.HasSuffix(line, "our server was removed from the cluster") {
+	} else if removal.MatchString(line) {
 		l.log.Error().Msg("this node was taken out of the bus: the other nodes don't list it any more")
 		if l.removed != nil {
 			l.removed()

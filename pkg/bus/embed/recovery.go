@@ -1,10 +1,11 @@
 package embed
 
 import (
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 )
 
 // recoveryWait limits how long a stop waits for the end of the start. That takes under a second, unless the disk is slow.
@@ -23,6 +24,8 @@ func (s *Server) awaitRecovery() {
 
 // awaitAnswers is called before a server ends. A worker for JetStream's API that first runs during the end panics if a request still
 // waits. On a busy machine, that happens to a server that has only just started. So such a server first answers what it was asked.
+//
+// Reopen starts workers, too, but nothing can wait for them: from then on, the server's count of waiting requests is wrong.
 func awaitAnswers(ns *server.Server, started time.Time) {
 	for time.Since(started) < recoveryWait && hasRequests(ns) {
 		<-time.After(startTry)
@@ -36,5 +39,5 @@ func hasRequests(ns *server.Server) bool {
 
 // recovering reports whether the server has not yet set up what it had before its start. Only this text says so.
 func (s *Server) recovering() bool {
-	return strings.Contains(s.ns.Healthz(&server.HealthzOptions{JSMetaOnly: true}).Error, "still recovering")
+	return natstext.StillRecovering.In(s.ns.Healthz(&server.HealthzOptions{JSMetaOnly: true}).Error)
 }

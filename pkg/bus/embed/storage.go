@@ -14,6 +14,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
@@ -25,24 +26,27 @@ import (
 // data race with the restore of a stream.
 
 // writeError matches what the server logs when a store has failed for good, or couldn't be opened.
-var writeError = regexp.MustCompile(`[Cc]ritical write error: |out of .*resources, will be DISABLED|` +
-	`permission denied while writing|failed to store a msg on stream|` +
-	`Error recreating stream .*\(10077\)$|Stream create failed .*snapshot corrupt|` +
-	`error creating store for consumer: (open|read|could not|corrupt|unsupported)`)
+var writeError = regexp.MustCompile(natstext.Any(natstext.StoreWriteError, natstext.StreamWriteError, natstext.NoResources, natstext.NoResourcesOf,
+	natstext.WriteDenied, natstext.NotStored) +
+	"|" + natstext.NotRecreated.Pattern() + `.*\(10077\)$` +
+	"|" + natstext.NotCreated.Pattern() + ".*" + natstext.CorruptSnapshot.Pattern() +
+	"|" + natstext.NoConsumerStore.Pattern() + "(open|read|" + natstext.Any(natstext.NoConsumerFolder, natstext.CorruptState, natstext.UnknownVersion) + ")")
 
-// damagedPosition matches the server's line about a consumer whose position it can't parse. It leaves that file as it is.
-var damagedPosition = regexp.MustCompile(`'\$G > (\S+) > (\S+)': error creating store for consumer: (corrupt state file|unsupported version)`)
+// damagedPosition matches the server's line about a consumer whose position it can't parse. It leaves that file as it is. The groups are the
+// account, the stream and the consumer.
+var damagedPosition = regexp.MustCompile(natstext.OfConsumer.Pattern() + natstext.NoConsumerStore.Pattern() +
+	natstext.Any(natstext.CorruptState, natstext.UnknownVersion))
 
 // nameDamage returns a line of the server. If the line is about damage, it returns the file or folder and the remedy instead.
 func (o Options) nameDamage(store, line string) string {
-	if strings.Contains(line, "snapshot corrupt") { // The server doesn't say which file of its Raft logs.
+	if natstext.CorruptSnapshot.In(line) { // The server doesn't say which file of its Raft logs.
 		return o.damaged(store).Error()
 	}
 	m := damagedPosition.FindStringSubmatch(line)
 	if m == nil {
 		return line
 	}
-	return o.damaged(filepath.Join(streamsIn(store), m[1], "obs", m[2], "o.dat")).Error()
+	return o.damaged(filepath.Join(streamsIn(store), m[2], "obs", m[3], "o.dat")).Error()
 }
 
 // noteWriteError records the first write error since the stores were opened.

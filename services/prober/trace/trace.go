@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
+	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -150,5 +151,5 @@ func (t *Tracer) publish(traces []events.Trace) {
 // there are no more until the next connection.
 func (t *Tracer) refused() bool {
 	err := t.o.Bus.Conn().LastError()
-	return errors.Is(err, nats.ErrPermissionViolation) && strings.Contains(err.Error(), events.SubjectTraces)
+	return errors.Is(err, nats.ErrPermissionViolation) && strings.HasPrefix(natstext.PublishRefused.Value(err.Error()), events.SubjectTraces)
 }
