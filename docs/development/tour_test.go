@@ -1,4 +1,4 @@
-// Package development has the test of the tour.
+// Package development has the tests of the tour, and of the list of quirks.
 package development
 
 import (

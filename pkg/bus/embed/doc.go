@@ -21,16 +21,5 @@
 // starts need a majority of them. The list of members may change while the server runs (SetNodes), but not from one to several
 // or back.
 //
-// # What the server does, and what follows
-//
-//   - It passes a client's JWT to the gate (gate.go) only if it trusts an operator. So it trusts one whose seed is thrown away, and clients
-//     stay in the global account, where the streams are (users.go).
-//   - It treats an empty list of allowed subscriptions as all, and allows a.> if a.* is allowed. So the gate also denies explicitly.
-//   - It can't close a route that this member dialled. Setting a list of pinned certificates does, and the list is removed at once.
-//     keyed.go remembers each connection's certificate, to find those of a key that was removed.
-//   - It sends a reply to whatever subject a request names, except JetStream's own. So probers and readers may send no request that is
-//     answered. Operators have an account of their own, which forwards exactly the requests that the commands need, with the prefix
-//     _dmonitor.api. for JetStream. They can't create consumers, because whoever creates one chooses where it delivers.
-//   - It closes both connections if two members call each other at the same moment, on a long line for minutes. So one of them answers late
-//     (crossing.go).
+// Much of this package works around quirks of the server. docs/development/nats.md lists them, each with its test.
 package embed
