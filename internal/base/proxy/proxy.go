@@ -26,11 +26,14 @@ func settings() *httpproxy.Config {
 func Variables() []string { return VariablesFor("") }
 
 // VariablesFor is Variables for a program that will request a URL. If a webhook would go there directly, NO_PROXY names its host: programs
-// don't understand all entries, such as *.example.com or one with a port.
+// don't understand all entries, such as a network, or a name with a port.
 func VariablesFor(address string) (env []string) {
 	c := settings()
-	if c.HTTPSProxy+c.HTTPProxy != "" && c.NoProxy != "*" { // curl knows the star only by itself.
-		c.NoProxy = strings.Trim(c.NoProxy+","+loopback+","+directHost(c, address), ",")
+	if strings.TrimSpace(c.NoProxy) == "*" { // wget doesn't know the star.
+		return nil
+	}
+	if c.HTTPSProxy+c.HTTPProxy != "" {
+		c.NoProxy = strings.Trim(strings.ReplaceAll(c.NoProxy, "*.", ".")+","+loopback+","+directHost(c, address), ",")
 	}
 	for _, v := range [][2]string{{"HTTPS_PROXY", c.HTTPSProxy}, {"HTTP_PROXY", c.HTTPProxy}, {"NO_PROXY", c.NoProxy}} {
 		if name, value := v[0], v[1]; value != "" {

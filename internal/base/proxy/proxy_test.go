@@ -48,8 +48,11 @@ func TestProgramsGoWhereWebhooksGo(t *testing.T) {
 			t.Errorf("%s: %q", address, env)
 		}
 	}
+	if env := Variables(); !strings.HasPrefix(env[len(env)-1], "no_proxy=.corp,") {
+		t.Errorf("curl doesn't understand %q", env)
+	}
 	t.Setenv("NO_PROXY", "*")
-	if env := VariablesFor("http://localhost/"); !slices.Contains(env, "no_proxy=*") {
+	if env := VariablesFor("http://localhost/"); len(env) > 0 {
 		t.Errorf("with a star: %q", env)
 	}
 }
