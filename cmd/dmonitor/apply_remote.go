@@ -124,7 +124,7 @@ func (n remoteNode) apply(ctx context.Context, r apply.Request) (result apply.Re
 
 func queryOf(r apply.Request) url.Values {
 	query := url.Values{"dry_run": {strconv.FormatBool(r.DryRun)}, "yes": {strconv.FormatBool(r.Yes)}}
-	if !r.Since.IsZero() { // An older node refuses a parameter that it doesn't know.
+	if !r.Since.IsZero() {
 		query.Set("since", r.Since.String())
 	}
 	return query

@@ -5,11 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -49,6 +47,7 @@ type HostPrograms struct {
 
 	mu      sync.Mutex
 	results map[string]programResult
+	listed  map[string]map[string]time.Time // by file and host: when the group last had it
 }
 
 // programResult is the result of the latest run of a program.
@@ -65,7 +64,7 @@ func NewHostPrograms(dir string, limits child.Limits) *HostPrograms {
 	}
 	return &HostPrograms{
 		dir: dir, limiter: child.NewLimiter(limits), timeout: programTimeout, changed: make(chan struct{}, 1), missed: make(chan struct{}, 1),
-		results: map[string]programResult{}, catalog: new(atomic.Pointer[events.Catalog]),
+		results: map[string]programResult{}, listed: map[string]map[string]time.Time{}, catalog: new(atomic.Pointer[events.Catalog]),
 	}
 }
 
@@ -78,13 +77,6 @@ func (p *HostPrograms) HostList(file string) ([]byte, bool, error) {
 		signal(p.missed)
 	}
 	return r.output, ok, r.err
-}
-
-// Answered returns the time of the result that HostList returns.
-func (p *HostPrograms) Answered(file string) time.Time {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.results[file].at
 }
 
 // signal sends to a channel with room for one, unless something waits there.
@@ -139,51 +131,13 @@ func (p *HostPrograms) RunAll(ctx context.Context) {
 func (p *HostPrograms) forget(present []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	maps.DeleteFunc(p.listed, func(file string, _ map[string]time.Time) bool { return !slices.Contains(present, file) })
 	for file := range p.results {
 		if !slices.Contains(present, file) {
 			delete(p.results, file)
 		}
 	}
 }
-
-// store notes a result. The same answer as before keeps its time, so that no node publishes its configuration every minute. But if another
-// node's list is in force, this answer is newer than that list.
-func (p *HostPrograms) store(file string, r programResult) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	old, known := p.results[file]
-	isSame := known && bytes.Equal(old.output, r.output) && fmt.Sprint(old.err) == fmt.Sprint(r.err)
-	isReplaced := slices.ContainsFunc(p.completeLists(file), func(l events.GroupList) bool { return l.Node == p.node && l.ReplacedBy != "" })
-	if isSame && !isReplaced {
-		return
-	}
-	r.at = time.Now()
-	p.results[file] = r
-	signal(p.changed)
-}
-
-// completeLists returns what the nodes have published as the complete list of a program's group.
-func (p *HostPrograms) completeLists(file string) []events.GroupList {
-	cat := p.catalog.Load()
-	if cat == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(cat.Lists), func(l events.GroupList) bool { return l.Group != groupOf(file) || l.Complete.IsZero() })
-}
-
-// lastList returns a program's standard input: the hosts of its group, one a line, if that has a complete list. Otherwise it is nil.
-func (p *HostPrograms) lastList(file string) io.Reader {
-	if len(p.completeLists(file)) == 0 {
-		return nil
-	}
-	var list bytes.Buffer
-	for _, host := range slices.Sorted(maps.Keys(p.catalog.Load().Groups[groupOf(file)])) {
-		list.WriteString(host + "\n")
-	}
-	return &list
-}
-
-func groupOf(file string) string { return path.Base(path.Dir(file)) }
 
 // run runs a program, and returns when it and all that it has started are gone.
 func (p *HostPrograms) run(ctx context.Context, file string) programResult {
@@ -205,7 +159,7 @@ func (p *HostPrograms) run(ctx context.Context, file string) programResult {
 		cmd = exec.CommandContext(ctx, program)
 		cmd.Env, cmd.Dir, cmd.SysProcAttr = programEnvironment(file), "/", child.Attributes()
 		cmd.Stdout, cmd.Stderr = outputs.Stdout, outputs.Stderr
-		cmd.Stdin, cmd.WaitDelay = p.lastList(file), programGrace // A program need not read its input.
+		cmd.Stdin, cmd.WaitDelay = p.lastList(file, time.Now()), programGrace // A program need not read its input.
 		cmd.Cancel = func() error { return child.KillGroup(cmd.Process.Pid) }
 		return cmd.Start()
 	})

@@ -1,6 +1,9 @@
 package scheduler
 
 import (
+	"errors"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A group's list may come from a program. Each way to fail has a reason of its own.
@@ -119,8 +123,49 @@ func TestCompleteLists(t *testing.T) {
 			t.Errorf("%+v: the output is %q (%v), from %v after %v", step, output, err, p.Answered(file), before)
 		}
 	}
+	p.catalog.Store(&events.Catalog{Lists: []events.GroupList{complete}, Groups: events.Groups{"web": {"a": true}}})
+	for _, step := range []struct {
+		after time.Duration
+		want  string
+	}{{0, "a\nb\n"}, {stillKnownFor + time.Second, "a\n"}} {
+		if got, _ := io.ReadAll(p.lastList(file, time.Now().Add(step.after))); string(got) != step.want {
+			t.Errorf("%v after b has left, the input is %q", step.after, got)
+		}
+	}
 	own := contribution("n0", "gone")
 	if !reflects(events.Catalog{Lists: []events.GroupList{replaced}}, own) || reflects(events.Catalog{Lists: []events.GroupList{complete}}, own) {
 		t.Error("a node takes its replaced list for a lost contribution, or the reverse")
 	}
+}
+
+// A node that has answered last and then died doesn't keep its list in force: the same answer of a live node takes over again.
+func TestLiveNodeTakesItsListBack(t *testing.T) {
+	testrun.Long(t, "starts a cluster")
+	t.Parallel()
+	r := newRig(t, 2)
+	program := func(i int, group, hosts string) {
+		dir := t.TempDir()
+		err := errors.Join(os.WriteFile(dir+"/hosts", []byte("#!/bin/sh\nprintf '# complete\\n"+hosts+"\\n'\n"), 0o755),
+			os.MkdirAll(r.parts[i].dir+"/groups.d", 0o755), os.Rename(dir, r.parts[i].dir+"/groups.d/"+group))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	hasOnly := func(host string) bool {
+		cat, _ := r.cluster.Bus(0).Catalog(t.Context())
+		return len(cat.Groups["web"]) == 1 && cat.Groups.Has("web", host)
+	}
+	program(0, "web", "www")
+	testkit.Eventually(t, "the first list counts", func() bool { return hasOnly("www") })
+	program(1, "web", "gone")
+	testkit.Eventually(t, "the newer list counts", func() bool { return hasOnly("gone") })
+	r.parts[1].stop()
+	var added time.Time
+	testkit.Eventually(t, "the live node's list counts", func() bool {
+		if time.Since(added) > time.Second { // A new program makes all run, long before the next minute.
+			added = time.Now()
+			program(0, fmt.Sprint("other", added.UnixMilli()), "")
+		}
+		return hasOnly("www")
+	})
 }

@@ -79,6 +79,16 @@ func TestDiscoveredSiteTurnsTo404(t *testing.T) {
 		t.Errorf("%d mails, or an outage of the site that asks for a password", len(mails))
 	}
 
+	t.Log("its Ingress is created again; another one shows that a pod has seen that")
+	state.Objects = []testkube.Object{
+		{Hosts: []string{"www.test", "young.test"}, Created: time.Now()}, {Hosts: []string{"shop.test", "blog.test"}, Created: time.Now().Add(-time.Hour)},
+	}
+	api.Set(state)
+	r.shows("dmonitor checks", "blog.test")
+	if checks := r.exec("dmonitor-0", "dmonitor checks"); !strings.Contains(checks, "www.test") || strings.Contains(checks, "young.test") {
+		t.Errorf("a known host waits, or a new one doesn't:\n%s", checks)
+	}
+
 	t.Log("the last Ingress is deleted while a pod is away")
 	r.remove("dmonitor-2")
 	api.Set(testkube.State{})
