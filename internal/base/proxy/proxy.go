@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/http/httpproxy"
@@ -33,7 +34,7 @@ func VariablesFor(address string) (env []string) {
 		return nil
 	}
 	if c.HTTPSProxy+c.HTTPProxy != "" {
-		c.NoProxy = strings.Trim(strings.ReplaceAll(c.NoProxy, "*.", ".")+","+loopback+","+directHost(c, address), ",")
+		c.NoProxy = exceptions(c.NoProxy, address)
 	}
 	for _, v := range [][2]string{{"HTTPS_PROXY", c.HTTPSProxy}, {"HTTP_PROXY", c.HTTPProxy}, {"NO_PROXY", c.NoProxy}} {
 		if name, value := v[0], v[1]; value != "" {
@@ -43,17 +44,20 @@ func VariablesFor(address string) (env []string) {
 	return env
 }
 
-// directHost returns the host of a URL that NO_PROXY or loopback keeps from the proxy; otherwise nothing.
-func directHost(c *httpproxy.Config, address string) string {
+// exceptions returns NO_PROXY as programs need it.
+func exceptions(noProxy, address string) string {
+	entries := strings.FieldsFunc(strings.ReplaceAll(noProxy, "*.", ".")+","+loopback, func(r rune) bool { return r == ',' || r == ' ' })
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
-		return ""
+		return strings.Join(entries, ",")
 	}
-	always := httpproxy.Config{HTTPSProxy: "proxy", HTTPProxy: "proxy", NoProxy: c.NoProxy}
-	if through, _ := always.ProxyFunc()(u); through != nil { // That address is valid.
-		return ""
+	always := httpproxy.Config{HTTPSProxy: "proxy", HTTPProxy: "proxy", NoProxy: noProxy}
+	if through, _ := always.ProxyFunc()(u); through == nil { // That proxy's address is valid.
+		entries = append(entries, u.Hostname())
+	} else { // For curl, .example.com also means example.com itself.
+		entries = slices.DeleteFunc(entries, func(entry string) bool { return strings.EqualFold(entry, "."+u.Hostname()) })
 	}
-	return u.Hostname()
+	return strings.Join(entries, ",")
 }
 
 // Mistakes returns an error for each of these variables that names no proxy. Package http ignores such a value, or connects to a part of it.

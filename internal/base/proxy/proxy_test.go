@@ -51,6 +51,9 @@ func TestProgramsGoWhereWebhooksGo(t *testing.T) {
 	if env := Variables(); !strings.HasPrefix(env[len(env)-1], "no_proxy=.corp,") {
 		t.Errorf("curl doesn't understand %q", env)
 	}
+	if env := VariablesFor("http://corp/"); strings.Contains(env[len(env)-1], ".corp") {
+		t.Errorf("curl would reach the domain itself directly: %q", env)
+	}
 	t.Setenv("NO_PROXY", "*")
 	if env := VariablesFor("http://localhost/"); len(env) > 0 {
 		t.Errorf("with a star: %q", env)
