@@ -46,7 +46,7 @@
 //	ours isn't valid or ends soon, and all works      node           WARNING
 //	it shows no certificate (anonymous suites)        host           FAIL; WARNING after STARTTLS that nobody asked for
 //
-//	certificates (verify.go, certread.go)
+//	certificates (verify.go, certchain.go)
 //	expired, for another name, not trusted            host           FAIL; WARNING after STARTTLS that nobody asked for
 //	about to expire, at a web server                  host           WARNING, unless the check has its own rule (httpexpiry.go)
 //	an incomplete chain, SHA-1 signatures             host           FAIL: curl refuses them, too
@@ -57,7 +57,7 @@
 //	the name as common name only                      host           WARNING: OpenSSL and curl accept it, browsers don't
 //	critical extensions that only OpenSSL knows       library        WARNING
 //
-//	HTTP (httphead.go, httpbody.go, httpdecode.go, httptext.go)
+//	HTTP (httpwire.go, httppage.go, httptext.go; internal/web/head.go, internal/web/decode.go)
 //	no status line, a zero byte                       host           FAIL
 //	the connection ends among the headers             host           WARNING: curl accepts it; FAIL if a page is wanted
 //	header lines that break the rules                 library        ignored, as by curl and browsers
@@ -66,7 +66,8 @@
 //	more than 256 KiB of headers                      host           FAIL: browsers refuse them, too
 //	a page that can't be unpacked                     host           FAIL if something in it is wanted
 //	it breaks off, or hangs short of its length       host           FAIL within 64 KiB (httparrival.go), or if the rest is wanted
-//	a page without a length stays open                nobody         OK, unless its end is wanted
+//	HTML without a length hangs                       host           likewise
+//	another page without a length stays open          nobody         OK, unless its end is wanted: it may be a stream
 //	it arrives, but stalled pages took its memory     node           asked again if harmless, else UNKNOWN (httpmemory.go)
 //	a bot challenge                                   not known      UNKNOWN
 //	401 for a login                                   node           UNKNOWN instead of FAIL; web checks: also 403 for a secret

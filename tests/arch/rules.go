@@ -17,6 +17,7 @@ var Rules = []Rule{
 	{"pure-clock", "pure packages never read the clock and never wait", pureClock},
 	{"problems", "every problem of dmonitor itself has a row in the table in internal/base/problem", problemsFromTable},
 	{"package-doc", "every package has a doc comment", packageDoc},
+	{"package-files", "every Go file that a package's comment names exists", filesInComments},
 	{"paths", "every path that the pages for contributors name exists", namedPaths},
 	{"replace", "only pkg/bus/folder writes and replaces files, so that a power cut leaves the old one or the new one", replacesFiles},
 	{"once", "small helpers exist once: events.Span, Count, Cut and Excerpt; testkit.Eventually and Log", writtenOnce},

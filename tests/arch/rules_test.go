@@ -113,6 +113,9 @@ var broken = []struct {
 	{name: "a doc comment in the external test only", rule: "package-doc", edit: files{
 		"services/arbiter/extra/x.go": "package extra\n", "services/arbiter/extra/x_test.go": src("extra_test"),
 	}, want: "services/arbiter/extra: no file"},
+	{name: "a package's comment names a lost file", rule: "package-files", edit: files{
+		"pkg/bus/doc.go": "// Package bus has bus.go, embed/embed.go and pkg/events/doc.go.\n// See lost.go, too.\npackage bus\n",
+	}, want: "doc.go:2: lost.go does not exist"},
 	{name: "a comment with a gap", rule: "package-doc", edit: files{"services/arbiter/extra/x.go": "// Package extra.\n\npackage extra\n"}, want: "no file"},
 	{name: "ARCHITECTURE.md names a lost folder", rule: "paths", edit: files{"ARCHITECTURE.md": "one\n\nsee `pkg/lost`\n"}, want: "ARCHITECTURE.md:3: pkg/lost does not exist"},
 	{name: "ARCHITECTURE.md names a lost file", rule: "paths", edit: files{"ARCHITECTURE.md": "`LOST.md`\n"}, want: "LOST.md does not exist"},
