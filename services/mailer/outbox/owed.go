@@ -51,6 +51,7 @@ type owing struct {
 // owed returns what is owed about a topic now: by its events, its rows, the configuration and the time.
 func (s *State) owed(t *topic) debt {
 	o := &owing{State: s, t: t, lines: t.lines()}
+	// A bulletin, such as a report, has no events. Its one notice is owed while somebody offers it.
 	if b := t.offer; b != nil {
 		o.want(want{row: row{id: t.bulletin, to: b.To, story: t.stories[0]}}, true)
 		return o.debt
@@ -58,24 +59,27 @@ func (s *State) owed(t *topic) debt {
 	if t.bulletin != "" {
 		return o.debt
 	}
+	// Events are decided in their order, because what an end calls for depends on what became of its beginning.
 	undecided := false
 	for _, n := range t.news {
 		if !n.done && (undecided || !n.ready || !o.event(n)) {
 			undecided = true
 		}
 	}
+	// The steps below read the verdicts on all events, so those must be stored first. Only an earlier UP can't wait: a new DOWN follows it.
 	if undecided || len(o.remarks) > 0 {
 		o.earlierEnds()
 		return o.debt
 	}
+	// After a gap, the table may lack what other mailers have sent. A notice that only seems to be missing would be doubled.
 	late, until := s.caughtUp(t, s.Timing.Stuck)
 	o.next = moment.Sooner(o.next, until)
 	if late {
-		o.lasting()
+		o.lasting() // No event announces an escalation, a reminder or the end of a silence.
 	}
-	o.closing(late)
+	o.closing(late) // Whoever was told DOWN must hear of the end, whatever the files say by now.
 	if late && len(o.wants) == 0 {
-		o.corrections()
+		o.corrections() // Somebody's last message may be untrue, and no other notice is coming.
 	}
 	return o.debt
 }

@@ -49,7 +49,19 @@ func (s *State) prepare(p *parcel) {
 	if p.ready || p.claims > 0 || p.isSearched(s.now) {
 		return
 	}
-	for _, step := range []func(*parcel) (until time.Time, ok bool){s.sift, s.gather, s.check, s.claimAll, s.awaitTurns, s.sift, s.leaveToEnd, s.keepOrder, s.lookFirst} {
+	// Each step may take rows out of the parcel, or make it wait. After a wait, all steps run again.
+	steps := []func(*parcel) (until time.Time, ok bool){
+		s.sift,       // A notice may have been sent already, or have become needless.
+		s.gather,     // What waits about the same check or host belongs in the same message.
+		s.check,      // This mailer's copies may lag, so only the leaders know what was sent, and what is true.
+		s.claimAll,   // Any mailer may send a record, so only the one whose claim succeeds does.
+		s.awaitTurns, // Without a majority, another mailer may have notified this person, or be doing so now.
+		s.sift,       // The answers so far may have made more rows needless.
+		s.leaveToEnd, // Only one mailer may say WAS DOWN: the one that has the end.
+		s.keepOrder,  // An UP must not overtake its DOWN.
+		s.lookFirst,  // A DOWN from before this mailer's start may no longer be true.
+	}
+	for _, step := range steps {
 		until, ok := step(p)
 		p.dropSettled()
 		if len(p.rows) == 0 {
@@ -66,7 +78,10 @@ func (s *State) prepare(p *parcel) {
 	for _, r := range p.rows {
 		r.hand.blind = blind
 	}
-	if !s.holdForStorm(p) && !s.holdForHost(p) {
+	switch {
+	case s.holdForStorm(p): // Hundreds of outages must not be hundreds of messages.
+	case s.holdForHost(p): // The other checks of the same host often fail a moment later.
+	default:
 		s.enter(p)
 	}
 }
