@@ -57,6 +57,15 @@ var searches = map[string]string{
 	"gmail smtp":              "reference/configuration.html#which-mail-server-is-used",
 	"maintenance window":      "guides/quiet.html#maintenance",
 
+	"alert when site is slow":       "guides/warnings.html#how-do-i-get-notified-when-a-website-is-slow",
+	"node out of memory":            "operations/runbook.html#a-node-is-out-of-memory",
+	"monitor windows server":        "guides/groups.html#how-do-i-monitor-windows-servers",
+	"disable recovery notification": "guides/questions.html#can-i-disable-recovery-notifications",
+	"tags":                          "guides/groups.html#can-i-tag-hosts",
+	"retries":                       "guides/false-alarms.html",
+	"false alarm":                   "guides/false-alarms.html",
+	"private network":               "guides/second-site.html#first-hosts-in-a-private-network",
+
 	"MAIL ams The mail server puts off all notifications": "operations/runbook.html#mail",
 	"NOT SENT to ann@example.com: 550 no such user":       "operations/runbook.html#not-sent",
 }

@@ -17,6 +17,8 @@ guides/files.html: config editor, edit configuration, settings page
 guides/git.html: gitops, config as code, version control, CI pipeline, GitHub Actions, GitLab, dry run
 guides/graphs.html: charts, latency, perfdata, trends
 guides/groups.html: hostgroup, host template, inventory, service discovery, bulk add hosts, many servers
+guides/groups.html#can-i-tag-hosts: tags, tag checks, tag monitors, host labels
+guides/groups.html#how-do-i-monitor-windows-servers: Windows server, monitor Windows, RDP
 guides/https.html#automatic-certificates: letsencrypt, Let's Encrypt, ACME, enable TLS, web UI TLS
 guides/https.html#with-a-web-server-in-front: reverse proxy, nginx, Caddy, Apache, Traefik
 guides/kubernetes.html: k8s, Helm chart
@@ -37,6 +39,7 @@ guides/people.html#roles: permissions, RBAC, access control, read-only user
 guides/people.html#tokens: API key, create API token
 guides/people.html#when-somebody-leaves: remove user, delete user, offboarding, revoke access
 guides/people.html#who-changed-what: audit log, audit trail
+guides/questions.html#can-i-disable-recovery-notifications: disable recovery notification, recovery mail, resolved notification, send_resolved
 guides/questions.html#i-got-no-mail-why: not getting mail, mail not arriving, no notification, missing alert, alert not received
 guides/questions.html#something-is-down-what-now: recheck, force check, run check now
 guides/questions.html#why-did-i-get-two-mails: duplicate notifications, duplicate alerts, duplicate mails, twice
@@ -46,8 +49,9 @@ guides/quiet.html#reminders: repeat interval, notification interval, repeat noti
 guides/quiet.html#short-outages: max_check_attempts, soft state, delay alert, consecutive failures, blips
 guides/quiet.html#silences: silence, mute, mute alerts, suppress alerts, disable notifications, pause notifications
 guides/quieter.html: too many alerts, too many notifications, too many mails, alert fatigue, reduce noise, noisy
-guides/remote.html: agent, satellite, poller, private location, private network, internal network, behind firewall
+guides/remote.html: agent, satellite, poller, private location, behind firewall
 guides/reports.html: SLA, SLO, uptime report, uptime percentage, availability, error budget, MTTR, export CSV
+guides/second-site.html#first-hosts-in-a-private-network: private network, internal network, LAN, intranet
 guides/secrets.html: store passwords, encrypt passwords, hide passwords, vault
 guides/single-sign-on.html: SSO, OIDC, OAuth login, LDAP, SAML, Active Directory, Keycloak, Okta, Google login, 2FA, MFA, two-factor
 guides/status-pages.html: public status page, statuspage, badge, RSS feed, custom domain, logo, branding, incident update
@@ -59,6 +63,7 @@ guides/teams.html: alert routing, route alerts, route by label, matchers, severi
 guides/versions.html: rollback config, revert config, undo change, config history, config diff, recover deleted
 guides/wake.html: do not disturb, DND, silent mode, critical alerts, mobile app
 guides/warnings.html: low urgency, low priority, warning threshold, daily digest
+guides/warnings.html#how-do-i-get-notified-when-a-website-is-slow: site is slow, alert when slow, slow website, slow response, response time threshold
 guides/web-checks.html: HTTP monitor, monitor website, URL, keyword, JSON query, status code, response body, headers, basic auth, synthetic, endpoint
 guides/where-it-breaks.html: root cause, traceroute, mtr, diagnosis
 
@@ -75,6 +80,7 @@ operations/operating.html#how-long-is-data-kept: data retention, purge history, 
 operations/operating.html#mail: backoff, retry notifications, mail server down
 operations/operating.html#no-majority: quorum, split brain, network partition
 operations/runbook.html: logs, log file, troubleshooting, debug, won't start
+operations/runbook.html#a-node-is-out-of-memory: out of memory, OOM, OOMKilled
 operations/runbook.html#disk: disk full, no space left
 operations/runbook.html#there-is-no-majority: lost quorum
 operations/threat-model.html: security, hardening, compromised, leaked
