@@ -90,13 +90,13 @@ func TestManyChangesShareTheirRoundTrips(t *testing.T) {
 	s.each("unsilence db", "Removed the silence")
 }
 
-// A member of format 6 turns orders away when it has 32. This one stands beside the real member, and turns all away.
+// A busy member turns orders away. This one stands beside the real member, and turns all away.
 func TestOrdersWaitForABusyMember(t *testing.T) {
 	s := newStorm(t)
 	var refused atomic.Int32
 	sub, err := s.member.Conn().QueueSubscribe(events.SubjectDo+"*", "members", func(m *nats.Msg) {
 		refused.Add(1)
-		_ = m.Respond([]byte(`{"end":true,"error":"too many orders at the same time; try again in a moment"}`))
+		_ = m.Respond([]byte(`{"end":true,"cause":"busy","error":"too many orders at the same time; try again in a moment"}`))
 	})
 	s.must(err)
 	s.must(sub.AutoUnsubscribe(stormSize / 2))
