@@ -222,7 +222,7 @@ func parseSpan(s string) (time.Duration, error) {
 			return 0, fmt.Errorf("%s: want seconds or a duration, such as 10 or 500ms", quote(s))
 		}
 		if !(sec > 0 && sec <= maxTimeout.Seconds()) {
-			return 0, fmt.Errorf("%s: want more than 0 and at most %v", quote(s), maxTimeout)
+			return 0, fmt.Errorf("%s: want more than 0 and at most %v; a plain number is seconds, and milliseconds are written as 500ms", quote(s), maxTimeout)
 		}
 		d = time.Duration(sec * float64(time.Second))
 	}

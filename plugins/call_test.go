@@ -35,6 +35,7 @@ func TestArguments(t *testing.T) {
 		{"the wrong family", nil, "127.0.0.1 -6 -p 1", exitFail, "127.0.0.1 has no IPv6 address, only 127.0.0.1"},
 		{"a timeout that makes no sense", nil, "127.0.0.1 -p 1 -t soon", exitUnknown, `want seconds or a duration`},
 		{"a timeout of nothing", nil, "127.0.0.1 -p 1 -t 0", exitUnknown, `want more than 0`},
+		{"milliseconds without their unit", nil, "127.0.0.1 -p 1 -w 20000", exitUnknown, `a plain number is seconds`},
 		{"an environment that makes no sense", map[string]string{"DMONITOR_TIMEOUT": "-3s"}, "127.0.0.1 -p 1", exitUnknown, "DMONITOR_TIMEOUT"},
 	}
 	for _, c := range cases {
