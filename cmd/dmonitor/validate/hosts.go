@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -64,6 +65,29 @@ func notesOnHosts(s confdir.Snapshot, m *mergedFolder, now time.Time) (notes []s
 		}
 		if over > 0 {
 			notes = append(notes, fmt.Sprintf("%s: %s in the past", planned, events.Count(over, "window")))
+		}
+	}
+	return append(notes, notesOnLostWindows(s)...)
+}
+
+// notesOnLostWindows names the groups whose _maintenance doesn't count for a host, because another group's comes first. People who use
+// groups as tags expect both to count. One host is the example for each pair of groups.
+func notesOnLostWindows(s confdir.Snapshot) (notes []string) {
+	unplanned := map[string]bool{}
+	for _, g := range s.Groups {
+		unplanned[g.Name] = len(g.About.Windows) == 0
+	}
+	seen := map[[2]string]bool{}
+	for _, h := range s.Hosts {
+		for _, group := range h.Groups {
+			pair := [2]string{h.PlannedGroup, group}
+			if h.PlannedGroup == "" || group == h.PlannedGroup || unplanned[group] || seen[pair] {
+				continue
+			}
+			seen[pair] = true
+			file := func(group string) string { return setting.File(h.Host, group, confdir.MaintenanceFile) }
+			notes = append(notes, fmt.Sprintf("%s: doesn't count for hosts that also have %s, such as %s; write the windows of both into %s",
+				file(group), file(h.PlannedGroup), h.Host, file("")))
 		}
 	}
 	return notes
