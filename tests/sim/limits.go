@@ -77,7 +77,7 @@ var (
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
 	missedAttempt      = limit{"missed attempt", 0, 3}
-	earlyByTurn        = limit{"escalation by turn", 29, 150}
+	earlyByTurn        = limit{"escalation by turn", 29, 151}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}

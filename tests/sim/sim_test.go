@@ -364,6 +364,8 @@ var failedOnce = []uint64{
 	73430679, 73430717,
 	// A task that had been held for a minute ignored another mailer's turn for the end, so a DOWN followed its WAS DOWN.
 	80455239,
+	// A colleague's plain DOWN came before the remark that the check flaps, so whoever had got FLAPPING never heard that it stayed down.
+	1329362875,
 }
 
 // failedWithBackoff has those of failedOnce that need World.backsOff. Each round draws random numbers, so without the rounds of a blocked node

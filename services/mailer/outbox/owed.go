@@ -120,6 +120,10 @@ func (o *owing) event(n *news) bool {
 		}
 	case len(x.recipients(c)) > 0:
 		d = o.book.Judge(o.redated(x, n.Event), n.looked, o.now)
+		// A colleague's plain DOWN may overtake the remark. Without the remark, whoever gets FLAPPING wouldn't hear that the check stays down.
+		if d.Notify && d.Remark == nil && !n.ends() && o.saysFlapping(x) {
+			d = o.book.FlappingOrDown(o.t.check, x.id, o.now)
+		}
 	}
 	if len(d.Parents) > 0 {
 		o.parents = append(o.parents, parentsOf{n, d.Parents})
@@ -145,6 +149,11 @@ func (o *owing) event(n *news) bool {
 	}
 	o.decided = append(o.decided, n)
 	return true
+}
+
+// saysFlapping reports whether somebody surely gets FLAPPING about a story.
+func (o *owing) saysFlapping(x *story) bool {
+	return slices.ContainsFunc(o.t.rows, func(r *row) bool { return r.story == x && r.role() == flaps && (r.sure && r.pending() || r.arrived()) })
 }
 
 // doubtsSilence reports whether a silence from before the last Gap may have been removed, and the copies of the logs may not say so yet.

@@ -47,10 +47,16 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 	if cov, waits := b.byFor(o.Check, x, now); waits {
 		return b.withhold(o.Check, x, events.Opened, cov, now)
 	}
-	if why, flaps := b.beginsToFlap(o.Check, x); flaps {
-		return b.notify(o.Check, x, events.Flapping, why, now)
+	return b.FlappingOrDown(o.Check, x.id, now)
+}
+
+// FlappingOrDown decides how people are notified of an outage that nothing suppresses.
+func (b *Book) FlappingOrDown(c events.Check, outage string, now time.Time) Decision {
+	x := b.outage(c, outage)
+	if why, flaps := b.beginsToFlap(c, x); flaps {
+		return b.notify(c, x, events.Flapping, why, now)
 	}
-	return Decision{Check: o.Check, Notify: true}
+	return Decision{Check: c, Notify: true}
 }
 
 // beginsToFlap reports whether an outage is one too many, and says so in a sentence.
