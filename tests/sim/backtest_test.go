@@ -76,6 +76,9 @@ var pastsThatFailed = []uint64{
 	1173722271,                         // An inherited tie moved the first notification, and the reminders with it.
 	1173722453, 1173723470, 1173723409, // Only one side had notified somebody before a reminder.
 	1173721396, // Only the world had a storm, and checks that flapped kept it going.
+
+	1329360085, // An outage that was covered late didn't count, so the world began to flap one outage later, and sent one more recovery.
+	1329360711, // Only the world noted a parent's cover before its end, so the rest of that outage didn't add to the next one.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {
@@ -149,7 +152,11 @@ func (e *examiner) examine() {
 		withA := comparison{e.a, &f, e.messages(was, name), before, inherited}
 		withB := comparison{e.b, &f, e.messages(would, name), after, inherited}
 		e.examineFailure(&report, withA, withB)
-		ties[f.check] = inherited.after(&f, withA.handsOnTie() || withB.handsOnTie() || withB.isAnsweredAtEnd())
+		moved := max(withA.handsOn(), withB.handsOn())
+		if withB.isAnsweredAtEnd() {
+			moved = f.until.Sub(f.from)
+		}
+		ties[f.check] = inherited.after(&f, moved)
 	}
 	same, _ := mailer.Try(h, inForce, e.a.fate.catalog(justWritten(e.a.files)), goOn)
 	// A rota that was just written begins after the history, and the backtest is right to say so.

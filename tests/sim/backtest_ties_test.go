@@ -44,11 +44,11 @@ func (t tied) before(f *failure) tied {
 }
 
 // after returns what a failure hands on.
-func (t tied) after(f *failure, hadTie bool) tied {
+func (t tied) after(f *failure, moved time.Duration) tied {
 	t.last = f.until
-	if hadTie {
+	if moved > 0 {
 		t.at = f.until
-		t.by += f.until.Sub(f.from)
+		t.by += moved
 	}
 	return t
 }
@@ -98,7 +98,7 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 		return true
 	}
 	if n.Kind == backtest.End {
-		return c.endsTiedBeginning(n)
+		return c.endsTiedBeginning(n) || c.flapsOneFailureLate(n)
 	}
 	return c.mayBeLeftOut(n)
 }
@@ -107,8 +107,8 @@ func (c comparison) isCloseCall(n backtest.Notification, instead []backtest.Noti
 func (c comparison) mayBeLeftOut(n backtest.Notification) bool {
 	return isNear(n.Time, c.failure.until) || c.meetsAnswer(n) || c.meetsParent(n) || c.isBarelyAReminder(n) || c.isShiftedPastAChange(n) ||
 		c.inheritsPastAChange(n) || c.remindsOfMoved(n) || c.isFirstElsewhere(n) || c.meetsFirstAttempt(n) || c.ringsTooLate(n) ||
-		c.endsOtherFlapping(n) || c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n) || c.meetsEarlierEnd(n) ||
-		c.endsFlappingOfBacktest(n) || c.meetsEndOfHistory(n) || c.precedesFirstElsewhere(n)
+		c.flapsOneFailureLate(n) || c.catchesUp(n) || c.barelyFlapsAgain(n) || c.followsSilentCall(n) || c.meetsEarlierEnd(n) ||
+		c.meetsEndOfHistory(n) || c.precedesFirstElsewhere(n)
 }
 
 // meetsEndOfHistory reports whether a message was due just as the story ended. A side that is a second later sends it afterwards.
@@ -202,25 +202,26 @@ func (c comparison) catchesUp(n backtest.Notification) bool {
 	})
 }
 
-// endsOtherFlapping reports whether a reminder is about a failure with which only the world began to flap. There, an earlier one was covered
-// late, and didn't count.
-func (c comparison) endsOtherFlapping(n backtest.Notification) bool {
-	beginsToFlap := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Flapping })
-	return n.Kind == backtest.Reminder && beginsToFlap && c.followsLateCover()
-}
-
-// endsFlappingOfBacktest is endsOtherFlapping for a failure with which only the backtest began to flap: the world has counted one too few.
-// The backtest's reminder says that the check has stayed down.
-func (c comparison) endsFlappingOfBacktest(n backtest.Notification) bool {
+// flapsOneFailureLate reports whether a message differs because an earlier failure was covered late, and didn't count in the world. So the
+// backtest begins to flap with one failure, and the world with the next.
+func (c comparison) flapsOneFailureLate(n backtest.Notification) bool {
 	const staysDownAfter = 5 * time.Minute
-	if n.Kind != backtest.Reminder || !slices.Contains(c.missing(), n) {
+	isExtra := slices.Contains(c.extra(), n) && !isDouble(n, c.extra())
+	switch {
+	case !c.followsLateCover():
 		return false
+	case c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Flapping }): // Only the world has news about this failure.
+		from := c.failure.from.Add(-c.headStart(c.world.fate.catalog(c.world.files), n.Time))
+		return n.Kind == backtest.Reminder || n.Kind == backtest.Down && isExtra && len(c.said) == 0 && c.isDue(n.To, from, n.Time.Add(leeway))
+	case c.hasRemark(func(r *events.Remark) bool { return r.Cause == events.ByFlapping }), len(c.recentFailures())+1 < quiet.FlapsAfter:
+		return false
+	case slices.Contains(c.extra(), n): // Only the backtest flaps, so it lacks the end.
+		knows := slices.ContainsFunc(c.arrived(), func(o backtest.Notification) bool { return o.To == n.To && o.Kind == backtest.Down })
+		return n.Kind == backtest.End && isExtra && knows && isNear(n.Time, c.failure.until)
+	default: // Its reminder says that the check has stayed down.
+		wait := n.Time.Sub(c.failure.from) - staysDownAfter // for the run of a parent
+		return n.Kind == backtest.Reminder && wait >= -leeway && wait <= quiet.ParentTimeout
 	}
-	wait := n.Time.Sub(c.failure.from) - staysDownAfter // for the run of a parent
-	saysStaysDown := wait >= -leeway && wait <= quiet.ParentTimeout
-	flaps := c.hasRemark(func(r *events.Remark) bool { return r.Kind == events.Flapping || r.Cause == events.ByFlapping })
-	mayFlap := len(c.recentFailures())+1 >= quiet.FlapsAfter
-	return saysStaysDown && !flaps && mayFlap && c.followsLateCover()
 }
 
 // recentFailures returns the earlier failures of the check that may count towards flapping.
@@ -392,8 +393,31 @@ func (c comparison) isCoveredAtEnd() bool {
 	})
 }
 
-// handsOnTie reports whether the failure had a close call on which the delays of the next one may depend.
-func (c comparison) handsOnTie() bool { return c.isTied() || c.isCoveredAtEnd() }
+// lostToCover returns how much of the failure may count towards the next one on one side only. A parent has taken over from another cause,
+// and a mailer has happened to note that before the parent's recovery. Its remark then has no end.
+func (c comparison) lostToCover() time.Duration {
+	var before *events.Remark
+	for _, s := range c.world.bus.remarks {
+		r := &s.message
+		if r.Outage != c.failure.id() || r.Kind != events.Suppressed || r.Event.Ends() {
+			continue
+		}
+		takesOver := before != nil && before.Cause != events.ByParent && r.Cause == events.ByParent && r.Until.IsZero()
+		if takesOver && len(c.arrived()) == 0 {
+			return max(0, c.failure.until.Sub(c.coverEnded()))
+		}
+		before = r
+	}
+	return 0
+}
+
+// handsOn returns by how much a close call of the failure may move the delays of the next one.
+func (c comparison) handsOn() time.Duration {
+	if c.isTied() || c.isCoveredAtEnd() {
+		return c.failure.until.Sub(c.failure.from)
+	}
+	return c.lostToCover()
+}
 
 // isTied reports whether the failure had a close call.
 func (c comparison) isTied() bool { return !alike(c.settled(), c.arrived(), 0) }

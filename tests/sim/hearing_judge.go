@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/unheard"
 )
@@ -131,7 +132,7 @@ func (h *Hearing) alarmsOf(fits func(unheard.Outage) bool) (n int) {
 // reached returns from when on a message about an outage counts that has arrived at a person, and one at a machine; zero: none has.
 func (h *Hearing) reached(o *events.Outage) (person, machine time.Time) {
 	for _, m := range h.post {
-		if m.arrived.Equal(never) || h.undelivered[m.to] || !slices.ContainsFunc(m.Subjects, func(s events.Subject) bool { return s.Outage == o.Outage }) {
+		if m.arrived.Equal(never) || h.undelivered[m.to] || !h.isAbout(m, o) {
 			continue
 		}
 		first, at := &person, m.arrived
@@ -145,6 +146,20 @@ func (h *Hearing) reached(o *events.Outage) (person, machine time.Time) {
 		}
 	}
 	return person, machine
+}
+
+// isAbout reports whether a message is about an outage. Without a majority, each arbiter has given the outage an id of its own.
+func (h *Hearing) isAbout(m *message, o *events.Outage) bool {
+	var downSince time.Time
+	for _, down := range h.watched[o.Outage].host.downs {
+		if !down.from.After(o.Opened.Add(maxSkew)) {
+			downSince = down.from
+		}
+	}
+	isTwin := func(i letter.Item) bool {
+		return m.turn && i.Outage.Check == o.Check && i.Outage.Event == events.Opened && i.Outage.Opened.After(downSince.Add(-maxSkew))
+	}
+	return slices.ContainsFunc(m.items, isTwin) || slices.ContainsFunc(m.Subjects, func(s events.Subject) bool { return s.Outage == o.Outage })
 }
 
 // recipients returns the files that name a host or, if there are none, the operators.

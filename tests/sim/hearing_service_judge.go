@@ -27,6 +27,8 @@ type downtime struct {
 	crashed     time.Time     // the last crash that most has
 	recovered   time.Time     // when it was last up for good; earlier messages are about something else
 	alone       bool          // somebody has acknowledged it, so each crash counts alone
+
+	stoodInEarly bool // a call about the crash loop before was missed, so its stand-ins were due before any delay had passed
 }
 
 func (s *Service) judgeService() {
@@ -131,6 +133,9 @@ func (s *Service) checkNobodyIsWoken() {
 		}
 	}
 	firstDelay := slices.Min(slices.Collect(maps.Values(s.delays)))
+	if s.app.down && s.most+blur < firstDelay && s.makesUpForLoopBefore() {
+		s.stoodInEarly = true
+	}
 	if s.lasted(start, hearingLasts-time.Minute) && s.peak+blur < firstDelay {
 		s.note("services that woke nobody")
 	}
@@ -139,9 +144,19 @@ func (s *Service) checkNobodyIsWoken() {
 	case s.serviceAlarms() == 0, justAcknowledged:
 	case len(s.servers) == 0:
 		s.wrong("the service %s, and is UNHEARD although every channel works", s.ailment)
-	case s.most+blur < unheardAfter, s.peak+blur < firstDelay+unheardAfter:
+	case s.most+blur < unheardAfter, s.peak+blur < firstDelay+unheardAfter && !s.stoodInEarly:
 		s.wrong("the service %s, and is UNHEARD after only %v", s.ailment, s.most)
 	}
+}
+
+// makesUpForLoopBefore reports whether somebody is notified of this crash instead of a call that was missed before the service recovered.
+func (s *Service) makesUpForLoopBefore() bool {
+	wasMissed := func(i letter.Item) bool {
+		return i.Outage.Check == s.app.check && slices.ContainsFunc(s.post, func(call *message) bool {
+			return call.to == i.Instead && call.arrived.Equal(never) && call.began.Before(s.recovered) && call.items[0].Outage.Check == s.app.check
+		})
+	}
+	return slices.ContainsFunc(s.post, func(m *message) bool { return m.began.After(s.app.since) && slices.ContainsFunc(m.items, wasMissed) })
 }
 
 func (s *Service) stoodIn(to string) bool {

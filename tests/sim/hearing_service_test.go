@@ -44,6 +44,13 @@ func TestSecondCrashLoop(t *testing.T) {
 	}
 }
 
+// A call is missed just as a crash loop ends. The next loop begins with its stand-ins, so UNHEARD doesn't wait for the delays.
+func TestStandInsOfTheLoopBefore(t *testing.T) {
+	for _, f := range NewService(1329360238).Run() {
+		t.Error(f)
+	}
+}
+
 // In these stories something happens just after a crash, before any check has seen it.
 func TestCrashThatNoCheckHasSeenYet(t *testing.T) {
 	for _, seed := range []uint64{1196482006, 1196482038} {

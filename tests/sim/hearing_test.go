@@ -16,10 +16,10 @@ var hearingSeed = flag.Uint64("hearing", 0, "play this story about the safety ne
 // hearingEvery says how many other stories are played for each one about the safety net.
 const hearingEvery = 4
 
-// In these stories, the judge didn't know that a stand-in is due before her time, that a clock which is ahead holds an outage early, and
-// that the five minutes add up over a pause.
+// In these stories, the judge didn't know that a stand-in is due before her time, that a clock which is ahead holds an outage early,
+// that the five minutes add up over a pause, and that an outage may have reached somebody under another id.
 func TestHearingsThatFailedOnce(t *testing.T) {
-	for _, s := range []uint64{1433645531, 1433645700, 1373} {
+	for _, s := range []uint64{1433645531, 1433645700, 1373, 1329360531} {
 		for _, f := range NewHearing(s).Run() {
 			t.Errorf("seed %d: %s", s, f)
 		}

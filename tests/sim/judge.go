@@ -54,7 +54,8 @@ type story struct {
 	host      *host     // of an outage
 	place     int       // in the log; 0: it never got there
 	since     time.Time // when it began, as its arbiters say
-	ended     time.Time // likewise; of an end that couldn't be committed, if there is one
+	dated     time.Time // the same for an outage, even if their clocks were wrong
+	ended     time.Time // like since; of an end that couldn't be committed, if there is one
 	loggedEnd time.Time // when the end that is in the log was decided
 	removed   bool      // that end is the removal of its check
 	decided   time.Time
@@ -95,12 +96,14 @@ func newJudge(w *World) *judge {
 }
 
 func (j *judge) add(e outbox.Event, at time.Time) (x *story, ends bool) {
+	dated := e.Outage
 	e = j.withTrueTimes(e)
 	f := factOf(e)
 	if x = j.byID[f.story]; x == nil {
 		x = &story{span: span{never, never}, topic: f.topic, id: f.story, known: [2]time.Time{never, never}, decided: at}
 		if e.Outage != nil {
 			x.host, x.since, x.decided = j.hostOf(e.Outage.Check), e.Outage.Opened, e.Outage.Opened
+			x.dated = dated.Opened
 		} else {
 			x.since = e.Trouble.Began
 		}

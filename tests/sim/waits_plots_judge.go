@@ -17,13 +17,27 @@ func (j *judge) isBlip(x *story) bool {
 	return j.calm(x.from, x.until) && !j.flapped(x) && j.firstAttempt(x, func(*message) bool { return true }) == nil
 }
 
+// knownSince returns from when on the mailers count an outage. If its date is still in the future when the last of them starts, they can't
+// know how long it has lasted.
+func (j *judge) knownSince(x *story) time.Time {
+	allRestarted := never
+	for _, n := range j.nodes {
+		allRestarted = earlier(allRestarted, n.starts[len(n.starts)-1])
+	}
+	since := later(x.since, x.from)
+	if x.dated.After(allRestarted) {
+		return later(since, allRestarted)
+	}
+	return since
+}
+
 // behind returns when an outage of its parent may have covered a check. A blip covers only the beginning of the check's outages, or what
 // directly follows another cover of that parent.
 func (j *judge) behind(h *host, parent *story) (s spans) {
 	wait := (&story{host: h}).wait() // After the recovery, the check waits again.
 	whole := parent.widened(forParents+unsure, max(h.def.Interval.Duration()+timeout, wait)+unsure)
 	if h.answers {
-		whole.until = earlier(whole.until, later(parent.since, parent.from).Add(hostAnswersAfter+unsure))
+		whole.until = earlier(whole.until, j.knownSince(parent).Add(hostAnswersAfter+unsure))
 	}
 	if !j.isBlip(parent) {
 		return spans{whole}

@@ -26,6 +26,8 @@ func TestStoriesWithForThatFailedOnce(t *testing.T) {
 		100003439,
 		// A stale DOWN got no correction, because a clock that was ahead had dated its first copy.
 		108267656,
+		// A clock that was ahead had dated a parent's outage, and the judge expected restarted mailers to know how long it had lasted.
+		109360146,
 	} {
 		for _, f := range New(s).Run() {
 			t.Errorf("seed %d: %s", s, f)

@@ -26,6 +26,8 @@
 //   - Suppose nobody is due at once, and a silence, maintenance or a parent's cover begins within 21 s of the outage. In a cluster, another
 //     mailer may look at the outage only then, and take it for suppressed from its beginning. So its delays count from the end of that
 //     cover, and it doesn't count towards flapping. A run has no such mailer.
+//   - If a parent's cover follows a silence while nobody is due, a mailer may note it before or after the parent's recovery. Only in the
+//     second case does the rest of that outage shorten the delays of the next one.
 //   - While a notice waits for its host, only its own mailer counts it towards a storm. So a run may have pauses that a cluster doesn't,
 //     or lack those that a cluster has.
 //   - If a call stays silent because somebody has just acknowledged the outage, or an outage of a flapping check has just ended, a run lacks

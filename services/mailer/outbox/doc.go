@@ -49,7 +49,8 @@
 //     Turns, retries and corrections have no pauses. In a large storm each mailer sends a message of its own, and one of 250 rows or more at once.
 //
 // While a clock is wrong, its mailer may notify people early, twice, or in spite of a silence. When it is set right, nothing waits for the
-// times that it has written. No clock makes a mailer give up a notice about what is still down.
+// times that it has written. A mailer that starts before those times have come counts their delays from its start. No clock makes a
+// mailer give up a notice about what is still down.
 //
 // # Limits
 //
