@@ -121,7 +121,7 @@ func (o *owing) event(n *news) bool {
 	case len(x.recipients(c)) > 0:
 		d = o.book.Judge(o.redated(x, n.Event), n.looked, o.now)
 		// A colleague's plain DOWN may overtake the remark. Without the remark, whoever gets FLAPPING wouldn't hear that the check stays down.
-		if d.Notify && d.Remark == nil && !n.ends() && o.saysFlapping(x) {
+		if d.Notify && d.Remark == nil && !n.ends() && o.beganFlapping(x) {
 			d = o.book.FlappingOrDown(o.t.check, x.id, o.now)
 		}
 	}
@@ -151,9 +151,11 @@ func (o *owing) event(n *news) bool {
 	return true
 }
 
-// saysFlapping reports whether somebody surely gets FLAPPING about a story.
-func (o *owing) saysFlapping(x *story) bool {
-	return slices.ContainsFunc(o.t.rows, func(r *row) bool { return r.story == x && r.role() == flaps && (r.sure && r.pending() || r.arrived()) })
+// beganFlapping reports whether somebody surely hears that the check began to flap with a story, and not with a later one, too.
+func (o *owing) beganFlapping(x *story) bool {
+	id := events.RemarkID(x.id, events.Flapping, 1)
+	return slices.ContainsFunc(o.t.rows, func(r *row) bool { return r.remark == id && (r.sure && r.pending() || r.arrived()) }) &&
+		!slices.ContainsFunc(o.t.rows, func(r *row) bool { return r.role() == flaps && r.remark != id && r.story.place > x.place })
 }
 
 // doubtsSilence reports whether a silence from before the last Gap may have been removed, and the copies of the logs may not say so yet.
@@ -187,7 +189,9 @@ func (o *owing) isNewcomer(to string, n *news) bool {
 	}
 	leftOut := slices.ContainsFunc(n.own(), func(r *row) bool { return r.sure || r.final() }) &&
 		!slices.ContainsFunc(line, func(r *row) bool { return r.story == x })
-	return x.over() && leftOut || slices.ContainsFunc(line, func(r *row) bool { return r.story.place > x.place && r.story.steps > 0 })
+	// After the remark that the check flaps, no consumer owes anybody this event.
+	return x.over() && leftOut && !o.beganFlapping(x) ||
+		slices.ContainsFunc(line, func(r *row) bool { return r.story.place > x.place && r.story.steps > 0 })
 }
 
 func (o *owing) line(to string) []*row {
