@@ -681,3 +681,74 @@ func TestFailedSearchEndsTheWaitForTheHost(t *testing.T) {
 	w.wait(second)
 	w.want(ann, "DOWN db/ssh", "UP db/ssh")
 }
+
+// commitElsewhere commits an event of another node's arbiter, so no mailer takes it on at once.
+func (w *world) commitElsewhere(e events.Event) *events.Outage {
+	other := w.decide(www, e)
+	other.Outage.By = "z"
+	w.commit(other)
+	return other.Outage
+}
+
+// gotElsewhere records that another mailer has sent an event, or that the check began to flap with it.
+func (w *world) gotElsewhere(to string, o *events.Outage, flapping bool) {
+	d := sentBy("z", o, w.now)
+	d.Recipient, d.Notice = to, events.NoticeID(o.Outage, o.Event, to)
+	if flapping {
+		d.Remark = events.RemarkID(o.Outage, events.Flapping, 1)
+		d.Notice = events.RemarkNoticeID(d.Remark, to)
+	}
+	w.record(d)
+	w.wait(second)
+}
+
+// FLAPPING with the remark of an earlier outage doesn't begin the flapping anew when an event is handed out again.
+func TestEarlierRemarkBeginsNoFlapping(t *testing.T) {
+	w := newWorld(t, 1, to(ann), after(70*second, boss))
+	w.flap(www, 4, 10*second)
+	e := w.decide(www, events.Opened)
+	w.enqueue(events.Notice{ID: events.NoticeID(e.Outage.Outage, events.Opened, boss), Recipient: boss, Created: w.now, Outage: *e.Outage})
+	w.commit(e)
+	w.wait(2 * minute)
+	w.want(boss, "DOWN www/ssh", "FLAPPING www/ssh")
+	w.a.give(Handed{ID: 99, Event: w.log[len(w.log)-1], Catalog: w.catalog})
+	w.wait(minute)
+	w.want(boss, "DOWN www/ssh", "FLAPPING www/ssh")
+	n := w.timesSaid(ann, "FLAPPING www/ssh")
+	w.expect(n == 1, "ann has got FLAPPING %d times", n)
+}
+
+// A missing remark isn't made up for if a later outage has begun the flapping.
+func TestLaterOutageHasBegunTheFlapping(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob))
+	w.flap(www, 3, minute)
+	w.noConsumer = true
+	fourth := w.commitElsewhere(events.Opened)
+	w.gotElsewhere(ann, fourth, true)
+	w.gotElsewhere(bob, fourth, false)
+	for _, e := range []events.Event{events.Closed, events.Opened} {
+		o := w.commitElsewhere(e)
+		w.gotElsewhere(ann, o, e == events.Opened)
+		w.gotElsewhere(bob, o, e == events.Opened)
+	}
+	w.remark(www, events.Flapping)
+	w.noConsumer = false
+	w.wait(minute)
+	w.expect(w.timesSaid(bob, "FLAPPING www/ssh") == 0, "bob has got FLAPPING once more")
+	w.expect(!w.logged[events.RemarkID(fourth.Outage, events.Flapping, 1)], "the flapping has begun twice")
+}
+
+// A mailer that steps in leaves nobody out before it stores the remark: afterwards no consumer owes the event.
+func TestSteppingInLeavesNobodyOutOfFlapping(t *testing.T) {
+	w := newWorld(t, 1, to(ann), to(bob), to(cat))
+	w.flap(www, 3, minute)
+	w.noConsumer = true
+	fourth := w.commitElsewhere(events.Opened)
+	w.gotElsewhere(ann, fourth, true)
+	w.gotElsewhere(bob, fourth, false)
+	w.commitElsewhere(events.Closed)
+	w.wait(minute) // The mailer steps in after 20 s.
+	w.noConsumer = false
+	w.wait(hour)
+	w.want(cat, afterFlapping("STEADY www/ssh")...)
+}
