@@ -51,11 +51,10 @@ func (s *noisySet) answer(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusBadGateway)
 }
 
-// begin lets requests fail for the time of the window, and counts the outages from now on.
+// begin lets requests fail for the time of the window, and counts the committed outages from now on.
 func (s *noisySet) begin(c *cluster) {
 	for _, check := range s.checks {
-		subject := (&events.Outage{Event: events.Opened, Check: check}).Subject()
-		rig.Hear(c.t, c.bus, subject, func(events.Outage) { s.outages.Add(1) })
+		rig.Hear(c.t, c.bus, events.OutageSubject(events.Opened, check), func(events.Outage) { s.outages.Add(1) })
 	}
 	s.inWindow.Store(true)
 	time.AfterFunc(*window, func() { s.inWindow.Store(false) })

@@ -83,7 +83,8 @@ func (w *website) noteFirstTry(packets net.PacketConn) {
 	}
 }
 
-// begin breaks each website at its own time after the first node's next run.
+// begin breaks each website at its own time after a regular run of the first node. A run is surely regular if another one was due an
+// interval earlier: a new check also gets an extra run.
 func (s *faultSet) begin(c *cluster) {
 	step := faultInterval() / faultsInSet
 	margin := step / time.Duration(2*len(c.nodes)) // keeps each fault away from the runs of all nodes
@@ -95,10 +96,12 @@ func (s *faultSet) begin(c *cluster) {
 				w.server.Close()
 			}
 		})
+		var next []time.Time
 		c.hearResults(c.nodes[0], w.check, func(r events.Result) {
-			if r.Confirms == "" {
+			if slices.ContainsFunc(next, r.Due.Equal) {
 				time.AfterFunc(time.Until(r.Due.Add(delay)), fail)
 			}
+			next = append(next, r.Due.Add(faultInterval()))
 		})
 	}
 }
