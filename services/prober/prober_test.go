@@ -35,6 +35,7 @@ type stage struct {
 	socket   string               // see Options
 	metrics  *prometheus.Registry // of the one that was started last
 	results  chan events.Result
+	arrived  []events.Result // taken from results, and not yet asked for
 	presence chan events.Presence
 	stop     context.CancelFunc
 	ended    chan error
@@ -48,6 +49,11 @@ func setStage(t *testing.T, concurrency int) *stage {
 		t: t, bus: bustest.New(t, 1).Bus(0), dir: t.TempDir(),
 		results: make(chan events.Result, 1000), presence: make(chan events.Presence, 1000), ended: make(chan error, 1),
 	}
+	t.Cleanup(func() {
+		if len(s.arrived) > 0 {
+			t.Errorf("unexpected results: %+v", s.arrived)
+		}
+	})
 	s.subscribe()
 	s.stop, s.ended = s.run("tokyo", concurrency)
 	return s
@@ -141,19 +147,29 @@ func (s *stage) publish(m events.Message) {
 	}
 }
 
-// result waits for the next result, which must have this id.
+// result waits for the next result, which must have this id. A run frees its slot before it publishes, so the results of runs that began
+// after its end may arrive first. They are kept for the next calls.
 func (s *stage) result(id string) events.Result {
 	s.t.Helper()
-	select {
-	case r := <-s.results:
-		if r.ID != id {
+	isWanted := func(r events.Result) bool { return r.ID == id }
+	for !slices.ContainsFunc(s.arrived, isWanted) {
+		select {
+		case r := <-s.results:
+			s.arrived = append(s.arrived, r)
+		case <-time.After(patient):
+			s.t.Fatalf("no result %q, only %+v", id, s.arrived)
+		}
+	}
+	i := slices.IndexFunc(s.arrived, isWanted)
+	wanted := s.arrived[i]
+	ended := wanted.Started.Add(wanted.Elapsed.Duration() - time.Millisecond) // Elapsed is rounded.
+	for _, r := range s.arrived[:i] {
+		if r.Started.Before(ended) {
 			s.t.Fatalf("result %q %s %q, want %q", r.ID, r.Status, r.Output, id)
 		}
-		return r
-	case <-time.After(patient):
-		s.t.Fatalf("no result %q", id)
-		panic("unreachable")
 	}
+	s.arrived = slices.Delete(s.arrived, i, i+1)
+	return wanted
 }
 
 // nextPresence waits for the next presence.
