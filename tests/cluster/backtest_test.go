@@ -36,6 +36,8 @@ func TestSince(t *testing.T) {
 		s.Up(t)
 		rig.Until(t, "the mail about its end", func() bool { return len(s.Inbox.Mails()) == 2*i+2 })
 	}
+	// A backtest ends now, and its one mailer sends a mail a second. Three real mailers may have been quicker with the second DOWN.
+	time.Sleep(2 * time.Second)
 	want := func(code int, pattern string, args ...string) {
 		t.Helper()
 		out, complaint, got := last.RunAll(args...)
