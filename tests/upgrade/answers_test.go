@@ -164,12 +164,17 @@ func story(t *testing.T, c setup) (s *stage, outage string) {
 
 // storeMixedHour stores an earlier hour in which a check was in every state, and waits until the history has all five times. JSON leaves
 // out some times if they are 0. Whether a check is blind or not monitored for a moment at the start is a matter of luck, so without this
-// hour a release's answer may have a field that today's lacks.
+// hour a release's answer may have a field that today's lacks. The same goes for downtimes: the story's outage may be too short to count.
 func (s *stage) storeMixedHour(c events.Check) {
 	s.t.Helper()
 	from, part := time.Now().UTC().Add(-3*time.Hour).Truncate(time.Hour), events.Millis(12*time.Minute)
+	later := from.Add(30 * time.Minute)
 	hour := events.Summaries{Period: events.Hour, Part: events.SummaryPart(c), From: from, Checks: []events.Summary{{
 		Period: events.Hour, Check: c, From: from, By: "node-1", Up: part, Down: part, Silenced: part, Blind: part, Unseen: part,
+		Downtimes: []events.Downtime{
+			{From: from, Until: from.Add(part.Duration()), Down: part},
+			{From: later, Until: later.Add(part.Duration()), Silenced: part},
+		},
 	}}}
 	data, err := events.Encode(&hour)
 	must(s.t, err)
@@ -178,9 +183,9 @@ func (s *stage) storeMixedHour(c events.Check) {
 		_, err := js.Publish(s.t.Context(), hour.Subject(), data)
 		return err == nil
 	})
-	rig.Until(s.t, "the history has up_ms, down_ms, silenced_ms, blind_ms and unseen_ms", func() bool {
+	rig.Until(s.t, "the history has up_ms, down_ms, silenced_ms, blind_ms, unseen_ms and downtimes", func() bool {
 		is := shape(s.nodes[2].Run("history", c.String(), "--json"))
-		return !slices.ContainsFunc([]string{"up", "down", "silenced", "blind", "unseen"}, func(state string) bool {
+		return !slices.ContainsFunc([]string{"up", "down", "silenced", "blind", "unseen", "downtimes[].down", "downtimes[].silenced"}, func(state string) bool {
 			return !is[".periods[]."+state+"_ms float64"]
 		})
 	})
