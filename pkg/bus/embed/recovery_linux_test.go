@@ -65,6 +65,8 @@ func keepsConsumer(t *testing.T, image string, first func(*Server)) bool {
 	disk := testrun.Hang(t, filepath.Join(streamsIn(s.conf.StoreDir), "OUTAGES", server.JetStreamMetaFile+".tmp"))
 	connect()
 	disk.AwaitWrite()
+	// If the other member's first status arrives during a shutdown, the server stops its Raft groups. Then it saves nothing, and loses nothing.
+	testkit.Eventually(t, "n1 has the other member's status", func() bool { return s.ns.TrackedRemoteServers() > 0 })
 	time.AfterFunc(300*time.Millisecond, disk.Release) // A stop that doesn't wait has begun by then.
 	first(s)
 	if err := s.Stop(within(t)); err != nil {
