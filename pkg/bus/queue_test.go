@@ -28,6 +28,16 @@ func pending(t testing.TB, b *bus.Bus) uint64 {
 	return n
 }
 
+// awaitPulls waits until exactly n pulls wait at a consumer. A pull outlives its caller for a moment. A message that it takes then reaches
+// nobody, and comes again much later, as a second attempt.
+func awaitPulls(t *testing.T, c *bustest.Cluster, stream, consumer string, n int) {
+	t.Helper()
+	eventually(t, fmt.Sprintf("%d pulls at the consumer %s", n, consumer), func() bool {
+		cons, err := c.Bus(1).JetStream().Consumer(oneTry(t), stream, consumer)
+		return err == nil && cons.CachedInfo().NumWaiting == n
+	})
+}
+
 // A notice is sent once, however many mailers queue it, and even if it has been sent meanwhile.
 func noticesOnce(t *testing.T, c *bustest.Cluster) {
 	n := notice(opened(check("once.example.com"), "n0"), "ops@example.com")
@@ -85,6 +95,7 @@ func noticesOnce(t *testing.T, c *bustest.Cluster) {
 // A task that is put back or dropped comes again with a higher count, to any process with a free hand. A finished one doesn't.
 // No process gets more tasks at the same time than it asked for.
 func tasks(t *testing.T, c *bustest.Cluster) {
+	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 0)
 	const total = 12
 	for i := range total {
 		must(t, c.Bus(i%3).PutNotice(within(t), notice(opened(check(hostN(i)), "n0"), "ops@example.com")))
@@ -163,23 +174,16 @@ func turns(t *testing.T, c *bustest.Cluster) {
 	defer stop()
 	cons, err := c.Bus(1).JetStream().Consumer(within(t), events.StreamNotices, events.ConsumerSend)
 	must(t, err)
-	asking := func(n int) {
-		t.Helper()
-		eventually(t, fmt.Sprintf("%d ask for a notice", n), func() bool {
-			info, err := cons.Info(oneTry(t))
-			return err == nil && info.NumWaiting == n
-		})
-	}
 
 	put(failing)
 	if got := receive(t, "the notice that is put back", handled); got != failing {
 		t.Fatalf("handled %s first", got)
 	}
-	asking(1)
+	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 1)
 	// A pull that lasts, so that the other process is certainly asking when the next notice comes.
 	other, err := cons.Fetch(1, jetstream.FetchPriorityGroup("senders"), jetstream.FetchPrioritized(0), jetstream.FetchMaxWait(testrun.Patience()))
 	must(t, err)
-	asking(2)
+	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 2)
 	put(next)
 	select {
 	case msg := <-other.Messages():
@@ -202,6 +206,7 @@ func turns(t *testing.T, c *bustest.Cluster) {
 
 // Events that are slow to handle don't delay others, and are handled once, too.
 func slowEvents(t *testing.T, c *bustest.Cluster) {
+	awaitPulls(t, c, events.StreamOutages, events.ConsumerFanOut, 0)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	slow := func(o events.Outage) bool { return o.Host == "slow.example.com" }
