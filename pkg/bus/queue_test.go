@@ -152,6 +152,7 @@ func tasks(t *testing.T, c *bustest.Cluster) {
 
 // A process that has put a notice back gets the next one only if nobody else asks, even if it asked first.
 func turns(t *testing.T, c *bustest.Cluster) {
+	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 0)
 	put := func(host string) {
 		t.Helper()
 		must(t, c.Bus(2).PutNotice(within(t), notice(opened(check(host), "n0"), "turns@example.com")))
