@@ -30,7 +30,12 @@ func runOnCluster(t *testing.T, tests []clusterTest) {
 	t.Helper()
 	c := bustest.New(t, 3)
 	for _, test := range tests {
-		t.Run(test.name, func(t *testing.T) { test.run(t, c) })
+		t.Run(test.name, func(t *testing.T) {
+			// A pull of the test before outlives it for a moment. A message that it takes reaches nobody, and comes again much later.
+			awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 0)
+			awaitPulls(t, c, events.StreamOutages, events.ConsumerFanOut, 0)
+			test.run(t, c)
+		})
 	}
 }
 

@@ -28,8 +28,7 @@ func pending(t testing.TB, b *bus.Bus) uint64 {
 	return n
 }
 
-// awaitPulls waits until exactly n pulls wait at a consumer. A pull outlives its caller for a moment. A message that it takes then reaches
-// nobody, and comes again much later, as a second attempt.
+// awaitPulls waits until exactly n pulls wait at a consumer.
 func awaitPulls(t *testing.T, c *bustest.Cluster, stream, consumer string, n int) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("%d pulls at the consumer %s", n, consumer), func() bool {
@@ -95,7 +94,6 @@ func noticesOnce(t *testing.T, c *bustest.Cluster) {
 // A task that is put back or dropped comes again with a higher count, to any process with a free hand. A finished one doesn't.
 // No process gets more tasks at the same time than it asked for.
 func tasks(t *testing.T, c *bustest.Cluster) {
-	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 0)
 	const total = 12
 	for i := range total {
 		must(t, c.Bus(i%3).PutNotice(within(t), notice(opened(check(hostN(i)), "n0"), "ops@example.com")))
@@ -152,7 +150,6 @@ func tasks(t *testing.T, c *bustest.Cluster) {
 
 // A process that has put a notice back gets the next one only if nobody else asks, even if it asked first.
 func turns(t *testing.T, c *bustest.Cluster) {
-	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 0)
 	put := func(host string) {
 		t.Helper()
 		must(t, c.Bus(2).PutNotice(within(t), notice(opened(check(host), "n0"), "turns@example.com")))
@@ -207,7 +204,6 @@ func turns(t *testing.T, c *bustest.Cluster) {
 
 // Events that are slow to handle don't delay others, and are handled once, too.
 func slowEvents(t *testing.T, c *bustest.Cluster) {
-	awaitPulls(t, c, events.StreamOutages, events.ConsumerFanOut, 0)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	slow := func(o events.Outage) bool { return o.Host == "slow.example.com" }

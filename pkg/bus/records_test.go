@@ -22,7 +22,6 @@ func waitingNotice(n events.Notice, round int) events.Waiting {
 // A notice that waits as a record is counted like one in the queue. It is queued again once, whichever mailer finds it due: it
 // is neither lost nor doubled.
 func waitingOnce(t *testing.T, c *bustest.Cluster) {
-	awaitPulls(t, c, events.StreamNotices, events.ConsumerSend, 0)
 	n := notice(opened(check("waits.example.com"), "n0"), "waits@example.com")
 	before := pending(t, c.Bus(0))
 	must(t, c.Bus(0).PutWaiting(within(t), waitingNotice(n, 1)))
