@@ -4,7 +4,7 @@ asyncapi: 3.0.0
 id: urn:org:dmonitor
 info:
   title: dmonitor
-  version: 1.3.0
+  version: 1.4.0
   description: >-
     Several nodes run the same checks. People are notified of an outage only when two or more nodes report DOWN.
     The channel "outages" is the public contract. The other channels are internal: you may subscribe to them, but they

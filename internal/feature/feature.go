@@ -11,8 +11,8 @@ import (
 
 // The oldest release that runs beside today's.
 const (
-	LastFormat  = 8
-	lastRelease = "1.2"
+	LastFormat  = 9
+	lastRelease = "1.3"
 )
 
 // unsaid is the format of a node that doesn't say which it has.

@@ -7,7 +7,7 @@ import (
 )
 
 // baseVersion is the release that this source is, or leads to. packaging/version reads this line.
-const baseVersion = "1.3.0"
+const baseVersion = "1.4.0"
 
 // version is stamped by the build: -ldflags "-X github.com/dmonitor/dmonitor/pkg/proc.version=v1.2.3".
 var version string

@@ -17,7 +17,7 @@ import (
 const root = "../.."
 
 // lastRelease is the commit of the older package.
-const lastRelease = "9b88b22a"
+const lastRelease = "d9764724"
 
 // The versions that the two packages and their programs have. For Debian, today's is an upgrade.
 const releasedVersion, todaysVersion = "0.9.0", "0.10.0"

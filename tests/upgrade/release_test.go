@@ -21,13 +21,14 @@ const (
 	format6 = "13e2ff08"
 	format7 = "8dd1abea"
 	format8 = "9b88b22a"
+	format9 = "d9764724"
 )
 
 // lastRelease is the only one whose nodes run beside today's. Of the others, today's program keeps the data and the interfaces.
-const lastRelease = format8
+const lastRelease = format9
 
 // formats has the number of each of them.
-var formats = map[string]int{format1: 1, format2: 2, format3: 3, format5: 5, format6: 6, format7: 7, format8: 8}
+var formats = map[string]int{format1: 1, format2: 2, format3: 3, format5: 5, format6: 6, format7: 7, format8: 8, format9: 9}
 
 // hasAllOf reports whether a release has what came with another one.
 func hasAllOf(commit, other string) bool { return formats[commit] >= formats[other] }
