@@ -37,7 +37,7 @@ const MaxPeople = 2000
 type Person struct {
 	Name   string     `json:"name"`
 	Role   PersonRole `json:"role"`
-	Hosts  []string   `json:"hosts,omitempty"` // what the person may change: globs, and groups as @NAME; empty: everything
+	Hosts  []string   `json:"hosts,omitempty"` // what the person may change, or a customer may see: globs, and groups as @NAME; empty: everything
 	Login  string     `json:"login,omitempty"` // the mail address at the identity provider
 	Group  string     `json:"group,omitempty"` // everybody in this group of the identity provider has these rights
 	Edited time.Time  `json:"edited"`
@@ -51,6 +51,9 @@ type Person struct {
 	// weren't made for it.
 	NamedViewer bool `json:"named_viewer,omitempty"`
 }
+
+// IsCustomer reports whether the person is a viewer with hosts. She sees only the private status pages of those hosts, and changes nothing.
+func (p *Person) IsCustomer() bool { return p.Role == Viewer && len(p.Hosts) > 0 }
 
 // Validate returns an error if a field breaks the rules.
 func (p *Person) Validate() error {
