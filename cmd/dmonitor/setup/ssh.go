@@ -105,14 +105,14 @@ func (m *machine) realHost(ctx context.Context) string {
 }
 
 // remoteCommand becomes root, and runs the script in a line of its input. A line that is cut off doesn't run, and the rest of the input is
-// left for the script. It skips the password that sudo may not have wanted.
+// left for the script. It skips the password that sudo may not have wanted. It says "sudo" before it calls sudo, and "root" once it is root.
 func remoteCommand(password bool) string {
 	sudo := "sudo -n"
 	if password {
 		sudo = "sudo -k -S --prompt="
 	}
-	return `sh -c 's=; [ "$(id -u)" = 0 ] || s="` + sudo + `"; exec $s sh -c "$0"' ` +
-		`'m=; until [ "$m" = dmonitor-setup ]; do read -r m s || exit 1; done; eval "$(echo "$s" | base64 -d)"'`
+	return `sh -c 's=; [ "$(id -u)" = 0 ] || { s="` + sudo + `"; echo; echo dmonitor-setup sudo; }; exec $s sh -c "$0"' ` +
+		`'echo; echo dmonitor-setup root; m=; until [ "$m" = dmonitor-setup ]; do read -r m s || exit 1; done; eval "$(echo "$s" | base64 -d)"'`
 }
 
 func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
@@ -130,6 +130,13 @@ func script(name string) string {
 type answer map[string]string
 
 func (a answer) line(name string) string { return strings.TrimSpace(a[name]) }
+
+// stoppedAtSudo reports whether remoteCommand has called sudo, and has not become root.
+func (a answer) stoppedAtSudo() bool {
+	_, called := a["sudo"]
+	_, root := a["root"]
+	return called && !root
+}
 
 func parseAnswer(out string) answer {
 	a := answer{}
@@ -182,20 +189,23 @@ func (m *machine) send(ctx context.Context, input io.Reader, text string, args .
 	cmd := m.shell(ctx, remoteCommand(m.sudo != ""))
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = io.MultiReader(strings.NewReader(head), input), &stdout, &stderr
 	err := cmd.Run()
+	answered := parseAnswer(stdout.String())
 	said := printable(stderr.String())
 	exit, _ := errors.AsType[*exec.ExitError](err)
 	sshFailed := !m.Here && (exit == nil || exit.ExitCode() == 255)
+	// Each sudo has its own words, in many languages, but all refuse with 1. Without sudo, the shell ends with 127.
+	sudoRefused := answered.stoppedAtSudo() && exit != nil && exit.ExitCode() == 1
 	switch {
 	case err == nil, errors.Is(err, exec.ErrWaitDelay): // The shared connection may keep a pipe open.
-		return parseAnswer(stdout.String()), nil
+		return answered, nil
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
 	case sshFailed && exit != nil && said == "":
 		return nil, fmt.Errorf("%w: the connection to %s was lost", errSSH, m.host)
 	case sshFailed:
 		return nil, fmt.Errorf("%w: %s", errSSH, cmp.Or(said, err.Error()))
-	case m.sudo == "" && strings.Contains(said, "sudo") && strings.Contains(strings.ToLower(said), "passw"):
-		return nil, errSudo
+	case sudoRefused && m.sudo == "":
+		return nil, fmt.Errorf("%w (%s)", errSudo, cmp.Or(said, err.Error())) // It may have had another reason.
 	default:
 		return nil, newScriptError(cmp.Or(said, err.Error()))
 	}
