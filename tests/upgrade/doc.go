@@ -12,5 +12,5 @@
 //	make test-upgrade TESTFLAGS='-run ^TestBuildFormats$$'  # all that TestStoredDataOpens and TestUpgradeOneNodeAtATime need
 //	make test-upgrade TESTFLAGS='-run ^TestBuild'           # all that any test needs
 //
-// TestInterfacesInSource and TestInterfacesOnTheCommandLine start no node either, and take seconds.
+// TestInterfacesOnTheCommandLine starts no node either, and takes seconds.
 package upgrade

@@ -17,6 +17,7 @@ var (
 	commandList   = regexp.MustCompile(`(?s)\n(?:Commands|Every day):\n.*`) // From format 6 on, the first list has groups.
 	listedCommand = regexp.MustCompile(`(?m)^  ([a-z][a-z -]*?)(?: [<\[(].*|  .*)?$`)
 	listedFlag    = regexp.MustCompile(`(?m)^ +(?:(-\w), )?(--[a-z][a-z0-9-]*)`)
+	variable      = regexp.MustCompile(`\bDMONITOR_[A-Z0-9_]*[A-Z0-9]\b`)
 )
 
 // Today's program accepts all commands and flags that the help of a released one lists, and its help has the same variables.

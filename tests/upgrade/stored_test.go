@@ -33,6 +33,9 @@ func TestStoredDataOpens(t *testing.T) {
 		if hasAllOf(commit, format6) {
 			t.Run("shop", func(t *testing.T) { t.Parallel(); storedShop(t, commit) })
 		}
+		if hasAllOf(commit, format9) {
+			t.Run("sites", func(t *testing.T) { t.Parallel(); storedSites(t, commit) })
+		}
 	})
 }
 
