@@ -97,7 +97,7 @@ func TestRenew(t *testing.T) {
 		"/metrics": {`dmonitor_problems{kind="certificate",urgent="false"} 1`, "\ndmonitor_certificate_expiry_timestamp_seconds 1."},
 	} {
 		rig.Until(t, path+" shows the problem", func() bool {
-			_, body := rig.Get("http://"+w.Nodes[1].Addr+":8080"+path, "")
+			_, body := w.Nodes[1].Get(path)
 			return hasAll(body, texts...)
 		})
 	}

@@ -133,6 +133,20 @@ func (b *tab) pasteToken() {
 	b.paste(operator(b.t))
 }
 
+// openAsOperator logs ann in at a node, and opens an address there.
+func (b *tab) openAsOperator(address string) {
+	b.t.Helper()
+	form, err := url.Parse(address)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	form.Path = "/login"
+	b.open(form.String())
+	b.pasteToken()
+	b.until("ann has logged in", `document.getElementById("account") !== null`)
+	b.open(address)
+}
+
 // paste fills in the open login form, and sends it.
 func (b *tab) paste(token string) {
 	b.t.Helper()

@@ -94,7 +94,7 @@ func TestManual(t *testing.T) {
 
 func leadsToRemedy(t *testing.T, home string) {
 	b := newTab(t, 390, 844)
-	b.open(home)
+	b.openAsOperator(home)
 	const link = `document.querySelector("[data-problem=config] a")`
 	b.until("the mistake in the file has a link", link+` !== null`)
 	b.picture("problem")
@@ -106,6 +106,16 @@ func leadsToRemedy(t *testing.T, home string) {
 	b.wantNoErrors()
 }
 
+// openManual opens a page of the manual. That of a node needs a login, and that on the disk doesn't.
+func (b *tab) openManual(address string) {
+	b.t.Helper()
+	if strings.HasPrefix(address, "file:") {
+		b.open(address)
+		return
+	}
+	b.openAsOperator(address)
+}
+
 // searchManual sends the form of the page that is open.
 func (b *tab) searchManual(query string) {
 	b.t.Helper()
@@ -115,7 +125,7 @@ func (b *tab) searchManual(query string) {
 
 func findsPages(t *testing.T, manual string) {
 	b := newTab(t, 1280, 900)
-	b.open(manual + "index.html")
+	b.openManual(manual + "index.html")
 	for query, want := range searches {
 		b.searchManual(query)
 		results := b.text("#results")
@@ -139,7 +149,7 @@ func findsPages(t *testing.T, manual string) {
 // manualFitsPhone opens each page of the navigation, which must have all pages of the manual.
 func manualFitsPhone(t *testing.T, manual string) {
 	b := newTab(t, 390, 844)
-	b.open(manual + "search.html")
+	b.openManual(manual + "search.html")
 	const navigation = `[...document.querySelectorAll("#all-pages a")].map((a) => a.getAttribute("href"))`
 	if missing := eval[[]string](b, `pages.map((p) => p.address).filter((a) => !`+navigation+`.includes(a))`); len(missing) > 0 {
 		t.Errorf("the navigation lacks %q", missing)
@@ -160,6 +170,7 @@ func manualFitsPhone(t *testing.T, manual string) {
 // manualFitsPaper lays out long commands and wide tables for A4, in a browser that prefers dark pages.
 func manualFitsPaper(t *testing.T, manual string) {
 	b := newTab(t, 700, 1000)
+	b.openManual(manual + "index.html")
 	b.do("print", chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 			Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},

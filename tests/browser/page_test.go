@@ -20,7 +20,7 @@ func TestOutageLive(t *testing.T) {
 	s := newStage(t, nil)
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
-	b.open(s.url(1, "/"))
+	b.openAsOperator(s.url(1, "/"))
 	b.until("three nodes are up, nothing is down", `document.getElementById("nodes-up").innerText.includes("3 of 3 nodes up")`)
 	b.picture("fine")
 	var took []time.Duration
@@ -50,7 +50,7 @@ func TestReconnect(t *testing.T) {
 	s := newStage(t, nil)
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
-	b.open(s.url(0, "/"))
+	b.openAsOperator(s.url(0, "/"))
 	live := `document.getElementById("live").dataset.live`
 	b.until("the page is live", live+` === "on"`)
 	s.nodes[0].Kill()
@@ -70,7 +70,7 @@ func TestPhone(t *testing.T) {
 	s.setAnswer("git.example.com.ssh", "FAIL "+strings.Repeat("a-long-word-that-does-not-break.", 12))
 	s.committed("git.example.com/ssh", true)
 	b := newTab(t, 360, 740)
-	b.open(s.url(0, "/"))
+	b.openAsOperator(s.url(0, "/"))
 	b.until("the outage is shown", shown("git.example.com/ssh"))
 	outage := eval[string](b, `new URL(document.querySelector("#open a[href*='outage/']").href).pathname`)
 	for name, page := range map[string]string{
@@ -93,7 +93,7 @@ func TestInjection(t *testing.T) {
 	s.setAnswer("git.example.com.ssh", `FAIL <script>window.got=1</script><img src=x onerror="window.got=1">"'><a href="javascript:window.got=1">x</a>`)
 	s.committed("git.example.com/ssh", true)
 	b := newTab(t, 1280, 900)
-	b.open(s.url(0, "/"))
+	b.openAsOperator(s.url(0, "/"))
 	b.until("the outage is shown", `document.querySelector("#open").innerText.includes("<script>")`)
 	for _, page := range []string{"/", "/check/git.example.com/ssh", "/host/git.example.com"} {
 		b.open(s.url(0, page))
@@ -110,6 +110,7 @@ func TestWithoutScripts(t *testing.T) {
 	s := newStage(t, nil)
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
+	b.openAsOperator(s.url(0, "/"))
 	b.withoutScripts()
 	b.open(s.url(0, "/"))
 	s.setAnswer("git.example.com.ssh", "FAIL connection refused")
@@ -124,7 +125,7 @@ func TestCause(t *testing.T) {
 	s := newStage(t, map[string]string{"hosts.d/git.example.com/_host": "parents: [gw-osaka.example.net]\n"})
 	s.awaitAllChecked()
 	b := newTab(t, 1280, 900)
-	b.open(s.url(0, "/"))
+	b.openAsOperator(s.url(0, "/"))
 	// A FAIL replaces the OK of its own turn. One turn is 9 wide.
 	b.until("a lane shows two turns of OK", `/h\d\d/.test(document.querySelector('#matrix [data-host="git.example.com"] .lanes .ok')?.getAttribute("d"))`)
 	s.setAnswer("gw-osaka.example.net", "FAIL no route to host")

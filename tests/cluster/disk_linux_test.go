@@ -118,8 +118,7 @@ func neverSaysMajority(t *testing.T, s *rig.Stage) {
 		said = append(said, out+errs)
 	}
 	for _, path := range []string{"/readyz", "/", "/nodes", "/notices"} {
-		_, page := rig.Get("http://"+n.Addr+":8080"+path, "")
-		said = append(said, page)
+		said = append(said, get(t, n, path))
 	}
 	for _, text := range said {
 		if strings.Contains(strings.ToLower(text), "majority") {

@@ -24,9 +24,8 @@ func TestNodesWithTheirOwnKeysSaySo(t *testing.T) {
 		_, said, code := nodes[0].RunAll("status")
 		return code != 0 && strings.Contains(said, "JOIN") && strings.Contains(said, cause)
 	})
-	at := "http://" + nodes[0].Addr + ":8080"
 	for path, want := range map[string]string{"/": cause, "/readyz": cause, "/metrics": `dmonitor_problems{kind="join",urgent="true"} 1`} {
-		rig.Until(t, path+" has the problem", func() bool { return strings.Contains(get(t, at+path), want) })
+		rig.Until(t, path+" has the problem", func() bool { _, page := nodes[0].Get(path); return strings.Contains(page, want) })
 	}
 	nodes[1].WriteKey(shared)
 	rig.Until(t, "the problem ends", func() bool {

@@ -149,7 +149,7 @@ func TestPlantedSecret(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/check/shop.example/bare", "/api/check/shop.example/bare"} {
-		if page := get(t, "http://"+s.Nodes[1].Addr+":8080"+path); strings.Contains(page, "in-the-open") || !strings.Contains(page, "--token") {
+		if page := get(t, s.Nodes[1], path); strings.Contains(page, "in-the-open") || !strings.Contains(page, "--token") {
 			t.Errorf("%s doesn't mask the argument:\n%s", path, page)
 		}
 	}
@@ -246,7 +246,7 @@ func lookEverywhere(t *testing.T, n *rig.Node, tests []string, seen map[string]s
 		seen[command+" --json"], _ = n.Run(append([]string{name, "--json"}, strings.Fields(rest)...)...)
 	}
 	for _, path := range paths {
-		seen[path] = get(t, "http://"+n.Addr+":8080"+path)
+		seen[path] = get(t, n, path)
 	}
 	dir := t.TempDir()
 	if out, code := n.Run("backup", "-o", filepath.Join(dir, "backup")); code != 0 {

@@ -4,12 +4,12 @@ package cluster
 
 import (
 	"encoding/json"
-	"io"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -87,7 +87,7 @@ func TestSecretsOfChannels(t *testing.T) {
 				seen[command], _ = n.Run(strings.Fields(command)...)
 			}
 			for _, path := range []string{"/", "/nodes", "/notices", "/why/127.0.0.1/tcp", "/api/overview", "/api/why/127.0.0.1/tcp", "/api/status", "/api/nodes", "/api/notices", "/metrics", "/readyz"} {
-				seen[path] = get(t, "http://"+n.Addr+":8080"+path)
+				seen[path] = get(t, n, path)
 			}
 		}
 		_ = filepath.WalkDir(n.Data(), func(path string, d fs.DirEntry, err error) error {
@@ -108,16 +108,13 @@ func TestSecretsOfChannels(t *testing.T) {
 	}
 }
 
-func get(t *testing.T, url string) string {
+// get returns a page as an operator sees it. A refusal would prove nothing about what the page shows, so it doesn't count as an answer.
+func get(t *testing.T, n *rig.Node, path string) (page string) {
 	t.Helper()
-	answer, err := http.Get(url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(body)
+	rig.Until(t, n.Addr+" shows "+path, func() bool {
+		var code int
+		code, page = n.Get(path)
+		return !slices.Contains([]int{0, http.StatusSeeOther, http.StatusUnauthorized, http.StatusForbidden}, code)
+	})
+	return page
 }

@@ -110,7 +110,7 @@ func TestCrowdAtTheStatusPage(t *testing.T) {
 		}
 	}
 	within("a beat", func() bool { return rig.Beat("http://"+n.Addr+":8081"+rig.BeatPath("job.example.com/backup"), "") })
-	within("the operators' page", func() bool { code, _ := rig.Get(inner+"/nodes", ""); return code == http.StatusOK })
+	within("the operators' page", func() bool { code, _ := n.Get("/nodes"); return code == http.StatusOK })
 	s.Down("www.example.com")
 	within("a check and its mail", func() bool { return len(s.Mails("ops@example.com")) > 0 })
 	if files, err := os.ReadDir(fmt.Sprintf("/proc/%d/fd", n.PID())); err == nil && len(files) > 2*room+150 {

@@ -60,11 +60,11 @@ func wantFailingAccount(t *testing.T, s *rig.Shop) {
 	t.Helper()
 	for _, n := range s.Nodes {
 		rig.Until(t, "the metric has the problem", func() bool {
-			_, body := rig.Get("http://"+n.Addr+":8080/metrics", "")
+			_, body := n.Get("/metrics")
 			return strings.Contains(body, `dmonitor_problems{kind="subscribers",urgent="false"} 1`)
 		})
 		rig.Until(t, "/readyz lists it without failing", func() bool {
-			code, body := rig.Get("http://"+n.Addr+":8080/readyz", "")
+			code, body := n.Get("/readyz")
 			return code == http.StatusOK && strings.Contains(body, "subscribers")
 		})
 	}

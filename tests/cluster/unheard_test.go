@@ -74,10 +74,10 @@ func TestUnheardOutageStopsEveryHeartbeat(t *testing.T) {
 		awaitLog(t, n, found, 1, 2*unheard.Patience)
 		awaitLog(t, n, stopped, 1, time.Minute) // Its next heartbeat was due.
 		before[n] = outside.from(n)
-		if code, text := rig.Get("http://"+n.Addr+":8080/readyz", ""); code != http.StatusOK || !strings.Contains(text, "problem: nobody has heard") {
+		if code, text := n.Get("/readyz"); code != http.StatusOK || !strings.Contains(text, "problem: nobody has heard") {
 			t.Errorf("/readyz of %s: %d %s", n.Addr, code, text)
 		}
-		if _, text := rig.Get("http://"+n.Addr+":8080/metrics", ""); !strings.Contains(text, "\ndmonitor_outages_unheard 1\n") {
+		if _, text := n.Get("/metrics"); !strings.Contains(text, "\ndmonitor_outages_unheard 1\n") {
 			t.Errorf("the metrics of %s don't count it", n.Addr)
 		}
 	}

@@ -30,8 +30,8 @@ func TestDemo(t *testing.T) {
 	mails := d.await(t, "mails about one outage and its end", patience, outagesMailed(1))
 	checkMails(t, mails, "tokyo", "fra", "nyc", remote)
 	checkContainers(t, d.containers(t))
-	checkPage(t, d)
 	checkLink(t, d)
+	checkPage(t, d)
 
 	victim, left := "tokyo", []string{"fra", "nyc", remote}
 	if d.connectedTo(t, remote, "fra") {
@@ -97,9 +97,12 @@ func checkPage(t *testing.T, d *demo) {
 	}
 }
 
-// checkLink checks that the link that the demo prints leads to the page's login.
+// checkLink checks that the page wants a login, and logs in with the link that the demo prints.
 func checkLink(t *testing.T, d *demo) {
 	t.Helper()
+	if code, body, err := d.fetch(t.Context(), "/api/overview"); code != http.StatusUnauthorized {
+		t.Errorf("a stranger gets %d, %v:\n%s", code, err, body)
+	}
 	log, err := command(t.Context(), nil, "docker", "logs", strings.TrimPrefix(d.containers(t)["login"].Name, "/"))
 	link := regexp.MustCompile(`http://localhost:` + d.page + `(/login\?\S+)`).FindStringSubmatch(log)
 	if err != nil || link == nil {
@@ -108,6 +111,7 @@ func checkLink(t *testing.T, d *demo) {
 	if code, body, err := d.fetch(t.Context(), link[1]); err != nil || code != http.StatusOK || !strings.Contains(body, `name="link"`) {
 		t.Errorf("the link leads to %d, %v:\n%s", code, err, body)
 	}
+	d.logIn(t, link[0])
 }
 
 // checkUnknownClient connects from a container on the members' network, without the key. It must learn nothing.

@@ -9,6 +9,8 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/cookiejar"
+	"net/url"
 	"os"
 	"os/exec"
 	"slices"
@@ -32,6 +34,8 @@ type demo struct {
 	page    string   // of dmonitor's page
 	status  string   // of the page for customers
 	mails   []mail   // the last known mails about outages
+
+	browser http.Client // has the session, after logIn
 
 	troubles []string // subjects of the mails about dmonitor itself
 }
@@ -64,6 +68,7 @@ func (m mail) text() string {
 func startDemo(t *testing.T) *demo {
 	t.Helper()
 	d := &demo{compose: needDocker(t), port: freePort(t), page: freePort(t), status: freePort(t)}
+	d.browser.Timeout = time.Minute
 	needImages(t)
 	d.run(t, "down", "-v", "--remove-orphans") // left by a run that was killed
 	t.Cleanup(func() {
@@ -214,6 +219,26 @@ func (d *demo) read(ctx context.Context) ([]mail, error) {
 	}), nil
 }
 
+// logIn presses the button to which a login link leads.
+func (d *demo) logIn(t *testing.T, link string) {
+	t.Helper()
+	form, err := url.Parse(link)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if d.browser.Jar, err = cookiejar.New(nil); err != nil {
+		t.Fatal(err)
+	}
+	resp, err := d.browser.PostForm("http://"+form.Host+form.Path, form.Query())
+	if err != nil {
+		t.Fatal(err)
+	}
+	resp.Body.Close()
+	if resp.Request.URL.Path != "/" {
+		t.Fatalf("the link doesn't log in: %s at %s", resp.Status, resp.Request.URL.Path)
+	}
+}
+
 // fetch requests one of the page's addresses.
 func (d *demo) fetch(ctx context.Context, path string) (int, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
@@ -222,7 +247,7 @@ func (d *demo) fetch(ctx context.Context, path string) (int, string, error) {
 	if err != nil {
 		return 0, "", err
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := d.browser.Do(req)
 	if err != nil {
 		return 0, "", err
 	}

@@ -39,7 +39,7 @@ func TestGroupFails(t *testing.T) {
 
 	began = c.fail(web[:2]...)
 	rig.Until(t, "the overview says that the other hosts answer", func() bool {
-		_, page := rig.Get("http://"+c.farthest().Addr+":8080/", "")
+		_, page := c.farthest().Get("/")
 		return strings.Contains(page, "the other 13 answered")
 	})
 	c.awaitMails(t, began, colleague, "DOWN", web[:2]...) // The earlier outages would have escalated before these.

@@ -2,9 +2,7 @@ package metrics
 
 import (
 	"encoding/json"
-	"io"
 	"maps"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -52,14 +50,8 @@ func scrape(t *testing.T) string {
 	}, "DMONITOR_INTERVAL=1s", "DMONITOR_AGREE=1", "DMONITOR_PLUGINS="+plugins)[0]
 	n.Start()
 	rig.Until(t, "every check is shown, and the failed tries of one", func() bool {
-		resp, err := http.Get("http://" + n.Addr + ":8080/metrics")
-		if err != nil {
-			return false
-		}
-		defer resp.Body.Close()
-		text, err := io.ReadAll(resp.Body)
-		scraping.text = string(text)
-		return err == nil && strings.Count(scraping.text, "\ndmonitor_check_") == 4 && strings.Contains(scraping.text, "\ndmonitor_outages_open 1\n") &&
+		_, scraping.text = n.Get("/metrics")
+		return strings.Count(scraping.text, "\ndmonitor_check_") == 4 && strings.Contains(scraping.text, "\ndmonitor_outages_open 1\n") &&
 			strings.Contains(scraping.text, "\ndmonitor_problems{")
 	})
 	return scraping.text

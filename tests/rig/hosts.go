@@ -56,11 +56,25 @@ func (s *Space) Dial(network, addr string) (conn net.Conn, err error) {
 // Enter makes the node run in a space, from its next start on.
 func (n *Node) Enter(s *Space) { n.space = s }
 
-// Get asks the node's web server for a path, in the node's network. Without an answer, it returns 0 and the error.
+// Get asks the node's web server for a path, in the node's network, with the token of Token. It follows no redirect, so the login form is
+// never taken for the page. Without an answer, it returns 0 and the error. Strangers use the function Get.
 func (n *Node) Get(path string) (code int, body string) {
+	n.t.Helper()
+	return n.get(path, n.Token())
+}
+
+func (n *Node) get(path, token string) (code int, body string) {
+	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.Addr+":8080"+path, nil)
+	if err != nil {
+		return 0, err.Error()
+	}
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
 	dial := func(_ context.Context, network, addr string) (net.Conn, error) { return n.space.Dial(network, addr) }
-	client := http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}, Timeout: Patience}
-	resp, err := client.Get("http://" + n.Addr + ":8080" + path)
+	resp, err := (&http.Transport{DialContext: dial, DisableKeepAlives: true}).RoundTrip(r)
 	if err != nil {
 		return 0, err.Error()
 	}
@@ -69,11 +83,11 @@ func (n *Node) Get(path string) (code int, body string) {
 	return resp.StatusCode, string(data)
 }
 
-// AwaitReady waits until the node says that it is ready.
+// AwaitReady waits until the node says that it is ready. It asks without a token, as a load balancer does.
 func (n *Node) AwaitReady() {
 	n.t.Helper()
 	Until(n.t, n.Name+" is ready", func() bool {
-		code, _ := n.Get("/readyz")
+		code, _ := n.get("/readyz", "")
 		return code == http.StatusOK
 	})
 }

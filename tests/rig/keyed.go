@@ -4,7 +4,9 @@ import (
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -52,6 +54,26 @@ func (n *Node) WriteKey(text string) {
 	if err := os.Rename(path+".new", path); err != nil {
 		n.t.Fatal(err)
 	}
+}
+
+// OwnKeyFile is the file in the data folder with the key that a single node makes for itself.
+const OwnKeyFile = "own.key"
+
+// Token returns a token of the operator "rig", as "dmonitor creds token" would make it now on this node; empty if the node has no key.
+func (n *Node) Token() string {
+	n.t.Helper()
+	for _, path := range []string{filepath.Join(n.Etc(), KeyFile), filepath.Join(n.Data(), OwnKeyFile)} {
+		ring, err := key.Load(path)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		must(n.t, err)
+		now := time.Now()
+		token, err := ring.Token("rig", now, now.Add(key.TokenLife)) // One that expires soon would be a problem in status.
+		must(n.t, err)
+		return token
+	}
+	return ""
 }
 
 // Mint makes credentials that don't expire with a cluster key. It returns their file and what was read from it.

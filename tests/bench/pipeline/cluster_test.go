@@ -3,8 +3,6 @@ package pipeline
 import (
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -142,15 +140,10 @@ func metric(b *testing.B, n *rig.Node, name string) (value int64) {
 	b.Helper()
 	var v float64
 	rig.Until(b, name+" of "+n.Addr, func() bool { // a node that has just started has no metrics yet
-		resp, err := http.Get("http://" + n.Addr + ":8080/metrics")
-		if err != nil {
-			return false
-		}
-		defer resp.Body.Close()
-		text, err := io.ReadAll(resp.Body)
-		_, rest, found := strings.Cut(string(text), "\n"+name+" ")
+		_, text := n.Get("/metrics")
+		_, rest, found := strings.Cut(text, "\n"+name+" ")
 		_, scan := fmt.Sscan(rest, &v)
-		return err == nil && found && scan == nil
+		return found && scan == nil
 	})
 	return int64(v)
 }

@@ -1,10 +1,6 @@
 package size
 
 import (
-	"errors"
-	"io"
-	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -20,25 +16,9 @@ var apiLists = []string{
 // measureAPI adds how long each list takes.
 func measureAPI(b *testing.B, n *rig.Node, answers map[string]time.Duration) {
 	b.Helper()
-	token, code := n.Run("creds", "token", "bench")
-	if code != 0 {
-		b.Fatal("the API needs a cluster key")
-	}
 	for _, path := range apiLists {
-		r, err := http.NewRequestWithContext(b.Context(), http.MethodGet, "http://"+n.Addr+":8080"+path, nil)
-		if err != nil {
-			b.Fatal(err)
-		}
-		r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(token))
 		began := time.Now()
-		resp, err := http.DefaultClient.Do(r)
-		if err != nil {
-			b.Fatal(err)
-		}
-		body, err := io.ReadAll(resp.Body)
+		get(b, n, path)
 		answers[path] = time.Since(began)
-		if err := errors.Join(err, resp.Body.Close()); err != nil || resp.StatusCode != http.StatusOK {
-			b.Fatalf("%s: %v: %s", path, err, body)
-		}
 	}
 }

@@ -6,7 +6,6 @@ package size
 import (
 	"flag"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -226,16 +225,11 @@ func runsOf(b *testing.B, n *rig.Node) (runs int) {
 
 func get(b *testing.B, n *rig.Node, path string) string {
 	b.Helper()
-	resp, err := http.Get("http://" + n.Addr + ":8080" + path)
-	if err != nil {
-		b.Fatal(err)
+	code, body := n.Get(path)
+	if code != http.StatusOK {
+		b.Fatalf("%s: %d, %.500s", path, code, body)
 	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		b.Fatalf("%s: %s, %v", path, resp.Status, err)
-	}
-	return string(body)
+	return body
 }
 
 // memory returns the proportional memory of a node and of the processes that it started.
