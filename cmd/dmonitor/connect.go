@@ -157,15 +157,15 @@ func whyNot(err error, o bus.Options, e proc.Env) string {
 			"runs as (or does another service use that address?)"
 	case errors.As(err, &unknown):
 		path, _ := e.KeyPath()
-		return "the node has a cluster key, but there is none at " + path + ": set DMONITOR_CONFIG or DMONITOR_KEY_FILE, " +
-			"run the command on the node, or set DMONITOR_BUS_CREDS (dmonitor creds operator NAME; to read only outages: dmonitor creds reader NAME)"
+		return "the node has a key, and you can read none at " + path + " or " + e.OwnKeyPath() + ": run the command as root on the node, " +
+			"with the node's DMONITOR_CONFIG and DMONITOR_DATA; or set DMONITOR_BUS_CREDS (dmonitor creds operator NAME; to read only outages: dmonitor creds reader NAME)"
 	case errors.Is(err, nats.ErrAuthorization) && o.Creds != "":
 		return "the credentials are revoked, or of an old cluster key, or their file in people.d is gone: create new ones on a node (" + credsCommand(o.Kind) + ")"
 	case errors.Is(err, nats.ErrAuthorization):
 		return "the node refused the connection; its log has the reason"
 	case natstext.RoutePort.In(err.Error()), strings.HasSuffix(e.BusURL, ":2929"): // With a key, that port says nothing.
 		return "this port is for the other nodes; clients use another one, 4222 by default"
-	case e.BusURL == "" && o.Creds == "" && o.Key == nil && single.HasOtherNodes(&e):
+	case e.BusURL == "" && o.Creds == "" && (o.Key == nil || o.Key().IsOwn()) && single.HasOtherNodes(&e):
 		path, _ := e.KeyPath()
 		return "is dmonitor running here? With nodes on other machines, it starts only with a cluster key: copy cluster.key from another node to " +
 			path + "; only if no node has one, make it with dmonitor keygen"

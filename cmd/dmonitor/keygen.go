@@ -108,8 +108,8 @@ func (a *app) ring() (*key.Ring, proc.Env, error) {
 		return nil, e, err
 	case ring == nil:
 		return nil, e, hintError{
-			fmt.Errorf("there is no cluster key: %s: %w", path, fs.ErrNotExist),
-			"run the command on a node that has one; for a new cluster: dmonitor keygen -o " + path,
+			fmt.Errorf("there is no key at %s, and none that you may read at %s: %w", path, e.OwnKeyPath(), fs.ErrNotExist),
+			"run the command as root, on a node that has started once; for a new cluster: dmonitor keygen -o " + path,
 		}
 	}
 	return ring, e, nil

@@ -44,7 +44,7 @@ func channelRecipients(contributions []events.Contribution, catalog events.Catal
 // needsOldKey reports whether the settings of a recipient are encrypted with another key than the present one, or secrets may be.
 func needsOldKey(catalog events.Catalog, ring *key.Ring) bool {
 	ids := ring.IDs()
-	return len(ids) > 1 || len(ids) > 0 && slices.ContainsFunc(catalog.Recipients, func(r events.Recipient) bool { return r.Sealed != "" && key.SealedBy(r.Sealed) != ids[0] })
+	return ring.Changing() || len(ids) > 0 && slices.ContainsFunc(catalog.Recipients, func(r events.Recipient) bool { return r.Sealed != "" && key.SealedBy(r.Sealed) != ids[0] })
 }
 
 // findOldSecrets reports which nodes still need the old cluster key, one finding for each. The node that has a recipient's file encrypts

@@ -61,7 +61,7 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	s.addAcknowledgements(ctx, b)
 	s.addDiagnoses(ctx, b)
 	s.recipients, s.ring = channelRecipients(f.Contributions, f.Catalog), ring
-	if len(ring.IDs()) > 1 {
+	if ring.Changing() {
 		s.histories, _ = store.NewVersions(bus.RawOf(b)).AtHand(ctx) // The rest of the status is still useful.
 		s.lists.byPage, s.lists.err = store.ListKeys(ctx, bus.RawOf(b))
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"sync/atomic"
+	"sync"
 	"syscall"
 )
 
@@ -17,22 +17,26 @@ func Load(path string) (*Ring, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the cluster key: %w", err)
 	}
-	if last := lastLoaded.Load(); last != nil && last.path == path && bytes.Equal(last.data, data) {
+	lastLoaded.Lock()
+	defer lastLoaded.Unlock()
+	if last, ok := lastLoaded.byPath[path]; ok && bytes.Equal(last.data, data) {
 		return last.ring, nil
 	}
 	ring, err := Parse(path, data)
 	if err == nil {
-		lastLoaded.Store(&loaded{path, data, ring})
+		lastLoaded.byPath[path] = loaded{data, ring}
 	}
 	return ring, err
 }
 
-// lastLoaded is the file that was last read. A process reads its key file each second, and deriving the keys costs far more than
+// lastLoaded has the files as they were last read. A process reads its key files each second, and deriving the keys costs far more than
 // reading.
-var lastLoaded atomic.Pointer[loaded]
+var lastLoaded = struct {
+	sync.Mutex
+	byPath map[string]loaded
+}{byPath: map[string]loaded{}}
 
 type loaded struct {
-	path string
 	data []byte
 	ring *Ring
 }

@@ -15,7 +15,10 @@ import (
 
 // Ring holds what is derived from the keys of a file. It is immutable; a changed file makes another ring. A nil Ring has no
 // keys and trusts nobody.
-type Ring struct{ keys []*derived }
+type Ring struct {
+	keys []*derived
+	own  int // how many of the last keys are a node's own, and in no other node's ring
+}
 
 // Source returns the ring in force. It is called at each handshake, from any goroutine, so that keys change without a
 // restart. It returns nil while there is none.

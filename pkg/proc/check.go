@@ -10,7 +10,7 @@ import (
 )
 
 // CheckStart returns the errors that would keep a process with this environment from starting, as far as they show without a
-// start. Nodes are the members in nodes.txt, and ring is the cluster key, if there is one. Errors that Load returns are not
+// start. Nodes are the members in nodes.txt, and ring has the keys of this machine, if there are any. Errors that Load returns are not
 // repeated.
 func (e *Env) CheckStart(nodes []string, ring *key.Ring) error {
 	errs := []error{e.Defaults().Validate()}
@@ -23,7 +23,10 @@ func (e *Env) CheckStart(nodes []string, ring *key.Ring) error {
 	}
 	o := bus.Options{URL: e.BusURL, Nodes: nodes, Listen: e.Listen, ClientListen: e.ClientListen, Insecure: e.Insecure}
 	o.KeyPath, _ = e.KeyPath()
-	if ring != nil {
+	if ring.IsOwn() && e.BusURL == "" && len(nodes) > 1 {
+		errs = append(errs, e.errOwnKeyInCluster())
+	}
+	if ring != nil || e.MakesOwnKey(nodes) {
 		o.Key = func() *key.Ring { return ring }
 	}
 	return errors.Join(append(errs, o.Check())...)

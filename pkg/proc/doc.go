@@ -14,6 +14,8 @@
 //   - The cluster key (DMONITOR_KEY_FILE) is watched too. A changed file applies to new connections, and connections made
 //     with a removed key are closed. An invalid or missing file changes nothing. The first key makes parts and bus start
 //     again, inside the same process.
+//   - A member that is alone and finds no key makes its own, unless DMONITOR_INSECURE is set. It never joins others with that key. When a
+//     cluster key appears, the own key stays accepted as an old one. No fault of the own key's file stops a start.
 //   - Every process serves /metrics, /healthz, /servingz and /readyz on DMONITOR_HTTP_LISTEN. If that address is in use, the process
 //     logs it and works without: monitoring must go on.
 //   - With DMONITOR_HEARTBEAT_URL or Process.ClusterHeartbeat the process requests that address each minute while it is ready, and not otherwise. The

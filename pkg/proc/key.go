@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,9 +34,31 @@ func (e *Env) KeyPath() (path string, named bool) {
 	return filepath.Join(e.Config, KeyFile), false
 }
 
-// LoadKey reads the cluster key. It returns nil if there is none: then this node doesn't encrypt, and uses loopback
-// addresses only.
+// LoadKey reads the keys of this machine: the cluster key, and after it the node's own. It returns nil if it finds neither. Most users
+// may not look into the data folder, so they find no own key.
 func (e *Env) LoadKey() (*key.Ring, error) {
+	ring, err := e.LoadClusterKey()
+	if err != nil {
+		return nil, err
+	}
+	own, err := key.Load(e.OwnKeyPath())
+	switch {
+	case err == nil:
+		return ring.WithOwn(own), nil
+	case ring != nil, !exists(e.OwnKeyPath()), errors.Is(err, fs.ErrPermission):
+		return ring, nil
+	default:
+		return nil, err
+	}
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// LoadClusterKey reads the cluster key. It returns nil if there is none.
+func (e *Env) LoadClusterKey() (*key.Ring, error) {
 	path, named := e.KeyPath()
 	ring, err := key.Load(path)
 	switch {
@@ -53,7 +76,11 @@ func (e *Env) LoadKey() (*key.Ring, error) {
 }
 
 // keyring holds the cluster key of a process.
-type keyring struct{ ring atomic.Pointer[key.Ring] }
+type keyring struct {
+	ring    atomic.Pointer[key.Ring]
+	ownText []byte // the file of the own key, if this member has used that key; it changes only while no part runs
+	lost    bool   // this process has made its own key, although the data was encrypted with another one
+}
 
 // source returns the function that the bus calls for the key; nil while there is none.
 func (k *keyring) source() key.Source {
@@ -82,16 +109,21 @@ func (p *Process) openKey() error {
 		return fmt.Errorf("%sBUS_CREDS is set and %sBUS_URL isn't: credentials are for clients of nodes, and this process would be a node; "+
 			"set %sBUS_URL to the nodes' client ports, or remove %sBUS_CREDS", Prefix, Prefix, Prefix, Prefix)
 	}
-	ring, err := p.Env.LoadKey()
+	if p.Env.BusURL == "" {
+		p.repairOwnKey()
+	}
+	ring, err := p.Env.LoadClusterKey()
 	if err != nil {
 		return err
 	}
-	switch {
-	case ring != nil:
-		p.key.ring.Store(ring)
+	if all, err := p.Env.LoadKey(); err == nil { // On a read-only disk, a damaged own key stays in its place.
+		ring = all
+	}
+	p.key.ring.Store(ring)
+	switch path, _ := p.Env.KeyPath(); {
+	case isClusterKey(ring):
 		p.Log.Info().Msgf("the cluster key is %s", fingerprints(ring))
 	case p.Env.BusURL == "":
-		path, _ := p.Env.KeyPath()
 		p.Log.Info().Msgf("there is no cluster key at %s", path)
 	}
 	return nil
@@ -121,8 +153,10 @@ type keyState struct {
 }
 
 func (l keyState) same(m keyState) bool {
-	return l.problem == m.problem && slices.Equal(l.ring.IDs(), m.ring.IDs())
+	return l.problem == m.problem && sameKeys(l.ring, m.ring)
 }
+
+func sameKeys(a, b *key.Ring) bool { return slices.Equal(a.IDs(), b.IDs()) && a.IsOwn() == b.IsOwn() }
 
 // keyWatch decides when a changed key file takes effect.
 type keyWatch struct {
@@ -149,7 +183,7 @@ func (w *keyWatch) step(l keyState, now time.Time) (next *key.Ring, problem stri
 		return nil, l.problem
 	}
 	w.reported = ""
-	if l.ring == nil || slices.Equal(l.ring.IDs(), w.inForce.IDs()) {
+	if l.ring == nil || sameKeys(l.ring, w.inForce) {
 		return nil, ""
 	}
 	w.inForce = l.ring
@@ -159,19 +193,24 @@ func (w *keyWatch) step(l keyState, now time.Time) (next *key.Ring, problem stri
 // readKey reads the key file. A missing file is no problem for a process without a key.
 func (p *Process) readKey() keyState {
 	ring, err := p.Env.LoadKey()
-	path, _ := p.Env.KeyPath()
+	inForce := p.Ring()
+	if ring == nil && err == nil && inForce.IsOwn() && p.key.ownText != nil {
+		ring, err = inForce, p.saveOwnKey()
+	}
 	switch {
 	case err != nil:
 		return keyState{problem: err.Error()}
-	case ring == nil && p.key.ring.Load() != nil:
-		return keyState{problem: path + " is gone"}
+	case ring == nil && inForce != nil, ring.IsOwn() && isClusterKey(inForce):
+		return keyState{problem: p.Env.PathOf(inForce) + " is gone"}
 	default:
 		return keyState{ring: ring}
 	}
 }
 
-// watchKey applies changes of the key file to the bus until ctx ends. The first key needs a new start: then it returns a
-// modeError.
+func isClusterKey(ring *key.Ring) bool { return ring != nil && !ring.IsOwn() }
+
+// watchKey applies changes of the key file to the bus until ctx ends. The first cluster key needs a new start, at which the node may join
+// others: then it returns a modeError.
 func (p *Process) watchKey(ctx context.Context) error {
 	if p.Env.BusURL != "" && p.Env.BusCreds != "" {
 		return nil
@@ -193,7 +232,7 @@ func (p *Process) watchKey(ctx context.Context) error {
 		if next == nil {
 			continue
 		}
-		if p.key.ring.Swap(next) == nil {
+		if before := p.key.ring.Swap(next); !isClusterKey(before) {
 			return &modeError{same: true, why: fmt.Sprintf("there is a cluster key now, %s", fingerprints(next))}
 		}
 		p.Log.Info().Msgf("the cluster key has changed: it is %s", fingerprints(next))
@@ -207,9 +246,9 @@ func (p *Process) reportKey(why string) {
 		p.Problems.Resolve(KeyFile)
 		return
 	}
-	p.Problems.Report(KeyFile, problem.New(problem.KeyUnusable, events.Problem{
-		Cause:  why,
-		Text:   "this node can't use its key file: " + why,
-		Remedy: "before the next restart, copy cluster.key from another node, owned by the user that dmonitor runs as, with mode 0600",
-	}))
+	remedy := "before the next restart, copy cluster.key from another node, owned by the user that dmonitor runs as, with mode 0600"
+	if p.Ring().IsOwn() {
+		remedy = "correct that before the next restart. If " + p.Env.OwnKeyPath() + " is damaged, remove it: the running node writes it again"
+	}
+	p.Problems.Report(KeyFile, problem.New(problem.KeyUnusable, events.Problem{Cause: why, Text: "this node can't use its key file: " + why, Remedy: remedy}))
 }

@@ -32,13 +32,16 @@ func TestFailedJoinIsAProblem(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { taken.Close() })
-	for _, tc := range []struct{ name, listen, cause string }{
-		{"no key", ":2929", "it has no cluster key"},
-		{"the port is taken", taken.Addr().String(), taken.Addr().String()},
+	for _, tc := range []struct{ name, listen, key, cause string }{
+		{"no key", ":2929", "", "it has no cluster key"},
+		{"the port is taken", taken.Addr().String(), key.New(), taken.Addr().String()},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 			at, put := loneNode(t, tc.listen)
+			if tc.key != "" {
+				put(KeyFile, tc.key)
+			}
 			own := taken.Addr().String() + "\n"
 			put("nodes.txt", own+testkit.FreeAddr(t)+"\n")
 			readyIs(t, at, http.StatusServiceUnavailable, "can't join the nodes in nodes.txt, and goes on alone")

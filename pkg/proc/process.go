@@ -151,6 +151,9 @@ func Start(ctx context.Context, e Env, log zerolog.Logger, options ...Option) (*
 
 // open returns a process like this one, whose bus has this list of members.
 func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
+	if err := p.provideOwnKey(nodes); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUsage, err)
+	}
 	e, log := p.Env, p.Log
 	keyPath, _ := e.KeyPath()
 	metrics, h := newRegistry(), &health{names: e.HTTPNames}
@@ -174,6 +177,7 @@ func (p *Process) open(ctx context.Context, nodes []string) (*Process, error) {
 		crashes: p.crashes,
 	}
 	next.rememberNodes()
+	next.reportLostKey()
 	return next, nil
 }
 

@@ -18,13 +18,14 @@ import (
 func TestMissingServiceIsAProblem(t *testing.T) {
 	t.Parallel()
 	clients, pages := testkit.FreeAddr(t), testkit.FreeAddr(t)
-	runService(t, "arbiter", "DMONITOR_CLIENT_LISTEN="+clients, "DMONITOR_HTTP_LISTEN="+pages)
+	data := "DMONITOR_DATA=" + t.TempDir() // The mailer finds the arbiter's own key there.
+	runService(t, "arbiter", data, "DMONITOR_CLIENT_LISTEN="+clients, "DMONITOR_HTTP_LISTEN="+pages)
 	at := "http://" + pages
 	readyIs(t, at, http.StatusServiceUnavailable, "no mailer runs")
 	if _, text := page(at + "/readyz"); strings.Contains(text, "no arbiter") {
 		t.Errorf("the process misses itself: %s", text)
 	}
-	runService(t, "mailer", "DMONITOR_BUS_URL=nats://"+clients, "DMONITOR_HTTP_LISTEN=off")
+	runService(t, "mailer", data, "DMONITOR_BUS_URL=nats://"+clients, "DMONITOR_HTTP_LISTEN=off")
 	readyIs(t, at, http.StatusOK, "ok")
 }
 
@@ -40,7 +41,7 @@ func TestRunsNowhere(t *testing.T) {
 // runService runs a process with one idle part until the test ends.
 func runService(t *testing.T, name string, settings ...string) {
 	t.Helper()
-	e, err := Load(slices.Concat(settings, []string{"DMONITOR_DATA=" + t.TempDir(), "DMONITOR_CONFIG=" + t.TempDir()}), name)
+	e, err := Load(slices.Concat(settings, []string{"DMONITOR_CONFIG=" + t.TempDir()}), name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,8 +18,9 @@ func TestUnheardStopsTheHeartbeat(t *testing.T) {
 	testrun.Long(t, "starts a bus")
 	t.Parallel()
 	pages, clients := testkit.FreeAddr(t), testkit.FreeAddr(t)
+	data := t.TempDir() // The client finds the member's own key there.
 	start := func(settings ...string) *Process {
-		e, err := Load(append(settings, "DMONITOR_DATA="+t.TempDir(), "DMONITOR_CONFIG="+t.TempDir()), "vm")
+		e, err := Load(append(settings, "DMONITOR_DATA="+data, "DMONITOR_CONFIG="+t.TempDir()), "vm")
 		if err != nil {
 			t.Fatal(err)
 		}

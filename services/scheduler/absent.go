@@ -28,7 +28,7 @@ func (s *Scheduler) renewAbsent(ctx context.Context) error {
 			return ctx.Err()
 		case <-tick.C:
 		}
-		if !s.leading.Load() || len(s.contrib.secrets.Ring().IDs()) < 2 {
+		if !s.leading.Load() || !s.contrib.secrets.Ring().Changing() {
 			before = nil
 			continue
 		}

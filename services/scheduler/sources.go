@@ -62,6 +62,10 @@ func (s *Scheduler) tendSources(ctx context.Context) error {
 			t.ring, t.earlier, t.resealed = ring, t.ring, time.Time{}
 		}
 		t.try(ctx, "remove old sources", t.supersede)
+		hasKeyThatLeaderLacks := t.ring.HasOwn() && t.resealed.IsZero()
+		if s.leading.Load() || hasKeyThatLeaderLacks {
+			t.try(ctx, "encrypt the stored files with the present cluster key", t.reseal)
+		}
 		if !s.leading.Load() {
 			t.report(nil)
 			continue
@@ -69,7 +73,6 @@ func (s *Scheduler) tendSources(ctx context.Context) error {
 		t.try(ctx, "give the checks of applied folders the default auto", t.giveAuto)
 		t.try(ctx, "ask who the nodes are", t.findStrays)
 		t.report(t.problems())
-		t.try(ctx, "encrypt the stored files with the present cluster key", t.reseal)
 		if time.Now().After(tidy) {
 			tidy = time.Now().Add(tidyEvery)
 			t.try(ctx, "remove old versions of files", func(ctx context.Context) error { return s.versions.Tidy(ctx, time.Now()) })
@@ -192,7 +195,7 @@ func (t *tender) report(now map[string]events.Problem) {
 // reseal encrypts the stored files, the secrets that no node has, and the lists of subscribers with the key in use. While there are several
 // keys, another node may write with any of them.
 func (t *tender) reseal(ctx context.Context) error {
-	if t.ring == nil || !t.resealed.IsZero() && (len(t.ring.IDs()) < 2 || time.Since(t.resealed) < strayEvery) {
+	if t.ring == nil || !t.resealed.IsZero() && (!t.ring.Changing() || time.Since(t.resealed) < strayEvery) {
 		return nil
 	}
 	all, err := t.shelf.Sources(ctx)

@@ -1,7 +1,6 @@
 package single
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -62,52 +61,30 @@ func provideKey(e *proc.Env, s state, log zerolog.Logger) error {
 	if HasOtherNodes(e) {
 		return fmt.Errorf("%s is missing, and the other nodes would refuse a new key; copy the file from one of them", path)
 	}
-	encrypted, err := hasEncryptedRecords(e.Data)
+	encrypted, err := bus.HasEncryptedRecords(e.Data)
 	if err != nil {
 		return unwritable(e.Data, err)
 	}
-	if encrypted || s.exists() {
+	text, err := os.ReadFile(e.OwnKeyPath()) // A node that has run without --init passes its own key on.
+	hasOwn := err == nil
+	if !hasOwn {
+		text = []byte(key.New() + "\n")
+	}
+	if encrypted && !hasOwn || s.exists() {
 		return fmt.Errorf("%s is missing, and the data in %s needs that key, so no new one was created. Mount the same configuration folder as before, "+
 			"or put the key back. If it is lost, start with an empty data folder, or give up the stored files and secrets: dmonitor keygen -o %[1]s", path, e.Data)
 	}
-	if err := create(path, key.New()+"\n", 0o600); err != nil {
+	if err := create(path, string(text), 0o600); err != nil {
 		return err
 	}
 	log.Info().Msgf("Created %s; a backup can't be restored without it, so keep a copy", path)
 	return nil
 }
 
-// sealedMark begins all that is encrypted with a cluster key.
-const sealedMark = "dmonitor-sealed-1."
-
-// hasEncryptedRecords reports whether a node with a key has used a data folder: such a node encrypts the versions of its files. It reads the
-// stream's files, because the bus can't start before it has its key.
-func hasEncryptedRecords(data string) (bool, error) {
-	if _, err := os.ReadDir(data); err != nil && !errors.Is(err, fs.ErrNotExist) { // Glob would find nothing there.
-		return false, err
-	}
-	for _, name := range blocksOfRecords(data) {
-		block, err := os.ReadFile(filepath.Join(data, name))
-		if err != nil {
-			return false, err
-		}
-		if bytes.Contains(block, []byte(sealedMark)) {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// blocksOfRecords lists the files of the stream RECORDS, relative to the data folder.
-func blocksOfRecords(data string) []string {
-	blocks, _ := fs.Glob(os.DirFS(data), "*/jetstream/*/streams/"+events.StreamRecords+"/msgs/*.blk") // The pattern is valid.
-	return blocks
-}
-
 // KnowsAllSources reports whether this machine can tell what is configured while dmonitor doesn't run. Other nodes may have more, and so may
 // a restored backup that no node has opened yet.
 func KnowsAllSources(e *proc.Env) bool {
-	justRestored := !bus.Remembers(e.Data) && len(blocksOfRecords(e.Data)) > 0
+	justRestored := !bus.Remembers(e.Data) && bus.HasRecords(e.Data)
 	return !justRestored && !HasOtherNodes(e)
 }
 

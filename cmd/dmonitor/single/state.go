@@ -76,7 +76,7 @@ func Load(environ []string, host string, use Use) (proc.Env, error) {
 	name := s.Node
 	if name == "" && !HasOtherNodes(&e) { // In a cluster, another machine may have the restored name.
 		name = bus.RestoredName(e.Data)
-		if isNew := len(blocksOfRecords(e.Data)) == 0; isNew && use == RunInit && machine.IsContainerID(host) {
+		if isNew := !bus.HasRecords(e.Data); isNew && use == RunInit && machine.IsContainerID(host) {
 			name = homeName
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // host's, and dmonitor would refuse to start here.
 func checkKey(e *proc.Env, who machine.User, nodes []string, own bool) (problem *confdir.Problem, note string) {
 	path, named := e.KeyPath()
-	ring, err := e.LoadKey()
+	ring, err := e.LoadClusterKey()
 	if ring != nil {
 		err = who.CanRead(path)
 	}

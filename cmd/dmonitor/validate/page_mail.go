@@ -36,7 +36,7 @@ func checkPageMail(s confdir.Snapshot, m *mergedFolder, e proc.Env, installed st
 	}
 	hasNode := m != nil || SameFolder(e.Config, installed)
 	if hasNode && e.BusURL == "" { // Elsewhere, as on a laptop, the key is meant to be missing.
-		j.keyless = lacksKey(e, e.Config) && lacksKey(e, installed)
+		j.keyless = !e.MakesOwnKey(s.Nodes) && lacksKey(e, e.Config) && lacksKey(e, installed)
 	}
 	return j.judge()
 }

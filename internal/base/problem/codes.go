@@ -74,6 +74,7 @@ const (
 	SafetyNetWaits    Code = "safety-net-waits" // Only nodes up to format 7 report it.
 
 	KeyUnusable Code = "key-unusable"
+	KeyLost     Code = "key-lost"
 
 	CredentialExpires Code = "credential-expires"
 

@@ -52,6 +52,7 @@ var table = map[Code]Row{
 	SafetyNetWaits:    {Kind: KindUpgrade},
 
 	KeyUnusable: {Kind: KindKey},
+	KeyLost:     {Kind: KindKey},
 
 	CredentialExpires: {Kind: KindExpiry},
 

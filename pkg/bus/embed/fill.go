@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/base/owner"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // ErrNotEmpty is returned by Fill for a data folder that a node has used.
@@ -33,7 +34,7 @@ func Fill(ctx context.Context, o Options, fill func(*Old) error) error {
 		return err
 	}
 	for _, e := range entries {
-		if !slices.Contains([]string{lockFile, fillDir, "lost+found"}, e.Name()) {
+		if !slices.Contains([]string{lockFile, fillDir, key.OwnFile, "lost+found"}, e.Name()) {
 			return fmt.Errorf("the data folder %s %w: it has %s", o.Data, ErrNotEmpty, e.Name())
 		}
 	}
@@ -51,7 +52,7 @@ func Fill(ctx context.Context, o Options, fill func(*Old) error) error {
 	if err != nil {
 		return err
 	}
-	if err := owner.Give(o.Data, fillDir); err != nil {
+	if err := errors.Join(owner.Give(o.Data, fillDir), owner.Give(o.Data, key.OwnFile)); err != nil {
 		return err
 	}
 	if err := os.Rename(half, filepath.Join(o.Data, singleDir)); err != nil {
