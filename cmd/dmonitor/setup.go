@@ -300,6 +300,9 @@ func printSetupPlan(w io.Writer, p *plan.Plan, network setup.Network) {
 	if p.NewKey {
 		fmt.Fprintln(w, "  create a cluster key")
 	}
+	if p.KeyFrom != nil {
+		fmt.Fprintln(w, "  use the key of "+p.KeyFrom.Name+" as the cluster key")
+	}
 	for _, name := range p.Leaving {
 		fmt.Fprintln(w, "  remove "+name)
 	}

@@ -88,3 +88,51 @@ func TestHereLater(t *testing.T) {
 	tokyo.wantNoWarning()
 	tokyo.want(0, "test -s /etc/dmonitor/secrets.d/ping && dmonitor status")
 }
+
+// TestUpgradeWithoutAKey: the last release runs as its package has started it. After apt, the node has its own key, and goes on.
+func TestUpgradeWithoutAKey(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	tokyo := w.add("tokyo.test")[0]
+	run(t, "docker", "cp", releasedPackage(t), tokyo.container+":/last.deb")
+	run(t, "docker", "cp", todaysPackage(t), tokyo.container+":/today.deb")
+	tokyo.run("dpkg -i /last.deb; printf 'DMONITOR_AGREE=1\\nDMONITOR_SMTP_URL=%s\\n' " + w.SMTPURL + " >>/etc/default/dmonitor; systemctl restart dmonitor")
+	tokyo.run("touch /etc/dmonitor/alert.d/you@example.com")
+	tokyo.watch()
+	w.Host.Down()
+	w.awaitMails("DOWN web", 1)
+	w.Host.Up()
+	w.awaitMails("UP web", 1)
+	w.Host.Down()
+	w.awaitMails("DOWN web", 2)
+	history := tokyo.run("dmonitor outages --json")
+
+	tokyo.want(0, "DEBIAN_FRONTEND=noninteractive dpkg --force-confold -i /today.deb", "sudo dmonitor login", "/var/lib/dmonitor/own.key")
+	w.eventually("today's program", func() bool {
+		out, _ := tokyo.try("dmonitor nodes")
+		return strings.Contains(out, todaysVersion)
+	})
+	if now := tokyo.run("dmonitor outages --json"); now != history {
+		t.Errorf("the history was\n%s\nand is\n%s", history, now)
+	}
+	tokyo.want(0, "stat -c '%a %U' /var/lib/dmonitor/own.key", "600 dmonitor")
+	tokyo.want(3, "runuser -u nobody -- dmonitor silence '*' --for 90d", "as root")
+	tokyo.want(0, "dmonitor login", "/login?link=")
+	tokyo.want(0, "systemctl start dmonitor-backup && dmonitor backup -o /tmp/backup", "/var/lib/dmonitor/own.key")
+	w.Host.Up()
+	w.awaitMails("UP web", 2)
+	if n := w.mails("DOWN web"); n != 2 {
+		t.Errorf("%d mails DOWN, want two", n)
+	}
+
+	t.Log("It grows, and passes its key on.")
+	own := tokyo.run("cat /var/lib/dmonitor/own.key")
+	fra := w.add("fra.test", "nyc.test")[0]
+	fra.installPackage()
+	w.setup(0, []string{"root@tokyo.test", "root@fra.test", "root@nyc.test", "--package", todaysPackage(t), "--yes"}, "use the key of tokyo as the cluster key")
+	fra.wantNodes("fra", "nyc", "tokyo")
+	if fra.run("cat /etc/dmonitor/cluster.key") != own {
+		t.Error("the cluster has another key than tokyo had")
+	}
+	tokyo.run("test ! -e /var/lib/dmonitor/own.key")
+}

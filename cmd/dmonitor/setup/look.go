@@ -185,7 +185,7 @@ func (m *machine) readData(a answer) {
 	m.Restored = a.line("restored")
 	// An interrupted restore leaves the first two, and the next one doesn't mind them.
 	m.HasData = slices.ContainsFunc(names, func(name string) bool {
-		return !slices.Contains([]string{"bus.lock", "bus-restore.new", "lost+found"}, name)
+		return !slices.Contains([]string{"bus.lock", "bus-restore.new", key.OwnFile, "lost+found"}, name)
 	})
 }
 
@@ -196,6 +196,9 @@ func (m *machine) readFiles(a answer, o Options) error {
 			return err
 		}
 		m.key, m.Keys = text, ring.IDs()
+	}
+	if own, err := key.Parse(key.OwnFile, []byte(a["own_key"])); err == nil { // The node replaces one that is damaged.
+		m.ownKey, m.OwnKey = a["own_key"], own.IDs()[0]
 	}
 	var problems confdir.Problems
 	if m.List, problems = confdir.ParseNodes("/etc/dmonitor/nodes.txt", []byte(a["list"])); len(problems) > 0 {

@@ -187,6 +187,9 @@ func (s *Setup) Plan(ctx context.Context) (*plan.Plan, error) {
 			break
 		}
 	}
+	if p.KeyFrom != nil {
+		s.key = s.at(p.KeyFrom).ownKey
+	}
 	return p, nil
 }
 

@@ -32,7 +32,7 @@ type machine struct {
 	prompts           bool   // ssh may ask at the terminal
 	optional          bool   // nobody has named it, so nobody is asked about it
 	sudo              string // the password
-	key               string // the content of cluster.key
+	key, ownKey       string // the contents of cluster.key and own.key
 	defaults          string // the content of /etc/default/dmonitor
 	heartbeat         string // the address in cluster.yaml, or else in secrets.d/heartbeat
 }

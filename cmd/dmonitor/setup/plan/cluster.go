@@ -262,7 +262,7 @@ func (c *cluster) ours(p *Place, places []*Place) bool {
 	if p.Creds != nil {
 		keys = []string{p.Creds.Key}
 	}
-	return len(keys) > 0 && slices.ContainsFunc(places, func(q *Place) bool { return q != p && slices.Contains(q.Keys, keys[0]) })
+	return len(keys) > 0 && slices.ContainsFunc(places, func(q *Place) bool { return q != p && slices.Contains(q.acceptedKeys(), keys[0]) })
 }
 
 // nameTheNew gives a new machine a name from its address, if its host name is taken or says nothing. Providers call many machines "debian".

@@ -23,7 +23,7 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 		return nil, err
 	}
 	m := &maker{c, Plan{Nodes: c.nodes, Probers: c.probers, List: c.after}}
-	m.NewKey = w.Backup == nil && !c.keyless() && !slices.ContainsFunc(c.nodes, func(p *Place) bool { return len(p.Keys) > 0 })
+	m.chooseKey()
 	m.keepFiles()
 	for _, p := range m.nodes {
 		m.prepare(p)
@@ -57,6 +57,22 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 	m.remarkOnAgree()
 	m.Notes = c.notes
 	return &m.Plan, nil
+}
+
+// chooseKey finds a cluster key if no node has one. A node that is in use passes its own on, so that its tokens, credentials and backups
+// work on all nodes. The own key of an unused machine doesn't count: it may be from an image that others have, too.
+func (m *maker) chooseKey() {
+	hasKey := func(p *Place) bool { return len(p.Keys) > 0 }
+	if m.Backup != nil || m.keyless() || slices.ContainsFunc(m.nodes, hasKey) {
+		return
+	}
+	for _, p := range m.nodes {
+		if p.OwnKey != "" && !p.fresh() {
+			m.KeyFrom = p
+			return
+		}
+	}
+	m.NewKey = true
 }
 
 func (m *maker) add(do Do, on *Place, values ...string) *Step {

@@ -74,7 +74,7 @@ func (c *cluster) checkOurs(l leaver) error {
 	const remedy = "name the right machine, or the line of nodes.txt that should go"
 	var ours []string
 	for _, n := range c.nodes {
-		ours = append(ours, n.Keys...)
+		ours = append(ours, n.acceptedKeys()...)
 	}
 	switch p := l.place; {
 	case p.Creds != nil && !slices.Contains(ours, p.Creds.Key):
@@ -203,7 +203,7 @@ func (c *cluster) accepts(key string) bool {
 	if c.Backup != nil && slices.Contains(c.Backup.Keys, key) {
 		return true
 	}
-	return slices.ContainsFunc(c.nodes, func(n *Place) bool { return slices.Contains(n.Keys, key) })
+	return slices.ContainsFunc(c.nodes, func(n *Place) bool { return slices.Contains(n.acceptedKeys(), key) })
 }
 
 func bare(target string) string {

@@ -73,6 +73,19 @@ func TestWhoGetsANewKey(t *testing.T) {
 	newKey := func(want bool) func(*Plan) bool { return func(p *Plan) bool { return p.NewKey == want } }
 	wantPlans(t, []scene{
 		{rule: "a new cluster", line: "a b", steps: anySteps, holds: newKey(true)},
+		{
+			rule: "also if unused machines have their own", line: "a b", steps: anySteps, holds: newKey(true),
+			change: on([]string{"a", "b"}, func(m *Machine) { m.OwnKey = "of " + m.Target }),
+		},
+		{
+			rule: "not if a used node can pass on its own", line: "a b", steps: anySteps,
+			holds: func(p *Plan) bool { return !p.NewKey && p.KeyFrom.OwnKey == "used" },
+			change: func(w *world) {
+				w.at("a").OwnKey = "unused"
+				w.at("b").OwnKey = "used"
+				w.at("b").HasFiles = true
+			},
+		},
 		{rule: "not one that has a key", before: "a b", line: "a b c", steps: anySteps, holds: newKey(false)},
 		{
 			rule: "nor one that runs without", before: "a b", change: on([]string{"a", "b"}, func(m *Machine) { m.Keys = nil }),

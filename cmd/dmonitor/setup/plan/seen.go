@@ -67,6 +67,7 @@ type Machine struct {
 	KnowsAuto       bool              // its program is of 1.3 or later
 
 	Keys       []string // the names of its cluster keys, the one in use first
+	OwnKey     string   // the name of the key that it has made for itself; empty: it has none
 	List       []string // nodes.txt
 	Removed    []string // the names and lines of the nodes that setup has taken out of it
 	Member     bool     // it has a copy of a cluster's history
@@ -187,6 +188,14 @@ func (m *Machine) clustered() bool { return len(m.List) > 1 }
 // fresh reports whether the machine has nothing of a node's past. A package that started by itself doesn't change that.
 func (m *Machine) fresh() bool {
 	return !m.Member && !m.HasFiles && !slices.ContainsFunc(cmp.Or(m.View, &View{}).Sources, func(s Source) bool { return s.Kind == "applied" || s.Kind == "page" })
+}
+
+// acceptedKeys returns the names of all keys whose credentials the machine accepts.
+func (m *Machine) acceptedKeys() []string {
+	if m.OwnKey == "" {
+		return m.Keys
+	}
+	return append(slices.Clone(m.Keys), m.OwnKey)
 }
 
 // name returns the name under which the machine starts today.

@@ -112,6 +112,7 @@ type Plan struct {
 	List           []string // nodes.txt at the end
 	Leaving        []string // names
 	NewKey         bool
+	KeyFrom        *Place // the node whose own key becomes the cluster key; nil: none
 	Steps          []Step
 	Notes          []string
 	Todo           []string // what people must do afterwards

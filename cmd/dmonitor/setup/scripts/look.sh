@@ -15,6 +15,7 @@ if [ -x /usr/bin/dmonitor ]; then
 fi
 file default /etc/default/dmonitor
 file key $etc/cluster.key
+file own_key "$data/own.key"
 file list $etc/nodes.txt
 file cluster $etc/cluster.yaml
 file password $etc/secrets.d/smtp
