@@ -67,13 +67,23 @@ func PeerNode(cs tls.ConnectionState) (string, error) {
 // authority of the key in use. If there are several accepted keys, clients that know the authority of any of them can verify
 // it. Names are the host names or addresses under which other NATS clients may know this node; "dmonitor" and "localhost"
 // are always included.
+//
+// A node in a container doesn't know the name of its machine, so a client that asks for another name gets a certificate for that one.
+// The authority proves the cluster, and names prove nothing. A client that dials an address asks for no name.
 func ClientPortTLS(s Source, node string, names []string) *tls.Config {
 	all := slices.Concat([]string{"dmonitor", "localhost", "127.0.0.1", "::1"}, names)
 	slices.Sort(all)
 	own := &ownCertificate{node: node, names: slices.Compact(all), of: func(k *derived) authority { return k.clients }}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
-		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return own.certificate(s(), time.Now()) },
+		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+			if hello.ServerName == "" || slices.Contains(own.names, hello.ServerName) {
+				return own.certificate(s(), time.Now())
+			}
+			// It isn't kept, because strangers choose the names. Making it costs about as much as the handshake.
+			once := &ownCertificate{node: node, names: append(slices.Clone(own.names), hello.ServerName), of: own.of}
+			return once.certificate(s(), time.Now())
+		},
 	}
 }
 

@@ -285,7 +285,7 @@ func foreign(t *testing.T, file []byte, name string) *tls.Config {
 	return &tls.Config{RootCAs: roots, ServerName: name}
 }
 
-// A foreign client knows a member by the names it was given, and always by its usual ones.
+// A foreign client knows a member by any name, but only by the addresses that the member was given, and by its usual ones.
 func TestNames(t *testing.T) {
 	t.Parallel()
 	r := ringOf(t, 1)
@@ -297,7 +297,7 @@ func TestNames(t *testing.T) {
 	for name, want := range map[string]bool{
 		"dmonitor": true, "localhost": true, "127.0.0.1": true, "::1": true,
 		"tokyo.example.com": true, "192.0.2.7": true, "2001:db8::7": true,
-		"frankfurt.example.com": false, "192.0.2.8": false,
+		"docker-host.example.com": true, "Machine": true, "192.0.2.8": false,
 	} {
 		if _, _, serr, cerr := meet(t, port, foreign(t, file, name)); (serr == nil && cerr == nil) != want {
 			t.Errorf("%s: %v, %v", name, serr, cerr)

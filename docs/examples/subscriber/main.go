@@ -8,6 +8,7 @@
 package main
 
 import (
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -44,7 +45,8 @@ func follow(name, file string) error {
 	}
 	options := []nats.Option{nats.CustomInboxPrefix("_INBOX_reader_" + name), nats.MaxReconnects(-1)}
 	if creds := os.Getenv("DMONITOR_BUS_CREDS"); creds != "" {
-		options = append(options, nats.UserCredentials(creds), nats.RootCAs(creds))
+		anyNode := &tls.Config{ServerName: "dmonitor"} // Each node's certificate has this name, whatever address leads to the node.
+		options = append(options, nats.UserCredentials(creds), nats.Secure(anyNode), nats.RootCAs(creds))
 	}
 	nc, err := nats.Connect(os.Getenv("DMONITOR_BUS_URL"), options...)
 	if err != nil {
