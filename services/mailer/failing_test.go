@@ -92,7 +92,7 @@ func TestServerFails(t *testing.T) {
 		{"shows a stranger's certificate", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {
 			stranger, _ := smtptest.Identity(t, "mail.example.com")
 			bad := (&smtptest.Inbox{Cert: stranger}).Serve(t)
-			o.URL = "smtp://mail.example.com"
+			o.URL = "smtp://mail.example.com?verify=yes"
 			onDial(o, &tries[5], func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", bad.Addr) })
 		}, 1, "TLS: tls: failed to verify certificate"},
 		{"drops the connection at the content", func(t *testing.T, _ *smtptest.Inbox, o *smtp.Options) {

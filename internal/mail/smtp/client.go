@@ -187,7 +187,7 @@ func (c *Client) local(conn net.Conn) bool {
 func (c *Client) tlsConfig(conn net.Conn) *tls.Config {
 	return &tls.Config{
 		ServerName: c.server.host, RootCAs: c.roots, MinVersion: tls.VersionTLS12, CipherSuites: suites(),
-		InsecureSkipVerify: c.server.noVerify || c.local(conn),
+		InsecureSkipVerify: c.server.acceptsAnyCertificate() || c.local(conn),
 	}
 }
 

@@ -55,11 +55,15 @@ func TestTLS(t *testing.T) {
 		{"unless it is required", "smtp://mail.example.com?tls=required", &smtptest.Inbox{}, "TLS: the server offers no STARTTLS", false},
 		{"off is off", "smtp://mail.example.com?tls=off", &smtptest.Inbox{Cert: good}, "", false},
 		{"smtps", "smtps://mail.example.com", &smtptest.Inbox{Cert: good, Implicit: true}, "", true},
-		{"a stranger's certificate", "smtp://mail.example.com", &smtptest.Inbox{Cert: other}, "TLS: tls: failed to verify certificate", false},
+		{"a relay's own certificate", "smtp://mail.example.com", &smtptest.Inbox{Cert: other}, "", true},
+		{"also for another name", "smtp://mail.example.com?tls=offered", &smtptest.Inbox{Cert: wrongName}, "", true},
+		{"not with a login", "smtp://ops:x@mail.example.com", &smtptest.Inbox{Cert: other}, "TLS: tls: failed to verify certificate", false},
+		{"not if TLS is required", "smtp://mail.example.com?tls=required", &smtptest.Inbox{Cert: other}, "TLS: tls: failed to verify certificate", false},
+		{"not with verify=yes", "smtp://mail.example.com?verify=yes", &smtptest.Inbox{Cert: other}, "TLS: tls: failed to verify certificate", false},
 		{"a stranger's certificate, smtps", "smtps://mail.example.com", &smtptest.Inbox{Cert: other, Implicit: true}, "TLS: tls: failed to verify certificate", false},
 		{"another name", "smtps://mail.example.com", &smtptest.Inbox{Cert: wrongName, Implicit: true}, "TLS: tls: failed to verify certificate", false},
-		{"any certificate, with verify=no", "smtp://mail.example.com?verify=no", &smtptest.Inbox{Cert: other}, "", true},
-		{"any certificate on this host", "smtp://localhost", &smtptest.Inbox{Cert: other}, "", true},
+		{"any certificate, with verify=no", "smtp://mail.example.com?tls=required&verify=no", &smtptest.Inbox{Cert: other}, "", true},
+		{"any certificate on this host", "smtp://localhost?tls=required", &smtptest.Inbox{Cert: other}, "", true},
 		{"smtps to a plain server", "smtps://mail.example.com", &smtptest.Inbox{}, "TLS: tls: first record does not look like a TLS handshake", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {

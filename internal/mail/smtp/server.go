@@ -26,7 +26,7 @@ type server struct {
 	host, port   string
 	implicit     bool   // TLS from the first byte
 	tls          string // one of the values above; ignored with implicit
-	noVerify     bool
+	verify       string // "yes" or "no"; empty if the address doesn't say
 	user         string // empty: no login
 	password     string
 	passwordFile string // used instead of password, if set
@@ -78,7 +78,7 @@ func (s *server) options(u *url.URL) error {
 			s.tls = value
 		case name == "tls" && value == tlsRequired && s.implicit: // smtps always uses TLS.
 		case name == "verify" && (value == "yes" || value == "no"):
-			s.noVerify = value == "no"
+			s.verify = value
 		default:
 			return errors.New("DMONITOR_SMTP_URL: an option is not known; there are tls=offered, tls=required, tls=off (smtp:// only), verify=yes and verify=no")
 		}
@@ -145,6 +145,16 @@ func (s *server) secret() (string, error) {
 	return password, nil
 }
 
+// acceptsAnyCertificate reports whether TLS is used without verifying the server. If a mail would be sent without TLS, too, verifying
+// protects nothing: somebody in between could as well remove the offer.
+func (s *server) acceptsAnyCertificate() bool {
+	if s.verify != "" {
+		return s.verify == "no"
+	}
+	needsTLS := s.implicit || s.tls == tlsRequired || s.user != ""
+	return !needsTLS
+}
+
 // loopback reports whether the server's name is one of this host.
 func (s *server) loopback() bool {
 	if a, err := netip.ParseAddr(s.host); err == nil {
@@ -161,7 +171,7 @@ func (s *server) String() string {
 	if s.implicit {
 		how = "TLS"
 	}
-	if s.noVerify {
+	if s.verify == "no" {
 		how += ", any certificate"
 	}
 	if s.user != "" && !s.secretUser {
