@@ -8,22 +8,24 @@ import (
 )
 
 // secretWord ends the name of an option, a parameter or a header whose value is secret.
-const secretWord = `(?:pass(?:word|wd|phrase)?|pwd|token|secret|(?:api|access|auth|secret|subscription)[-_]?key|community|authorization|cookie)`
+const secretWord = `(?:pass(?:word|wd|phrase)?|pwd?|token|secret|(?:api|access|auth|secret|subscription)[-_]?key|community|authorization|cookie)`
 
 // secretPatterns find secrets in arguments. They are compiled when they are needed, because this program is also every included plugin.
 var secretPatterns = sync.OnceValue(func() (p struct {
 	option *regexp.Regexp   // its value is the next argument, or follows after =
 	inside []*regexp.Regexp // the first group is the secret
+	plain  *regexp.Regexp   // a value that is hardly a password: ports and limits, a path, SNMP's version, or the rest of -port
 },
 ) {
 	p.option = regexp.MustCompile(`(?i)^--?(?:[a-z0-9_-]*` + secretWord + `|(?:basic-)?auth)$`)
+	p.plain = regexp.MustCompile(`^(?:\d{1,5}(?:[.,:%-]+\d{1,5})*%?$|/|2c$|(?:ort|ath|roto|rotocol)(?:=|$))`)
 	for _, pattern := range []string{
 		`://[^/:@\s]*:([^/\s]+)@`,
 		`(?i)\bBearer +([^\s"'\\]{6,})`,
 		`(?i)authorization\\?["']?\s*[:=]\s*\\?["']?(?:[a-z]+ +)?([^\s"'\\]+)`,
 		`(?i)\bcookie\\?["']?\s*[:=]\s*\\?["']?([^"'\\\n]+)`,
 		`(?i)` + secretWord + `\\?"\s*:\s*\\?"([^"\\]+)`,
-		`(?i)(?:^|[^a-z-]|[a-z0-9]-)(?:[a-z]*(?:password|passwd|token|secret|apikey)|pass|pwd|(?:api|access|auth|secret|subscription)[-_]key)(?:=|: *)([^\s&;"'\\]+)`,
+		`(?i)(?:^|[^a-z-]|[a-z0-9]-)(?:[a-z]*(?:password|passwd|token|secret|apikey|community)|pass|pwd|(?:api|access|auth|secret|subscription)[-_]key)(?:=|: *)([^\s&;"'\\]+)`,
 		`(?i)[?&](?:key|auth|sig|signature)=([^\s&;"'\\]{8,})`,
 		`\b((?:gh[pousr]_|github_pat_|glpat-|xox[abpr]-|[sr]k_live_|AKIA)[\w-]{12,}|eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)`,
 	} {
@@ -31,12 +33,6 @@ var secretPatterns = sync.OnceValue(func() (p struct {
 	}
 	return p
 })
-
-// secretLetters has the short options with which plugins of Nagios take a password.
-var secretLetters = map[string]string{
-	"http": "ab", "https": "ab", "curl": "ab", "ldap": "P", "ldaps": "P", "smtp": "P", "snmp": "CAX", "hpjd": "C", "nt": "s",
-	"mysql": "p", "mysql_query": "p", "pgsql": "p", "radius": "p", "disk_smb": "p",
-}
 
 // LoginOption is the option with which an included plugin names the secret that has its login.
 const LoginOption = "--login-secret"
@@ -76,8 +72,7 @@ func (r Run) takesSecret(option, value string) bool {
 	case !strings.HasPrefix(option, "-") || value == "" || value[0] == '-' || strings.Contains(value, "{{"):
 		return false
 	case len(option) == 2:
-		isPort := option == "-p" && r.Plugin == "mysql" && len(value) <= 5 && strings.Trim(value, "0123456789") == "" // of the included plugin
-		return strings.Contains(secretLetters[r.Plugin], option[1:]) && !isPort
+		return isSecretLetter(r.Plugin, option[1:], value)
 	default:
 		return secretPatterns().option.MatchString(option)
 	}

@@ -83,6 +83,17 @@ func TestShown(t *testing.T) {
 		"x|glpat-geheimgeheimgeheim":                  "***",
 		"dmonitor-web|--basic-auth=ann:geheim":        "--basic-auth=***",
 
+		"nagios-mysql|-P|3306|-p|1234|-S":      "-P|3306|-p|***|-S",
+		"nagios-http-2|-a|ann:geheim|-P|a=b":   "-a|***|-P|a=b",
+		"snmp-2|-C|4711|-P|2c":                 "-C|***|-P|2c",
+		"snmp_load|-l|ann|-x|geheim|-X|geheim": "-l|ann|-x|***|-X|***",
+		"ups|-Cgeheim|-p|161":                  "-C***|-p|161",
+		"mssql|-U|ann|-P|geheim":               "-U|ann|-P|***",
+		"replica|-p|47114711":                  "-p|***",
+		"x|--bindpw|geheim|community=geheim":   "--bindpw|***|community=***",
+
+		"x|-p|80,443|-P|2.0|-C|/etc/x|-port|1":            "",
+		"procs-2|-C|sshd":                                 "",
 		"dmonitor-web|--capture=token=$.token":            "",
 		"mysql|-p|3306|--login-secret|db":                 "",
 		"redis|--login-secret=db":                         "",

@@ -65,7 +65,10 @@ func hides(f *File) bool {
 		return false
 	}
 	test := path.Base(f.Path)
-	if top, _, _ := strings.Cut(f.Path, "/"); (top == confdir.HostsDir || top == confdir.GroupsDir) && hasMistake(f.Path, f.Data) {
+	switch top, _, _ := strings.Cut(f.Path, "/"); {
+	case top != confdir.HostsDir && top != confdir.GroupsDir:
+		test = "" // In a script, "mkdir -p" takes no password.
+	case hasMistake(f.Path, f.Data):
 		return true
 	}
 	words := strings.FieldsFunc(string(f.Data), func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`[],"'`, r) })
