@@ -55,6 +55,8 @@ type call struct {
 	aside     bool          // the run says nothing about the way to its host, so it has no evidence
 	course    course
 
+	needsCleartext func() bool // reports whether the options have a login, but neither TLS nor --cleartext; may be nil
+
 	writes  bool        // a request may change something on the server, as a POST does
 	noRetry atomic.Bool // another try would do harm, whatever the check asks for
 

@@ -40,7 +40,7 @@ type httpCheck struct {
 	contentType string
 	agent       string
 	headers     texts
-	auth        loginSource
+	auth        login
 	bareAuth    string
 
 	statuses  statusList
@@ -72,6 +72,7 @@ func newWeb(c *call, overTLS bool) *httpCheck {
 	w := &httpCheck{call: c, tls: tlsUse{on: overTLS}, slow: slowness(c)}
 	c.rewrite = rewriteHTTP
 	c.target = func() string { return w.addr }
+	c.needsCleartext = w.needsCleartext
 	c.aliases = httpAliases
 	f := c.flags
 	f.Uint16VarP(&w.port, "port", "p", 0, "TCP port (80, or 443 with TLS)")
@@ -84,6 +85,7 @@ func newWeb(c *call, overTLS bool) *httpCheck {
 	f.StringVarP(&w.agent, "useragent", "A", "dmonitor "+c.plugin.name, "name of the client")
 	f.StringVar(&w.auth.file, "auth-file", "", `file with the login, in one line: user:password or "Bearer TOKEN"; other users must not be able to read it`)
 	w.auth.asksSecret(c)
+	w.auth.asksCleartext(c)
 	f.StringVarP(&w.bareAuth, "auth", "a", "", "")
 	_ = f.MarkHidden("auth") // it is there
 	f.VarP(&w.statuses, "status", "e", "status codes that are ok, such as 200,401 or 2xx,300-308; all others fail")

@@ -226,6 +226,23 @@ func TestHTTPSPasswordStaysProtected(t *testing.T) {
 	expect(t, exit, out, exitOK, "200 OK")
 	exit, out = try(t, nil, "check_https", append(args, "-u", "/away", "-s", "<>")...)
 	expect(t, exit, out, exitOK, "http://127.0.0.1:")
+	exit, out = try(t, nil, "check_https", append(args, "-u", "/away", "-s", "<Basic ", "--cleartext")...)
+	expect(t, exit, out, exitOK, "http://127.0.0.1:")
+}
+
+// validate learns from the arguments alone which logins won't be sent.
+func TestWithholdsLogin(t *testing.T) {
+	t.Parallel()
+	for command, want := range map[string]bool{
+		"http --login-secret a": true, "http --login-file a": true, "http -k authorization:a": true, "https --ssl=false --auth-file a": true,
+		"http": false, "https --login-secret a": false, "http -S --login-secret a": false, "http --login-secret a --cleartext": false,
+		"http --login-secret a -I ::1": false, "http --login-secret a localhost": false, "tcp -p 1": false, "mine --login-secret a": false,
+	} {
+		words := strings.Fields(command)
+		if got := WithholdsLogin(words[0], "shop.example.com", words[1:]); got != want {
+			t.Errorf("%s: got %t", command, got)
+		}
+	}
 }
 
 // Options are refused, or have sensible values.

@@ -64,7 +64,7 @@ func (w *httpCheck) redirect(req *http.Request, via []*http.Request) error {
 		!strings.EqualFold(req.URL.Hostname(), hostOf(first)):
 		return redirectError{fmt.Errorf("redirect to another host, %s", shownLocation(req.URL.String()))}
 	}
-	if first.URL.Scheme == "https" && req.URL.Scheme != "https" {
+	if first.URL.Scheme == "https" && req.URL.Scheme != "https" && !w.auth.cleartext {
 		req.Header.Del("Authorization") // a password that had TLS around it isn't for everybody on the way
 	}
 	w.waitFor(connection)

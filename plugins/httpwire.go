@@ -72,6 +72,9 @@ func (x *exchange) once(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := w.maySend(req, peer.Conn); err != nil {
+		return nil, err
+	}
 	login := x.secret || req.Header.Get("Authorization") != "" || peer.old && len(x.conf.Certificates) > 0
 	if login && req.URL.Scheme == "https" && peer.weak() && (peer.old || w.tls.min == 0) {
 		return nil, peer.withoutLogin()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/netip"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/plugins/frames"
@@ -75,13 +76,31 @@ func Run(ctx context.Context, name string, args []string, env func(string) strin
 // Validate returns the error with which a plugin refuses its arguments for a host; nil if it accepts them, or isn't included. It reads no
 // file and sends nothing.
 func Validate(name, host string, args []string) error {
+	_, err := parsed(name, host, args)
+	return err
+}
+
+// WithholdsLogin reports whether check_http would not send the login of these arguments, for lack of TLS and of --cleartext. It doesn't
+// know whether a name other than localhost leads to this machine.
+func WithholdsLogin(name, host string, args []string) bool {
+	c, err := parsed(name, host, args)
+	if err != nil || c == nil || c.needsCleartext == nil {
+		return false
+	}
+	address, _ := netip.ParseAddr(c.targetName()) // A name is no loopback address.
+	isHere := address.IsLoopback() || c.isTarget("localhost")
+	return c.needsCleartext() && !isHere
+}
+
+// parsed returns a call that has read its arguments; nil if the plugin isn't included.
+func parsed(name, host string, args []string) (*call, error) {
 	p, args, ok, err := resolve(name, args)
 	if !ok || err != nil {
-		return err
+		return nil, err
 	}
 	c := newCall(p, func(variable string) string { return map[string]string{"DMONITOR_HOST": host}[variable] }, nil)
 	p.open(c)
-	return c.parse(args)
+	return c, c.parse(args)
 }
 
 func run(ctx context.Context, name string, args []string, env func(string) string, names resolver) outcome {

@@ -99,15 +99,26 @@ func refusedArguments(s confdir.Snapshot, e *proc.Env) (notes []string) {
 			continue
 		}
 		seen[file] = true
-		if err := plugins.Validate(d.Plugin, d.Host, d.Args); err != nil && machine.IsIncluded(e, d.Plugin) {
+		if p := argumentsProblem(d.Run); p.Message != "" && machine.IsIncluded(e, d.Plugin) {
 			lineOf, _ := confdir.Lines(os.DirFS(e.Config), file, d.Edited)
-			notes = append(notes, confdir.Problem{
-				File: file, Line: lineOf["args"], Message: fmt.Sprintf("%s%s refuses its arguments: %v", plugin.Prefix, d.Plugin, err),
-				Remedy: "the check has no result until you correct args; man dmonitor-plugins lists the options",
-			}.String())
+			p.File, p.Line = file, lineOf["args"]
+			notes = append(notes, p.String())
 		}
 	}
 	return notes
+}
+
+// argumentsProblem returns why an included plugin has no result with these arguments; the message is empty if nothing is wrong.
+func argumentsProblem(r events.Run) (p confdir.Problem) {
+	switch err := plugins.Validate(r.Plugin, r.Host, r.Args); {
+	case err != nil:
+		p.Message = fmt.Sprintf("%s%s refuses its arguments: %v", plugin.Prefix, r.Plugin, err)
+		p.Remedy = "the check has no result until you correct args; man dmonitor-plugins lists the options"
+	case plugins.WithholdsLogin(r.Plugin, r.Host, r.Args):
+		p.Message = plugin.Prefix + r.Plugin + " doesn't send its login without TLS, so the check has no result"
+		p.Remedy = `use https, or allow it: add --cleartext to args, or write a check with url and "cleartext: true"`
+	}
+	return p
 }
 
 // deadLinks lists the links in the user's own plugin folders that lead nowhere, if a check needs them. No other plugin runs instead.
