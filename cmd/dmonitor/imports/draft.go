@@ -84,6 +84,7 @@ type check struct {
 	stored      []string // the placeholders for what the steps of a suite have stored so far
 	beside      []*check // what the other tool does in the same check, and dmonitor in one of its own
 	extra       bool     // it is one of those
+	passwords   []string // that its command has from variables
 
 	needs  []string // names of the secrets that its script gets
 	test   string   // its name in dmonitor

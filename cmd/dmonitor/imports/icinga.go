@@ -218,6 +218,7 @@ func (n *icinga) convert(c *check, m *macros) {
 	argv, problem := m.commandLine()
 	limit := m.command.get("timeout")
 	if problem == "" {
+		m.notePasswords(c)
 		problem = n.command(c, argv, cmp.Or(c.seconds(x.get("check_timeout"), time.Second), c.seconds(limit, time.Second), time.Minute))
 	}
 	if problem != "" {

@@ -267,6 +267,7 @@ func (n *nagios) run(c *check, host, x *tree) (problem string) {
 	if !ok {
 		return "its command needs a shell; write a script plugins/check_NAME that contains it: see " + name
 	}
+	n.notePasswords(c, line+" "+x.str("check_command"), host, x)
 	problem = n.command(c, words, time.Minute) // service_check_timeout, unless nagios.cfg sets another
 	c.secret = c.secret || n.hasSecret(c.args)
 	return problem

@@ -55,7 +55,8 @@ func (d *draft) command(c *check, argv []string, limit time.Duration) (problem s
 	if problem != "" {
 		return problem
 	}
-	c.plugin, c.args, c.secret = d.install(name, exports, before, program), args, hasSecret(args) || masks(name, args...)
+	args, reads := d.moveExposed(c, name, args)
+	c.plugin, c.args, c.secret = d.install(name, exports+reads, before, program), args, hasSecret(args) || masks(name, args...)
 	d.programs[c.plugin].Checks++
 	c.timeout += time.Second // The plugin itself gives up first.
 	if c.timeout == time.Second || c.timeout > limit {
@@ -146,15 +147,15 @@ func hasSecret(args []string) bool {
 }
 
 // install returns the name under which dmonitor finds a plugin that isn't included. If it wouldn't find it, there will be a script that
-// starts it.
-func (d *draft) install(name, exports string, before []string, program string) string {
+// starts it, after the lines of the prelude.
+func (d *draft) install(name, prelude string, before []string, program string) string {
 	where := program
 	if !strings.Contains(where, "/") {
 		where = PluginDir + "/" + program
 	}
 	script := ""
-	if len(before) > 0 || path.Dir(where) != PluginDir || path.Base(where) != "check_"+name || plugins.Has(name) {
-		script = "#!/bin/sh\n" + exports + "exec " + quoteShell(append(slices.Clone(before), where)) + " \"$@\"\n"
+	if prelude != "" || len(before) > 0 || path.Dir(where) != PluginDir || path.Base(where) != "check_"+name || plugins.Has(name) {
+		script = "#!/bin/sh\n" + prelude + "exec " + quoteShell(append(slices.Clone(before), where)) + " \"$@\"\n"
 	}
 	if plugins.Has(name) { // Its name is that of an included one, which would do something else.
 		name = "nagios-" + name

@@ -35,8 +35,9 @@ const (
 
 var (
 	// secretName matches the name of a header, a field or a variable that usually has a secret.
-	secretName = pattern.Lazy(`(?i)auth(?:$|[^o]|oriz)|token|key(?:$|[^a-z])|secret|cookie|pass(?:$|w|phrase|[^a-z])|pwd|credential|session|signature|^sig$|webhook`)
-	secretUse  = pattern.Lazy(`\{\{secret\.([a-z0-9_-]+)\}\}`)
+	secretName  = pattern.Lazy(`(?i)auth(?:$|[^o]|oriz)|token|key(?:$|[^a-z])|secret|cookie|pass(?:$|w|phrase|[^a-z])|pwd|credential|session|signature|^sig$|webhook`)
+	loginHeader = pattern.Lazy(`(?i)^authorization:`)
+	secretUse   = pattern.Lazy(`\{\{secret\.([a-z0-9_-]+)\}\}`)
 )
 
 // secret returns the name in secrets.d of a value, for a check that needs it. Checks with the same value share one file.
@@ -69,6 +70,9 @@ func (s *secrets) reserve(hint string) string {
 func (d *draft) logIn(c *check, login string) {
 	if login != "" {
 		c.args = append(c.args, loginOption, d.secret(c, c.host.name+"-"+c.plugin, login))
+	}
+	if c.plugin == "http" && (login != "" || slices.ContainsFunc(c.args, loginHeader().MatchString)) {
+		c.args = append(c.args, "--cleartext") // as the other tool sent it
 	}
 }
 

@@ -96,9 +96,7 @@ func (d *draft) exportSecrets(c *check, before []string) (rest []string, exports
 		default:
 			secret := d.secret(c, c.host.name+"-"+name, value)
 			exports += "export " + name + `="$` + events.SecretVariable(secret) + "\"\n"
-			if !slices.Contains(c.needs, secret) {
-				c.needs = append(c.needs, secret)
-			}
+			c.need(secret)
 		}
 	}
 	return rest, exports, ""
