@@ -1,8 +1,9 @@
 # dmonitor in containers: three nodes, a remote prober, a host that goes down now and then, a shop that stays up, and an inbox.
 #
-#   docker compose up --build       http://localhost:8080 shows the checks on each node, and http://localhost:8025 the mails:
-#                                   the first one comes after about a minute; customers get http://localhost:8081/status/shop/
-#   docker compose run --rm login   a new link that logs in; "up" prints the first one
+#   docker compose up --build       prints a link that logs in on http://localhost:8080, which shows the checks on each node;
+#                                   http://localhost:8025 has the mails, the first after about a minute;
+#                                   customers get http://localhost:8081/status/shop/
+#   docker compose run --rm login   a new link that logs in
 #   docker compose run --rm subscriber
 #                                   prints each outage as JSON, as your own program would get it; Ctrl-C ends it
 #   docker compose kill tokyo       one node dies: people are still notified, and still once

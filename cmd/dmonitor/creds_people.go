@@ -81,6 +81,11 @@ func (a *app) isPersonal(e proc.Env, kind events.CredentialKind, name string) (b
 	file := confdir.PersonFile(name)
 	person, hasFile := events.Logins{People: people}.Person(name)
 	switch {
+	case person.IsCustomer():
+		return false, hintError{
+			fmt.Errorf("%w: %s is a viewer with hosts, and such a customer can't use the bus", proc.ErrUsage, file),
+			"for a link to her status pages, run: dmonitor login " + name,
+		}
 	case hasFile:
 		fmt.Fprintf(a.stderr, "note: %s (role %s) limits these credentials, and they end when it is removed\n", file, person.Role)
 		if person.Role == events.Viewer && !person.NamedViewer {

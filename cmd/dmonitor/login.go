@@ -12,7 +12,7 @@ import (
 )
 
 type loginCmd struct {
-	Name    string `arg:"" help:"The person: the name of a file in people.d."`
+	Name    string `arg:"" optional:"" help:"The person: the name of a file in people.d (default: you, as an admin)."`
 	Expires string `default:"1h" placeholder:"TIME" help:"How long the link can be used; at most 7d (default: ${default})."`
 	URL     string `name:"url" placeholder:"URL" help:"The address of the page on any node (default: the address that this node knows)."`
 	operatorFlag
@@ -21,13 +21,18 @@ type loginCmd struct {
 // Help is shown under the command's flags.
 func (loginCmd) Help() string {
 	return "The link logs in once, for 30 days and on every node. You can send it by mail or chat: a preview doesn't use it up.\n" +
-		"While nobody is in people.d, the person is an operator."
+		"Without a name, the link is for you, because you can read the key: you are an admin, and act as " + access.KeyHolder + ".\n" +
+		"While nobody is in people.d, a person with a name is an operator."
 }
 
 // Run prints a link.
 func (c loginCmd) Run(a *app) error {
-	if err := events.ValidateCredential(events.CredentialOperator, c.Name); err != nil {
+	name := cmp.Or(c.Name, access.KeyHolder)
+	if err := events.ValidateCredential(events.CredentialOperator, name); err != nil {
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
+	}
+	if c.Operator && c.Name == "" {
+		return fmt.Errorf("%w: --operator needs a name", proc.ErrUsage)
 	}
 	life, err := parseSpan(c.Expires)
 	if err == nil && life > access.MaxLinkLife {
@@ -44,10 +49,12 @@ func (c loginCmd) Run(a *app) error {
 	if link.Page, err = c.page(a, e); err != nil {
 		return fmt.Errorf("%w: %w", proc.ErrUsage, err)
 	}
-	if link.Classic, err = c.classic(a, e, c.Name); err != nil {
-		return err
+	if c.Name != "" {
+		if link.Classic, err = c.classic(a, e, c.Name); err != nil {
+			return err
+		}
 	}
-	now, err := a.issueDate(e, events.CredentialOperator, c.Name)
+	now, err := a.issueDate(e, events.CredentialOperator, name)
 	if err != nil {
 		return err
 	}
@@ -59,7 +66,7 @@ func (c loginCmd) Run(a *app) error {
 		return fmt.Errorf("print the link: %w", err)
 	}
 	if isTerminal(a.stdout) {
-		fmt.Fprintf(a.stderr, "# Open it in a browser before %s. The first one who uses it is logged in as %s.\n", moment(now.Add(life)), c.Name)
+		fmt.Fprintf(a.stderr, "# Open it in a browser before %s. The first one who uses it is logged in as %s.\n", moment(now.Add(life)), cmp.Or(c.Name, "an admin"))
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
@@ -27,11 +28,16 @@ const (
 	ColleagueLinkLife = time.Hour
 )
 
+// KeyHolder is the name under which somebody acts who has made her link with the cluster key, and named no person. She is an admin. A file
+// of this name in people.d isn't hers, and changes none of her rights.
+const KeyHolder = "key-holder"
+
 // claim is who somebody has proved to be. It has no rights: see person.
 type claim struct {
 	ID      string    `json:"i,omitempty"` // of a session or a link
 	Name    string    `json:"n,omitempty"` // with Address, only what the person was called at the login
 	Classic bool      `json:"c,omitempty"` // needs no file in people.d
+	ByKey   bool      `json:"y,omitempty"` // see KeyHolder
 	First   bool      `json:"f,omitempty"` // see Link
 	Address string    `json:"a,omitempty"` // as the provider has verified it, or as login.yaml trusts it
 	Groups  []string  `json:"g,omitempty"` // those at the provider that have a file
@@ -43,6 +49,7 @@ type claim struct {
 	Expires time.Time `json:"e"`
 
 	Session *claim `json:"s,omitempty"` // only in a link for another device: the session that has made it
+	Maker   *claim `json:"m,omitempty"` // only in a link for a colleague: the session or the token of the admin who has made it
 }
 
 // person returns the rights of a claim in a configuration.
@@ -74,6 +81,9 @@ func (c claim) person(cat events.Catalog) (Person, error) {
 
 // files returns the person's name, and the files whose rights add up. A file with the person's address counts instead of those of groups.
 func (c claim) files(l events.Logins) (name string, files []events.Person, err error) {
+	if c.ByKey {
+		return c.Name, []events.Person{{Role: Admin}}, nil // It has no name, so it is nobody's own file.
+	}
 	if c.Address == "" {
 		file, ok := l.Person(c.Name)
 		switch {
@@ -197,23 +207,37 @@ func (c claim) asToken() expiry.Credential {
 // Link is an address that logs somebody in once. Opening it only shows a button, so a mail scanner doesn't use it up.
 type Link struct {
 	Page    string // the address of the first page of any node
-	Name    string
-	Classic bool // the person is an operator, and needs no file in people.d
-	First   bool // the link ends with the first login on the node, because it stays in a log
+	Name    string // empty: the link is for the KeyHolder
+	Classic bool   // the person is an operator, and needs no file in people.d
+	First   bool   // the link ends with the first login on the node, because it stays in a log
 	Life    time.Duration
+
+	maker *claim // the link ends with this session or token; nil: it was made with the key
 }
 
 // URL makes a new link.
 func (l Link) URL(ring *key.Ring, now time.Time) (string, error) {
-	if err := events.ValidateCredential(events.CredentialOperator, l.Name); err != nil {
+	now = now.UTC().Truncate(time.Second)
+	c := claim{
+		ID: rand.Text(), Name: cmp.Or(l.Name, KeyHolder), ByKey: l.Name == "", Classic: l.Classic, First: l.First, Maker: l.maker,
+		Issued: now, Expires: now.Add(min(l.Life, MaxLinkLife)),
+	}
+	if err := events.ValidateCredential(events.CredentialOperator, c.Name); err != nil {
 		return "", err
 	}
-	now = now.UTC().Truncate(time.Second)
-	text, err := seal(ring, forLink, claim{ID: rand.Text(), Name: l.Name, Classic: l.Classic, First: l.First, Issued: now, Expires: now.Add(min(l.Life, MaxLinkLife))})
+	text, err := seal(ring, forLink, c)
 	if err != nil {
 		return "", fmt.Errorf("make a link: %w", err)
 	}
 	return linkAt(l.Page, text), nil
+}
+
+// loginCommand returns the command that prints another link for the same person.
+func (c claim) loginCommand() string {
+	if c.ByKey {
+		return "dmonitor login"
+	}
+	return "dmonitor login " + c.Name
 }
 
 func linkAt(page, secret string) string {

@@ -39,13 +39,26 @@ func (g *Guard) deviceRights(ctx context.Context, link claim) (Person, error) {
 		return Person{}, unauthorized("This link has expired." + again)
 	case g.ledger.isSpent(ctx, link.ID):
 		return Person{}, unauthorized("This link was used already." + again)
-	case !now.Before(session.Expires), !g.o.Key().Accepts(session.KeyID), g.ledger.hasEnded(ctx, session):
+	case g.isOver(ctx, session):
 		return Person{}, unauthorized("The session that made this link has ended." + again)
 	}
 	return g.rights(ctx, session)
 }
 
-// LogOutOthers ends all sessions of a person on every node, and the links for another device that they have made. Her tokens stay valid. The
+// isOver reports whether the session or the token that has made a link has ended.
+func (g *Guard) isOver(ctx context.Context, maker claim) bool {
+	isSession := !maker.Began.IsZero()
+	loggedOut := isSession && g.ledger.hasEnded(ctx, maker)
+	return loggedOut || !g.o.Now().Before(maker.Expires) || !g.o.Key().Accepts(maker.KeyID)
+}
+
+// isStillAdmin reports whether the session or the token that has made a colleague's link could make it again.
+func (g *Guard) isStillAdmin(ctx context.Context, maker claim) bool {
+	p, err := g.rights(ctx, maker)
+	return err == nil && p.Can(Admin, Everything) && !g.isOver(ctx, maker)
+}
+
+// LogOutOthers ends all sessions of a person on every node, and all links that they have made. Her tokens stay valid. The
 // browser that asks gets a new session with the same end; LogOutOthers returns the value of its cookie.
 func (g *Guard) LogOutOthers(w http.ResponseWriter, r *http.Request, p Person) (string, error) {
 	if HasToken(r) {
@@ -76,7 +89,8 @@ func (p Person) Colleagues() (names []string) {
 	return names
 }
 
-// LinkFor returns an address below page that logs one of an admin's Colleagues in, as that of dmonitor login does.
+// LinkFor returns an address below page that logs one of an admin's Colleagues in, as that of dmonitor login does. It ends when
+// the admin logs out.
 func (g *Guard) LinkFor(admin Person, name, page string) (string, error) {
 	if err := admin.May(Admin, Everything); err != nil {
 		return "", err
@@ -84,7 +98,7 @@ func (g *Guard) LinkFor(admin Person, name, page string) (string, error) {
 	if !slices.Contains(admin.Colleagues(), name) {
 		return "", refusal.New(refusal.Malformed, "Choose another person who has a file in people.d.")
 	}
-	link, err := Link{Page: page, Name: name, Life: ColleagueLinkLife}.URL(g.o.Key(), g.o.Now())
+	link, err := Link{Page: page, Name: name, Life: ColleagueLinkLife, maker: &admin.claim}.URL(g.o.Key(), g.o.Now())
 	if err != nil {
 		return "", err
 	}

@@ -119,3 +119,80 @@ func TestLogOutOthers(t *testing.T) {
 		}
 	})
 }
+
+func TestAColleaguesLinkEndsWithItsMaker(t *testing.T) {
+	ann, bob := events.Person{Name: "ann", Role: Admin}, events.Person{Name: "bob", Role: Admin}
+	for name, end := range map[string]func(n *node, phone *http.Request){
+		"she logs out": func(n *node, phone *http.Request) { n.LogOut(httptest.NewRecorder(), phone) },
+		"she logs out her other devices": func(n *node, _ *http.Request) {
+			laptop := request("/", n.logIn(tokenOf(n.o.Key(), "ann")))
+			must(n.LogOutOthers(httptest.NewRecorder(), laptop, must(n.Person(laptop))))
+		},
+		"she is no admin any more": func(n *node, _ *http.Request) { configure(n.t, n.o.Bus, events.Person{Name: "ann", Role: Editor}, bob) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) {
+				b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+				configure(t, b, ann, bob)
+				n, other := start(t, b, ring, ""), start(t, b, ring, "")
+				phone, script := request("/", n.logIn(tokenOf(ring, "ann"))), request("/")
+				script.Header.Set("Authorization", "Bearer "+tokenOf(ring, "ann"))
+				link := func(r *http.Request) string {
+					return must(url.Parse(must(n.LinkFor(must(n.Person(r)), "bob", "https://a.example")))).Query().Get("link")
+				}
+				bobs, unused, scripts := must(other.sessionBy(link(phone))), link(phone), link(script)
+				time.Sleep(time.Second)
+				end(n, phone)
+				time.Sleep(time.Second)
+				if err := other.useLink(unused); err == nil || other.role(bobs) != Admin {
+					t.Errorf("the unused link: %v; bob, who has used his, is %q", err, other.role(bobs))
+				}
+				_, err := n.Person(script)
+				if isAdmin := err == nil && must(n.Person(script)).Is(Admin); (other.useLink(scripts) == nil) != isAdmin {
+					t.Errorf("the link that her token has made works: %t", !isAdmin)
+				}
+			})
+		})
+	}
+}
+
+// Whoever can read the key is an admin, with people and without. A file with the same name isn't hers.
+func TestKeyHolder(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+		configure(t, b)
+		n := start(t, b, ring, "")
+		cookie := must(n.sessionBy(newLink(ring, "")))
+		if n.role(cookie) != Admin {
+			t.Errorf("without people she is %q", n.role(cookie))
+		}
+		configure(t, b, events.Person{Name: KeyHolder, Role: Viewer})
+		time.Sleep(time.Second)
+		p := must(n.Person(request("/", cookie)))
+		if _, hasFile := p.File(); hasFile || !p.Can(Admin, Everything) {
+			t.Errorf("she is taken for the person: %+v", p)
+		}
+		if role := n.role(must(n.sessionBy(newLink(ring, KeyHolder)))); role != Viewer {
+			t.Errorf("the person of that name is %q", role)
+		}
+	})
+}
+
+// A calendar that somebody has subscribed to ends when she becomes a customer.
+func TestACustomerHasNoFeed(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b, ring := faketime.Member(t).Bus(0), bustest.NewRing(t)
+		configure(t, b, events.Person{Name: "carla", Role: Viewer})
+		n := start(t, b, ring, "")
+		if err := n.SetFeed(t.Context(), must(n.Person(request("/", n.logIn(tokenOf(ring, "carla"))))), 0, true); err != nil {
+			t.Fatal(err)
+		}
+		secret := must(n.Feed(t.Context(), "carla")).Secret
+		must(n.OpenFeed(t.Context(), "carla", secret))
+		configure(t, b, events.Person{Name: "carla", Role: Viewer, Hosts: []string{"www"}})
+		time.Sleep(time.Second)
+		if _, err := n.OpenFeed(t.Context(), "carla", secret); err == nil {
+			t.Error("she still gets the calendar")
+		}
+	})
+}

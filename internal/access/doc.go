@@ -7,6 +7,8 @@
 //   - Removing a person's file ends her earlier tokens, links and sessions for good. A file that moves to another source ends no token.
 //   - A session is a cookie that is encrypted with the cluster key. So it is valid on every node, outlasts restarts, and needs no majority.
 //   - A session that another session has begun on a second device has the same rights and the same end. Each of the two logs out alone.
+//   - A link that was made on the web page ends with the session that has made it.
+//   - A customer (events.Person.IsCustomer) can log in, and has no right but to see her status pages.
 //   - A person can end all her other sessions. That leaves her tokens and her calendar feed alone.
 //   - A logout and the use of a link reach all connected nodes at once, and the others when they are connected again.
 //   - The address of a calendar feed ends as a token does, and when its owner replaces it. It is checked at the stream's leader, so no node

@@ -62,7 +62,7 @@ func (g *Guard) feed(ctx context.Context, name string) (Feed, store.Stored[strin
 	if err != nil || c.Name != name {
 		return Feed{}, e, nil // She has none, has turned it off, or its cluster key was removed.
 	}
-	if _, err := g.rights(ctx, c); err != nil {
+	if p, err := g.rights(ctx, c); err != nil || p.IsCustomer() {
 		return Feed{}, e, nil // It has ended.
 	}
 	return Feed{c.ID, c.Issued, uint64(c.Issued.UnixNano())}, e, nil //nolint:gosec // after 1970

@@ -63,7 +63,7 @@ func Of(p *proc.Process) *Guard {
 			Bus: p.Bus, Node: p.Env.Node, Key: p.Ring, Data: p.Env.Data, Config: p.Env.Config, Page: p.Env.HTTPURL, LAN: p.Env.ForLAN(),
 			Metrics: p.Metrics, Used: watcher.Used, Now: p.Clock.Now, Log: p.Log,
 		})
-		p.GuardMetrics(g.ForViewers)
+		p.CheckTokens(g.CheckViewer)
 		return g
 	})
 }
@@ -149,21 +149,18 @@ func (g *Guard) Bearer(r *http.Request) (Person, error) {
 	return p, g.failed(r, byBearer, err)
 }
 
-// ForViewers returns a handler that passes on only the requests with the token of a viewer, or of a higher role. That needs no majority.
-func (g *Guard) ForViewers(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		p, err := g.Bearer(r)
-		if err == nil {
-			err = p.May(Viewer)
-		}
-		if err != nil {
-			http.Error(w, err.Error(), Status(w.Header(), err))
-			return
-		}
-		p.Warn(w.Header())
-		w.Header().Set("Cache-Control", "no-store")
-		next.ServeHTTP(w, r)
-	})
+// CheckViewer is a proc.TokenCheck. It accepts the token of a viewer who is no customer, or of a higher role. That needs no majority.
+func (g *Guard) CheckViewer(h http.Header, r *http.Request) (status int, err error) {
+	p, err := g.Bearer(r)
+	if err == nil {
+		err = p.May(Viewer)
+	}
+	if err != nil {
+		return Status(h, err), err
+	}
+	p.Warn(h)
+	h.Set("Cache-Control", "no-store")
+	return http.StatusOK, nil
 }
 
 func bearer(r *http.Request) (token string, ok bool) {

@@ -2,6 +2,7 @@ package access
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/rights"
@@ -74,6 +75,26 @@ func (p Person) limit(role Role) (hosts []string) {
 
 // Is reports whether the person has a role, or a higher one.
 func (p Person) Is(role Role) bool { return p.Role.Includes(role) }
+
+// IsCustomer reports whether the person sees only her status pages. May refuses her everything. If she has the files of several groups,
+// each must be a customer's.
+func (p Person) IsCustomer() bool { return p.grant(Viewer).IsCustomer() }
+
+// Pages returns the private status pages that a customer may see.
+func (p Person) Pages() (pages []events.StatusPage) {
+	for _, page := range p.catalog.Pages {
+		if page.Login && p.grant(Viewer).Covers(&page) {
+			pages = append(pages, page)
+		}
+	}
+	return pages
+}
+
+// HasPage reports whether a status page is among a customer's Pages.
+func (p Person) HasPage(name string) bool {
+	i := slices.IndexFunc(p.catalog.Pages, func(page events.StatusPage) bool { return page.Name == name })
+	return i >= 0 && p.grant(Viewer).Covers(&p.catalog.Pages[i])
+}
 
 // Can reports whether May returns nil. It is for templates.
 func (p Person) Can(role Role, patterns ...string) bool { return p.May(role, patterns...) == nil }

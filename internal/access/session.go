@@ -79,13 +79,16 @@ func (g *Guard) link(r *http.Request, text string) (claim, Person, error) {
 	case err != nil:
 		return c, Person{}, unauthorized("This link is not complete. Copy all of the line that `dmonitor login NAME` prints.")
 	case !g.o.Now().Before(c.Expires):
-		return c, Person{}, unauthorized("This link has expired. Ask for a new one: dmonitor login " + c.Name)
+		return c, Person{}, unauthorized("This link has expired. Ask for a new one: " + c.loginCommand())
 	case g.ledger.isSpent(r.Context(), c.ID):
 		return c, Person{}, errLinkSpent
+	case c.Maker != nil && !g.isStillAdmin(r.Context(), *c.Maker):
+		return c, Person{}, unauthorized("The admin who made this link has logged out, or is no admin any more. Ask for a new link.")
 	case c.First && g.HadLogin():
-		return c, Person{}, unauthorized("This link was for the first login, and somebody has logged in since. Ask for a new one: dmonitor login " + c.Name)
+		return c, Person{}, unauthorized("This link was for the first login, and somebody has logged in since. Ask for a new one: " + c.loginCommand())
 	}
 	c.KeyID = key.SealedBy(text)
+	c.Maker = nil // The session that begins with the link doesn't depend on her.
 	p, err := g.rights(r.Context(), c)
 	return c, p, err
 }

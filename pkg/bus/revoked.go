@@ -23,6 +23,9 @@ func (b *Bus) refuses(c events.Catalog) func(key.Credential) error {
 		if cred.Basis == key.BasisPerson && b.hasLeft(c.Logins, cred) {
 			return fmt.Errorf("the credential has ended with the file people.d/%s", cred.Name)
 		}
+		if file, _ := c.Logins.Person(cred.Name); cred.Kind == events.CredentialOperator && file.IsCustomer() { // She could read everything.
+			return fmt.Errorf("people.d/%s is a customer's file, and customers can't use the bus", cred.Name)
+		}
 		r, ok := c.Revoked(cred.Kind, cred.Name, cred.Issued)
 		if !ok {
 			return nil

@@ -1,14 +1,8 @@
 package proc
 
 import (
-	"context"
-	"errors"
-	"io"
-	"net/http"
 	"testing"
 	"time"
-
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // Kubernetes sets variables for each Service of the namespace, whatever its name.
@@ -30,29 +24,5 @@ func TestDaysInVariables(t *testing.T) {
 	e, err := Load([]string{"DMONITOR_INTERVAL=1d", "DMONITOR_REMIND=2d"}, "vm")
 	if d := e.Defaults(); err != nil || d.Interval != 24*time.Hour || d.Remind != 48*time.Hour {
 		t.Errorf("%+v, %v", d, err)
-	}
-}
-
-// Whoever would have to log in to see the page learns from /readyz only whether the process is ready.
-func TestReadyHasNoReasonsForStrangers(t *testing.T) {
-	t.Parallel()
-	for names, headers := range map[string][]string{"": {"X-Forwarded-For", "Forwarded", "X-Real-Ip"}, "monitor.test": {"Accept"}} {
-		at, _, _ := answering(t, Part{Name: "scribe", Run: idle, Alive: func(context.Context) error { return errors.New("a secret") }},
-			"DMONITOR_CLIENT_LISTEN=127.0.0.1:0", "DMONITOR_LISTEN="+testkit.FreeAddr(t), "DMONITOR_HTTP_NAMES="+names)
-		readyIs(t, at, http.StatusServiceUnavailable, "not ready")
-		for _, header := range headers {
-			req, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, at+"/readyz", nil)
-			req.Header.Set(header, "192.0.2.1")
-			req.Close = true
-			res, err := http.DefaultClient.Do(req)
-			if err != nil {
-				t.Fatal(err)
-			}
-			text, _ := io.ReadAll(res.Body)
-			res.Body.Close()
-			if res.StatusCode != http.StatusServiceUnavailable || string(text) != "not ready\n" {
-				t.Errorf("names %q, %s: %d %q", names, header, res.StatusCode, text)
-			}
-		}
 	}
 }

@@ -189,11 +189,11 @@ func TestOthersWantHTTPS(t *testing.T) {
 		{"plain HTTP from here", "127.0.0.1:9", "/page", toHTTPS(used, p.HTTP), 200, "a page"},
 		{"plain HTTP from afar", "192.0.2.1:9", "/page?a=b", toHTTPS(used, p.HTTP), 307, "https://monitor.example.com:8443/page?a=b"},
 		{"without a certificate", "192.0.2.1:9", "/page", toHTTPS(&pageCert{}, p.HTTP), 503, "no certificate that can be used"},
-		{"a page from afar", "[2001:db8::1]:9", "/page", p.forOthers(), 200, "a page"},
-		{"metrics from afar", "192.0.2.1:9", "/metrics", p.forOthers(), 403, "metrics are for this machine only"},
-		{"metrics from here", "[::ffff:127.0.0.1]:9", "/metrics", p.forOthers(), 200, "go_goroutines"},
-		{"readiness from afar has no reasons", "192.0.2.1:9", "/readyz", p.forOthers(), 503, "not ready\n"},
-		{"readiness from here", "[::1]:9", "/readyz", p.forOthers(), 503, "not ready: EOF"},
+		{"a page from afar", "[2001:db8::1]:9", "/page", p.plainPages(), 200, "a page"},
+		{"metrics from afar", "192.0.2.1:9", "/metrics", p.plainPages(), 403, "metrics are for this machine only"},
+		{"metrics from here", "[::ffff:127.0.0.1]:9", "/metrics", p.plainPages(), 200, "go_goroutines"},
+		{"readiness from afar has no reasons", "192.0.2.1:9", "/readyz", p.plainPages(), 503, "not ready\n"},
+		{"readiness from here", "[::1]:9", "/readyz", p.plainPages(), 503, "not ready: EOF"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			req, res := httptest.NewRequest(http.MethodGet, tc.path, nil), httptest.NewRecorder()

@@ -31,7 +31,7 @@ type health struct {
 	notes func() []events.Problem // of the process; nil: none
 	noted func() string           // further lines; nil: none
 
-	names []string // DMONITOR_HTTP_NAMES; with them, any request may be from a stranger
+	names []string // DMONITOR_HTTP_NAMES
 
 	env func() *Env // see FollowEnv; nil: the process has no page
 }
@@ -58,10 +58,8 @@ func (h *health) check(ctx context.Context) error {
 	return h.found
 }
 
-// ServeHTTP serves /readyz. The reasons name recipients and servers, so whoever may have come through a proxy gets none.
-func (h *health) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	h.answer(w, r, len(h.names) == 0 && !h.viaProxy(r))
-}
+// ServeHTTP serves /readyz without the reasons. Process.hiding adds them for those who may read them.
+func (h *health) ServeHTTP(w http.ResponseWriter, r *http.Request) { h.answer(w, r, false) }
 
 // probesFirst answers /healthz and /servingz at every address and under every name, because load balancers ask by address, and take a
 // redirect for a success. A node serves once it has had a majority, so a rolling restart waits for it. It goes on when it loses that majority

@@ -82,7 +82,7 @@ func (e *Env) checkHTTP() error {
 	if e.Insecure || e.lan || e.HasCertificate() || loopback(host) || e.behindProxy() {
 		return nil
 	}
-	return fmt.Errorf("%q: nothing is encrypted there, and anybody who reaches this address could read what is served, "+
+	return fmt.Errorf("%q: nothing is encrypted there, and anybody on the way could read what is served, "+
 		"so only loopback addresses are allowed without a certificate (%sHTTP_CERT, %sHTTP_KEY); set it, or set %sHTTP_NAMES to the name of a proxy that ends TLS, "+
 		"or set %sHTTP_LISTEN=%s and put a proxy with TLS in front (docs/guides/https.md), or %sINSECURE=true on a network you trust",
 		e.HTTPListen, Prefix, Prefix, Prefix, Prefix, net.JoinHostPort("127.0.0.1", port), Prefix)
@@ -121,7 +121,7 @@ func (p *Process) serveHTTP(ctx context.Context) error {
 			p.logAddress(l)
 			p.entrance.open.Store(true)
 			if cert != nil {
-				err = p.serveSecure(ctx, l, cert, toHTTPS(cert, p.plainPages()), p.withSites(p.forOthers()))
+				err = p.serveSecure(ctx, l, cert, toHTTPS(cert, p.plainPages()), p.withSites(p.hiding(p.needsNoToken)))
 			} else {
 				srv := p.newServer(p.plainPages())
 				err = serveUntil(ctx, srv, func() error { return srv.Serve(p.entrance.limit(l)) })
@@ -147,12 +147,12 @@ func (p *Process) logAddress(l net.Listener) {
 	}
 	p.Log.Info().Msgf("metrics are on http://%s/metrics", l.Addr())
 	if p.Env.behindProxy() {
-		p.Log.Info().Msgf("a proxy must end TLS for %s; other machines have to log in, and need a token for the metrics", p.Env.proxyName())
+		p.Log.Info().Msgf("a proxy must end TLS for %s", p.Env.proxyName())
 	} else if p.Env.lan && !p.Env.Insecure {
-		p.Log.Info().Msg("everybody has to log in on the page; without TLS, only private addresses can")
+		p.Log.Info().Msg("without TLS, people can log in only from private addresses")
 	} else if host, _, err := net.SplitHostPort(p.Env.HTTPListen); err == nil && !loopback(host) && !p.Env.HasCertificate() {
-		p.Log.Warn().Msgf("INSECURE: %sHTTP_LISTEN=%s is open to other hosts, without encryption or passwords "+
-			"(%sINSECURE=true): whoever reaches it can read what is served there", Prefix, p.Env.HTTPListen, Prefix)
+		p.Log.Warn().Msgf("INSECURE: %sHTTP_LISTEN=%s is open to other hosts, without encryption "+
+			"(%sINSECURE=true): whoever reaches it can read the metrics and, without a cluster key, the web page", Prefix, p.Env.HTTPListen, Prefix)
 	}
 }
 

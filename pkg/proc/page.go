@@ -15,7 +15,7 @@ import (
 // An error in a setting of the page must not stop the monitoring. So Load corrects such a setting where its meaning is clear, and
 // otherwise ignores it. An ignored setting is a problem of the process, and `dmonitor validate` reports it.
 
-// noName replaces an invalid name in DMONITOR_HTTP_NAMES: as long as there are names, users must log in to see the page.
+// noName replaces an invalid name in DMONITOR_HTTP_NAMES: as long as there are names, a page without a key shows only /status.
 const noName = "name.invalid"
 
 // PageMistakes returns what Load ignored in the settings of the page, each with the variable's name and the remedy.

@@ -40,8 +40,6 @@ func TestWhatAProxyGets(t *testing.T) {
 		text                        string
 	}{
 		{"metrics for another machine", pod, "http://10.0.0.1:8080/metrics", "", 403, "this machine only"},
-		{"metrics by the proxy's name", here, name + "/metrics", "", 403, "this machine only"},
-		{"forwarded metrics", here, "http://127.0.0.1:8080/metrics", "X-Forwarded-For", 403, "this machine only"},
 		{"metrics for this machine", here, "http://localhost:8080/metrics", "", 200, "go_goroutines"},
 		{"no reasons", pod, name + "/readyz", "", 503, "not ready\n"},
 		{"cookies are secure", pod, name + "/page", "X-Forwarded-Proto", 200, "scheme=https."},
@@ -54,11 +52,6 @@ func TestWhatAProxyGets(t *testing.T) {
 		if p.plainPages().ServeHTTP(w, r); w.Code != c.code || !strings.Contains(w.Body.String(), c.text) {
 			t.Errorf("%s: %d %.80q", c.what, w.Code, w.Body)
 		}
-	}
-	r, w := httptest.NewRequest(http.MethodGet, "http://127.0.0.1:8080/metrics", nil), httptest.NewRecorder()
-	r.RemoteAddr, r.ProtoMinor = here, 0
-	if p.plainPages().ServeHTTP(w, r); w.Code != http.StatusForbidden {
-		t.Errorf("metrics through an nginx that sets no header: %d", w.Code)
 	}
 }
 

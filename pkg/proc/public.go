@@ -26,7 +26,7 @@ type entrance struct {
 	isPublic func(*http.Request) bool         // see ServePublic
 	public   http.Handler
 
-	guardedMetrics http.Handler // see GuardMetrics
+	checkToken TokenCheck // nil: no part of this process knows who may log in
 
 	isBeat func(*http.Request) bool // see ServeBeats
 	beats  http.Handler

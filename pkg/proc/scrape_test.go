@@ -1,58 +1,78 @@
 package proc
 
 import (
+	"context"
+	"errors"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 )
 
+// The metrics and the reasons of /readyz are for the same people. Everybody learns whether the process is ready.
 func TestWhoMayScrape(t *testing.T) {
 	const here, afar, good, bad = "127.0.0.1:9", "192.0.2.1:9", "Bearer good", "Bearer bad"
-	e := new(Env).WithCluster(&events.Cluster{URL: "https://page.test", PublicURL: "https://jobs.test"})
-	p := &Process{Public: http.NewServeMux(), health: &health{env: func() *Env { return &e }}}
-	p.HTTP = newPages(newRegistry(), p.health)
-	p.GuardMetrics(func(metrics http.Handler) http.Handler {
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.Header.Get("Authorization") != good {
-				w.WriteHeader(http.StatusUnauthorized)
-				return
-			}
-			metrics.ServeHTTP(w, r)
-		})
-	})
-	page, secure := p.plainPages(), p.withTLS(someCerts{})
-	for _, c := range []struct {
-		who               string
-		port              http.Handler
-		from, host, token string
-		isHTTP10          bool
-		want              int
-	}{
-		{"this machine", page, here, "127.0.0.1:8080", "", false, 200},
-		{"this machine, with any token", page, here, "127.0.0.1:8080", bad, false, 200},
-		{"another machine", page, afar, "192.0.2.2:8080", "", false, 403},
-		{"another machine, with a wrong token", page, afar, "192.0.2.2:8080", bad, false, 401},
-		{"another machine, with a token", page, afar, "192.0.2.2:8080", good, false, 200},
-		{"a proxy for public_url", page, here, "jobs.test", "", false, 403},
-		{"a proxy, with a token", page, here, "page.test", good, false, 200},
-		{"an nginx that sets no header", page, here, "127.0.0.1:8080", "", true, 403},
-		{"an nginx that vouches for the request", page, here, "localhost", "", true, 200},
-		{"port 443, by the node's own address", secure, afar, "192.0.2.2:443", good, false, 200},
-		{"port 443, where nobody is local", secure, here, "localhost", "", false, 403},
-		{"the public port", p.publicPages(nil), afar, "jobs.test", good, false, 404},
-		{"port 80", p.beforeTLS(someCerts{}), afar, "page.test", good, false, 400},
-	} {
-		r, w := httptest.NewRequest(http.MethodGet, "http://"+c.host+"/metrics", nil), httptest.NewRecorder()
-		r.RemoteAddr = c.from
-		r.Header.Set("Authorization", c.token)
-		if c.isHTTP10 {
-			r.ProtoMinor = 0
+	type setup struct{ keyed, checksTokens, insecure, proxied bool }
+	build := func(s setup) *Process {
+		p := &Process{Env: Env{Insecure: s.insecure}, Public: http.NewServeMux(), health: &health{}, key: &keyring{}}
+		p.health.begin(func(context.Context) error { return errors.New("a secret") })
+		p.HTTP = newPages(newRegistry(), p.health)
+		if s.keyed {
+			p.key.ring.Store(bustest.NewRing(t))
 		}
-		c.port.ServeHTTP(w, r)
-		if w.Code != c.want {
-			t.Errorf("%s: %d, want %d", c.who, w.Code, c.want)
+		if s.proxied {
+			p.health.names = []string{"page.test"}
+		}
+		if s.checksTokens {
+			p.CheckTokens(func(_ http.Header, r *http.Request) (int, error) {
+				if r.Header.Get("Authorization") != good {
+					return http.StatusUnauthorized, errors.New("wrong")
+				}
+				return http.StatusOK, nil
+			})
+		}
+		return p
+	}
+	node, insecure := build(setup{keyed: true, checksTokens: true}), build(setup{keyed: true, checksTokens: true, insecure: true})
+	prober, keyless := build(setup{keyed: true}), build(setup{checksTokens: true})
+	for _, c := range []struct {
+		who         string
+		port        http.Handler
+		from, token string
+		want        int
+	}{
+		{"this machine, or a proxy on it", node.plainPages(), here, "", 403},
+		{"this machine, with a wrong token", node.plainPages(), here, bad, 401},
+		{"this machine, with a token", node.plainPages(), here, good, 200},
+		{"another machine", node.plainPages(), afar, "", 403},
+		{"another machine, with a token", node.plainPages(), afar, good, 200},
+		{"another machine on a trusted network", insecure.plainPages(), afar, "", 200},
+		{"this machine at a prober", prober.plainPages(), here, "", 200},
+		{"another machine at a prober", prober.plainPages(), afar, good, 403},
+		{"this machine without a key", keyless.plainPages(), here, "", 200},
+		{"another machine without a key", keyless.plainPages(), afar, "", 403},
+		{"a proxy without a key", build(setup{checksTokens: true, proxied: true}).plainPages(), here, "", 403},
+		{"port 443, with a token", node.withTLS(someCerts{}), afar, good, 200},
+		{"port 443, where no network is trusted", insecure.withTLS(someCerts{}), here, "", 403},
+		{"the public port", node.publicPages(nil), afar, good, 404},
+		{"port 80", node.beforeTLS(someCerts{}), afar, good, 400},
+	} {
+		ask := func(path string) *httptest.ResponseRecorder {
+			r, w := httptest.NewRequest(http.MethodGet, "http://page.test"+path, nil), httptest.NewRecorder()
+			r.RemoteAddr = c.from
+			r.Header.Set("Authorization", c.token)
+			c.port.ServeHTTP(w, r)
+			return w
+		}
+		if got := ask("/metrics").Code; got != c.want {
+			t.Errorf("%s: %d, want %d", c.who, got, c.want)
+		}
+		ready := ask("/readyz")
+		hasReason, isServed := strings.Contains(ready.Body.String(), "a secret"), c.want != 404 && c.want != 400
+		if hasReason != (c.want == 200) || isServed && ready.Code != http.StatusServiceUnavailable {
+			t.Errorf("%s: /readyz says %d %q", c.who, ready.Code, ready.Body)
 		}
 	}
 }

@@ -128,46 +128,6 @@ func isLoopback(addr string) bool {
 	return err == nil && from.Addr().Unmap().IsLoopback()
 }
 
-// forOthers hides from other machines, and from proxies, what needs no login and isn't for everybody.
-func (p *Process) forOthers() http.Handler {
-	return p.hiding(func(r *http.Request) bool { return p.Env.Insecure || IsLocal(r) && !p.health.viaProxy(r) })
-}
-
-// hiding is Process.HTTP. Unless a request is trusted, the metrics need a token, and /readyz gives no reasons.
-func (p *Process) hiding(trusted func(*http.Request) bool) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, page := p.HTTP.Handler(r)
-		switch {
-		case trusted(r):
-			p.HTTP.ServeHTTP(w, r)
-		case page == metricsPage:
-			p.serveMetricsToOthers(w, r)
-		case page == readyPage:
-			p.health.answer(w, r, false)
-		default:
-			p.HTTP.ServeHTTP(w, r)
-		}
-	})
-}
-
-// GuardMetrics lets other machines and proxies read /metrics with a token. guard gets the requests that have an Authorization header, and
-// passes on those that it accepts. Only a Builder may call GuardMetrics.
-func (p *Process) GuardMetrics(guard func(metrics http.Handler) http.Handler) {
-	p.entrance.guardedMetrics = guard(p.HTTP)
-}
-
-func (p *Process) serveMetricsToOthers(w http.ResponseWriter, r *http.Request) {
-	switch guarded := p.entrance.guardedMetrics; {
-	case guarded == nil:
-		http.Error(w, "metrics are for this machine only, because this process can't check tokens", http.StatusForbidden)
-	case r.Header.Get("Authorization") == "":
-		http.Error(w, "without a token, metrics are for this machine only: send that of a viewer (dmonitor creds token NAME) as Authorization: Bearer TOKEN",
-			http.StatusForbidden)
-	default:
-		guarded.ServeHTTP(w, r)
-	}
-}
-
 // toHTTPS answers this machine, and sends others to https.
 func toHTTPS(cert *pageCert, local http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -32,8 +32,8 @@ func TestAddOnThePage(t *testing.T) {
 		if res := s.post("/do/add", form("www.example.com", "https"), nil); res.code != http.StatusForbidden {
 			t.Errorf("a stranger adds a check: %d", res.code)
 		}
-		if body := s.get(addPath).body; strings.Contains(body, "/do/add") || !strings.Contains(body, "<code>dmonitor add ") {
-			t.Errorf("a stranger sees\n%s", body)
+		if body := s.with(addPath, s.logInViewer()).body; strings.Contains(body, "/do/add") || !strings.Contains(body, "<code>dmonitor add ") {
+			t.Errorf("a viewer sees\n%s", body)
 		}
 		ann := s.logIn(token(t, ring, "ann", time.Now()))
 		if body := s.with(addPath, ann).body; !strings.Contains(body, `value="ping"><span><b>ping</b> <small>sends &lt;echo&gt; requests`) {

@@ -42,7 +42,7 @@ func (d *Dashboard) heartbeat(r *http.Request, def *events.Definition) *views.Be
 func (d *Dashboard) jobAddress(r *http.Request, known events.Catalog, address string) (_ string, guessed bool) {
 	_, rest, found := strings.Cut(address, beat.PingPath)
 	hasPublicURL := known.Cluster != nil && known.Cluster.PublicURL != ""
-	if !found || !d.o.LoginAlways || d.configuredPage() != "" || hasPublicURL {
+	if !found || !d.o.ForLAN || d.configuredPage() != "" || hasPublicURL {
 		return address, false
 	}
 	return d.access.Page(r, root(r)) + beat.PingPath + rest, true

@@ -26,10 +26,10 @@ func TestPageOfAHeartbeatCheck(t *testing.T) {
 		failed := beat.Beat{Time: time.Now(), Node: "a", Kind: beat.Failed, Exit: 2, Elapsed: events.Millis(41 * time.Minute)}
 		must(t, store.NewBeats(s.bus).Put(t.Context(), beat.Note{Check: c, Record: beat.Record{Beats: []beat.Beat{failed}}, Text: "copying\n<script>x</script>"}))
 		s.until("/check/db/backup", "daily 03:00 UTC, grace 1 h", "deadline", "FAIL, exit code 2", "41 min", "copying\n&lt;script&gt;")
-		ann := s.logIn(token(t, ring, "ann", time.Now()))
+		ann, viewer := s.logIn(token(t, ring, "ann", time.Now())), s.logInViewer()
 		for _, path := range []string{"/check/db/backup", "/api/check/db/backup"} {
-			if strings.Contains(s.get(path).body, address) || !strings.Contains(s.with(path, ann).body, address) {
-				t.Errorf("%s shows the address to strangers, or not to an operator", path)
+			if strings.Contains(s.with(path, viewer).body, address) || !strings.Contains(s.with(path, ann).body, address) {
+				t.Errorf("%s shows the address to a viewer, or not to an operator", path)
 			}
 		}
 	})

@@ -29,18 +29,14 @@ type Options struct {
 	Bus     *bus.Bus
 	Node    string // the process that serves the page
 	Version string
-	// Names are the host names of a proxy in front. The page also accepts localhost and plain addresses. If there are any names,
-	// strangers can reach the page, so people must log in to see more than /status.
+	// Names are the host names of a proxy in front. If there are any, strangers can reach the page. So without a key it shows only /status.
 	Names []string
-	// Page returns the address at which people open the page; nil: there is none. Its name is accepted, too, from people who log in.
+	// Page returns the address at which people open the page; nil: there is none.
 	Page func() string
-	// LoginAlways requires everybody to log in. The page then accepts any name, such as nas.local: a site that points its own name here has
-	// no session.
-	LoginAlways bool
-	// LoginFromAfar requires people on other machines to log in before they see more than /status.
-	LoginFromAfar bool
-	// LoginWithTLS requires that of everybody who uses TLS, even on this machine.
-	LoginWithTLS bool
+	// LocalOnly says that without a key, other machines see only /status.
+	LocalOnly bool
+	// ForLAN is proc.Env.ForLAN. Such a node is probably in a container, and prints a link for the first login.
+	ForLAN bool
 	// Public are patterns (events.ValidatePattern) of the checks that /status shows to everybody.
 	Public []string
 	// Config is the configuration folder, to which operators can add Tests; no tests: they can't.
@@ -52,7 +48,7 @@ type Options struct {
 	LinkCommand string
 	// Manual is the folder of the rendered manual. While it is missing, the page has no links to it.
 	Manual string
-	// Key is the cluster key, which verifies an operator's token; nil: nobody can log in.
+	// Key is the cluster key, which verifies an operator's token; with it, everybody must log in. Nil: nobody can.
 	Key key.Source
 	// Lists counts the subscribers of status pages; nil: a desk of its own.
 	Lists *listdesk.Desk

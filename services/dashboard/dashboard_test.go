@@ -61,7 +61,18 @@ type answer struct {
 	body    string
 }
 
+// get requests a page as somebody who may read it: if there is a key, with the token of the operator "reader".
 func (s *stage) get(path string) answer {
+	s.t.Helper()
+	r := httptest.NewRequest(http.MethodGet, s.srv.URL+path, nil)
+	if ring := s.d.ring(); ring != nil {
+		r.Header.Set("Authorization", "Bearer "+token(s.t, ring, "reader", s.d.now()))
+	}
+	return s.ask(r)
+}
+
+// visit requests a page without a login.
+func (s *stage) visit(path string) answer {
 	s.t.Helper()
 	return s.ask(httptest.NewRequest(http.MethodGet, s.srv.URL+path, nil))
 }

@@ -9,6 +9,7 @@
 //   - Without scripts only that is missing; the page then reloads itself now and then.
 //   - No input from outside (plugins, notes, requests) can become markup or script, and the policy in each response lets the browser
 //     load only the page's own files.
+//   - With a key, only those who have logged in see more than /status, on loopback too. A customer sees only her status pages.
 //   - Only operators can give orders, and only about their hosts; package access says who they are. Others can only acknowledge
 //     an outage of which they were notified, through the address in the notification.
 //   - It works below any path, if a web server in front removes that path.
@@ -24,7 +25,7 @@
 //
 // What the caller must accept:
 //
-//   - Everybody who can reach the page can read it. With Names for a proxy in front, people must log in first, except for /status.
+//   - Without a key nobody can log in. Then everybody who reaches the page by its address can read it, unless Names or LocalOnly are set.
 //   - The first request after a while waits until the logs are read: 0.5 s, in which the nodes can report their problems, and 4 s at
 //     worst.
 //

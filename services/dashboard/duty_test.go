@@ -103,7 +103,7 @@ func TestWhoMaySwap(t *testing.T) {
 		form := filled(t, s.sees("ann", turn, "ann is on call", "!"+take, give, `!value="new"`, `!value="ann"`), "/do/swap")
 		s.sees("bob", turn, take, "!"+give)
 		s.sees("boss", turn, take, give)
-		for who, why := range map[string]string{"viewer": "Only operators", "limited": "Only operators", "new": "with steps", "classic": "with steps", "nobody": "Log in</a> to take"} {
+		for who, why := range map[string]string{"viewer": "Only operators", "limited": "Only operators", "new": "with steps", "classic": "with steps"} {
 			s.sees(who, turn, why, "!"+take, "!"+give)
 		}
 		form.Set("give", "1")

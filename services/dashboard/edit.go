@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,10 +31,6 @@ const (
 // editPage shows the form for a new check, or for the one in the address.
 func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
 	who := d.person(r)
-	if who.Name == "" && d.ring() != nil {
-		redirect(w, r, "/login?to="+url.QueryEscape(r.URL.RequestURI()))
-		return
-	}
 	c, err := checkInAddress(r)
 	if err != nil {
 		d.fail(w, r, http.StatusNotFound, "There is no such check.")

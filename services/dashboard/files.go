@@ -41,15 +41,9 @@ func (d *Dashboard) forFiles(next personal) personal {
 	}
 }
 
-// showsFiles is forFiles for a page. It leads a stranger to the login.
+// showsFiles is forFiles for a page.
 func (d *Dashboard) showsFiles(next personal) plain {
-	return func(w http.ResponseWriter, r *http.Request) {
-		if who := d.person(r); who.Name == "" && d.ring() != nil {
-			toLogin(w, r)
-		} else {
-			d.forFiles(next)(w, r, who)
-		}
-	}
+	return func(w http.ResponseWriter, r *http.Request) { d.forFiles(next)(w, r, d.person(r)) }
 }
 
 // failEdit answers with a page that has an error of a desk.

@@ -28,7 +28,7 @@ func filesStage(t *testing.T) (*stage, string, map[access.Role]*http.Cookie) {
 	b, ring, dir := faketime.Member(t).Bus(0), bustest.NewRing(t), t.TempDir()
 	keys := func() *key.Ring { return ring }
 	desk := &filedesk.Desk{Bus: b, Node: apply.Node{Name: "n0", Config: dir}, Key: keys, Now: time.Now}
-	s := newStage(t, Options{Bus: b, Key: keys, Config: dir, Tests: []Test{{Name: "ping"}}, Files: desk, LoginAlways: true})
+	s := newStage(t, Options{Bus: b, Key: keys, Config: dir, Tests: []Test{{Name: "ping"}}, Files: desk, ForLAN: true})
 	git := events.Contribution{Node: "n1", Time: time.Now()}
 	for _, role := range []access.Role{access.Viewer, access.Operator, access.Editor, access.Admin} {
 		git.Logins.People = append(git.Logins.People, events.Person{Name: string(role), Role: role, Edited: git.Time})
@@ -80,7 +80,7 @@ func TestFilesAreForAdmins(t *testing.T) {
 				t.Errorf("%s may save", role)
 			}
 		}
-		if got := s.get(fileAddress("cluster.yaml")); !strings.HasPrefix(got.to, "/login") {
+		if got := s.visit(fileAddress("cluster.yaml")); !strings.HasPrefix(got.to, "/login") {
 			t.Errorf("a stranger gets %d", got.code)
 		}
 		foreign := httptest.NewRequest(http.MethodPost, s.srv.URL+filePath, strings.NewReader(form.Encode()))

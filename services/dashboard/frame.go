@@ -52,7 +52,7 @@ func (d *Dashboard) frame(r *http.Request, name string, data any) frame {
 	if t, ok := data.(interface{ Title() string }); ok {
 		f.Title = t.Title()
 	}
-	if name == "status" || name == "login" || d.isStranger(r) {
+	if name == "status" || name == "login" || !d.mayRead(r, who) {
 		return f
 	}
 	f.Manual = d.hasManual()

@@ -86,7 +86,7 @@ func (d *Dashboard) guard(next http.Handler) http.Handler {
 			h.Set("Access-Control-Allow-Origin", "*")
 		}
 		switch {
-		case r.TLS == nil && !d.knownAs(r.Host) && !d.onlyByAddress(r): // With TLS, the certificate is valid only for our own names.
+		case d.ring() == nil && r.TLS == nil && !d.knownAs(r.Host): // With a key, a site that points its own name here has no session.
 			http.Error(w, "this page is not known by that name: ask for localhost, or set DMONITOR_HTTP_NAMES", http.StatusMisdirectedRequest)
 		case len(r.URL.RawQuery) > mostReturned, len(r.URL.RawQuery) > mostQuery && r.URL.Path != signOnPath:
 			http.Error(w, "that address is too long", http.StatusRequestURITooLong)
@@ -147,28 +147,19 @@ func (d *Dashboard) ownForms(next http.Handler) http.Handler {
 	return protection.Handler(next)
 }
 
-// knownAs reports whether a request's Host is one of our names. Another site can point its own name to this address, and then send
-// requests as if it were ours (DNS rebinding). Its name can't be an address or localhost, so those are always accepted.
+// knownAs reports whether a request's Host is one of our names.
 func (d *Dashboard) knownAs(host string) bool {
-	if d.o.LoginAlways {
-		return true
-	}
-	host = plainHost(host)
-	if _, err := netip.ParseAddr(host); err == nil {
-		return true
-	}
-	return host == "localhost" || strings.HasSuffix(host, ".localhost") ||
-		slices.ContainsFunc(d.names, func(n string) bool { return strings.EqualFold(n, host) })
+	isAsked := func(name string) bool { return name != "" && plainHost(name) == plainHost(host) }
+	page, err := url.Parse(d.configuredPage())
+	return isDirect(host) || slices.ContainsFunc(d.names, isAsked) || err == nil && isAsked(page.Host)
 }
 
-// onlyByAddress reports whether a request is accepted only because it asks for the name in the page's address. A proxy has passed it on,
-// so it may be from anybody.
-func (d *Dashboard) onlyByAddress(r *http.Request) bool {
-	if d.o.Page == nil || r.TLS != nil || d.knownAs(r.Host) {
-		return false
-	}
-	page, err := url.Parse(d.o.Page())
-	return err == nil && page.Host != "" && plainHost(page.Host) == plainHost(r.Host)
+// isDirect reports whether a request's Host is an address or localhost. Another site can point its own name to this address, and then send
+// requests as if it were ours (DNS rebinding). Its name is none of those.
+func isDirect(host string) bool {
+	host = plainHost(host)
+	_, err := netip.ParseAddr(host)
+	return err == nil || host == "localhost" || strings.HasSuffix(host, ".localhost")
 }
 
 // plainHost returns a name or an address without its port, in lower case.

@@ -42,7 +42,7 @@ func (d *Dashboard) live(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Accel-Buffering", "no") // otherwise nginx would buffer the events
 	news := false
 	var arrivals board.Arrivals
-	for !d.isStranger(r) { // after a session has ended, the page must not seem live
+	for d.mayRead(r, d.person(r)) { // after a session has ended, the page must not seem live
 		last, changed := d.watch.changed()
 		g := glance{News: news, Changed: last, Time: d.now()}
 		d.watch.withBoard(r.Context(), func(b *board.Board) {

@@ -36,7 +36,7 @@ func (d *Dashboard) loginForm(w http.ResponseWriter, r *http.Request) {
 		d.refuseLogin(w, r, form.To, err)
 		return
 	}
-	form.InLog = d.o.LoginAlways && !d.access.HadLogin()
+	form.InLog = d.o.ForLAN && !d.access.HadLogin()
 	if form.Link == "" {
 		form.Provider = d.access.Provider(r)
 	} else if form.Owner, err = d.access.LinkOwner(r, form.Link); err != nil {
@@ -100,9 +100,14 @@ func (d *Dashboard) signOn(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusSeeOther)
 }
 
+// wantsJSON reports whether a request is from a program.
+func wantsJSON(r *http.Request) bool {
+	return strings.HasPrefix(r.URL.Path, "/api/") || r.URL.Path == livePath
+}
+
 // toLogin sends a stranger to the login form, and then back.
 func toLogin(w http.ResponseWriter, r *http.Request) {
-	if strings.HasPrefix(r.URL.Path, "/api/") || r.URL.Path == livePath {
+	if wantsJSON(r) {
 		writeJSON(w, access.Status(w.Header(), access.ErrNobody), errorBody("Log in first: see /login. A program sends a token as Authorization: Bearer TOKEN."))
 		return
 	}

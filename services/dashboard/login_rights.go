@@ -27,22 +27,28 @@ func (d *Dashboard) person(r *http.Request) access.Person {
 // who returns the name of that person.
 func (d *Dashboard) who(r *http.Request) string { return d.person(r).Name }
 
-// isStranger reports whether a request is from somebody who may only see /status. A request through a proxy may be from anybody, even
-// if Names is empty because the proxy uses a plain address, as many do by default. An invalid entry in Names counts, too.
-func (d *Dashboard) isStranger(r *http.Request) bool {
-	proxied := len(d.o.Names) > 0 || r.Header.Get("X-Forwarded-For") != "" || d.onlyByAddress(r)
-	fromOutside := proxied || d.o.LoginFromAfar && !proc.IsLocal(r) || d.o.LoginWithTLS && r.TLS != nil
-	return (d.o.LoginAlways || fromOutside) && d.who(r) == ""
+// mayRead reports whether the sender of a request may see the web page. With a key she must have logged in, wherever she is: a proxy on this
+// machine can't be told from a browser.
+func (d *Dashboard) mayRead(r *http.Request, who access.Person) bool {
+	if d.ring() != nil {
+		return who.Can(access.Viewer)
+	}
+	hasProxy := len(d.o.Names) > 0 // An invalid name counts, too.
+	isNear := proc.IsLocal(r) || !d.o.LocalOnly
+	return !hasProxy && isNear && isDirect(r.Host)
 }
 
-// known calls next only for people who needn't log in first.
-func (d *Dashboard) known(next http.HandlerFunc) http.HandlerFunc {
+// forReaders calls next only for those who may see the web page.
+func (d *Dashboard) forReaders(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if d.isStranger(r) {
+		switch who := d.person(r); {
+		case d.mayRead(r, who):
+			next(w, r)
+		case who.IsCustomer():
+			d.serveCustomer(w, r, who)
+		default:
 			toLogin(w, r)
-			return
 		}
-		next(w, r)
 	}
 }
 
@@ -81,11 +87,6 @@ func (d *Dashboard) refused(w http.ResponseWriter, r *http.Request, err error) b
 		d.fail(w, r, pageStatus(w, err), err.Error())
 	}
 	return err != nil
-}
-
-// behindLogin serves a private status page to those who may see the operators' page.
-func (d *Dashboard) behindLogin(page http.Handler) http.Handler {
-	return d.guard(d.known(page.ServeHTTP))
 }
 
 // buttons returns a function that reports whether a request's reader gets a button: to "acknowledge", "silence", "try", "alert", "edit" or "add"

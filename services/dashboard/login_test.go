@@ -15,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // post sends a form as a browser does from our own page.
@@ -48,6 +49,18 @@ func (s *stage) logIn(token string) *http.Cookie {
 		s.t.Errorf("after logging in: %d to %q", res.code, res.to)
 	}
 	return res.cookies[0]
+}
+
+// logInViewer gives somebody a viewer's file, and logs her in.
+func (s *stage) logInViewer() (cookie *http.Cookie) {
+	s.t.Helper()
+	now := time.Now()
+	people := events.Logins{People: []events.Person{{Name: "vic", Role: events.Viewer}}}
+	must(s.t, s.bus.PutContribution(s.t.Context(), events.Contribution{Node: "viewers", Time: now, Logins: people}))
+	secret, err := s.d.ring().PersonToken("vic", now, now.Add(time.Hour))
+	must(s.t, err)
+	testkit.Eventually(s.t, "the viewer logs in", func() bool { cookie = s.logIn(secret); return cookie != nil })
+	return cookie
 }
 
 func token(t *testing.T, r *key.Ring, name string, issued time.Time) string {
@@ -218,11 +231,10 @@ func TestCrossSite(t *testing.T) {
 	})
 }
 
-// The page only accepts names that no other site can use. With names for a proxy in front, strangers only see /status.
+// Without a key, the page only accepts names that no other site can use. With names for a proxy in front, strangers only see /status.
 func TestNames(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
-		ring := bustest.NewRing(t)
-		s := newStage(t, Options{Names: []string{"status.example.com"}, Key: func() *key.Ring { return ring }})
+		s := newStage(t, Options{Names: []string{"status.example.com"}})
 		ask := func(host, path string, cookie *http.Cookie) int {
 			r := httptest.NewRequest(http.MethodGet, s.srv.URL+path, nil)
 			r.Host = host
@@ -239,7 +251,6 @@ func TestNames(t *testing.T) {
 				t.Errorf("asked for as %s: %d, want %d", host, got, want)
 			}
 		}
-		cookie := s.logIn(token(t, ring, "alice", time.Now()))
 		for path, want := range map[string]int{
 			"/": http.StatusSeeOther, "/nodes": http.StatusSeeOther, "/outage/x": http.StatusSeeOther, "/check/a/b": http.StatusSeeOther,
 			"/api/overview": http.StatusUnauthorized, "/api/nodes": http.StatusUnauthorized, livePath: http.StatusUnauthorized, "/login": 200, "/api/status": 200,
@@ -253,8 +264,11 @@ func TestNames(t *testing.T) {
 				t.Errorf("the API answers at %s: %s", path, body)
 			}
 		}
-		if got := ask("status.example.com", "/nodes", cookie); got != 200 {
-			t.Errorf("alice at /nodes: %d", got)
+		ring := bustest.NewRing(t)
+		s = newStage(t, Options{Key: func() *key.Ring { return ring }})
+		cookie := s.logIn(token(t, ring, "alice", time.Now()))
+		if stranger, alice := ask("nas.local", "/nodes", nil), ask("nas.local", "/nodes", cookie); stranger != http.StatusSeeOther || alice != 200 {
+			t.Errorf("with a key, any name leads to the login: a stranger gets %d, and alice %d", stranger, alice)
 		}
 	})
 }
@@ -272,22 +286,8 @@ func TestNoKey(t *testing.T) {
 	})
 }
 
-// The port of https: auto asks even this machine for a login, because a proxy may pass TLS on.
-func TestLoginWithTLS(t *testing.T) {
-	faketime.Test(t, func(t *testing.T) {
-		s := newStage(t, Options{LoginWithTLS: true})
-		for address, want := range map[string]int{"https://monitor.example.com/nodes": http.StatusSeeOther, "http://localhost/nodes": http.StatusOK} {
-			r, w := httptest.NewRequest(http.MethodGet, address, nil), httptest.NewRecorder()
-			r.RemoteAddr = "127.0.0.1:9"
-			if s.d.ServeHTTP(w, r); w.Code != want {
-				t.Errorf("%s: %d, want %d", address, w.Code, want)
-			}
-		}
-	})
-}
-
-// With a certificate, other machines can reach the page by any name. They see /status, and must log in for the rest.
-func TestLoginFromAfar(t *testing.T) {
+// Without a key, other machines see only /status. So does whoever asks by a name, as on the port of https: auto.
+func TestWithoutKeyOnlyThisMachineReads(t *testing.T) {
 	for _, tc := range []struct {
 		name, from, address string
 		code                int
@@ -297,11 +297,14 @@ func TestLoginFromAfar(t *testing.T) {
 		{"a stranger's program", "[2001:db8::1]:9", "https://monitor.example.com/api/overview", http.StatusUnauthorized, ""},
 		{"the public page", "192.0.2.1:9", "https://monitor.example.com/status", http.StatusOK, ""},
 		{"this machine", "127.0.0.1:9", "https://localhost/nodes", http.StatusOK, ""},
+		{"a stranger who asks by address", "192.0.2.1:9", "https://192.0.2.7/nodes", http.StatusSeeOther, "./login?to=%2Fnodes"},
+		{"a proxy that passes TLS on", "127.0.0.1:9", "https://monitor.example.com/nodes", http.StatusSeeOther, "./login?to=%2Fnodes"},
+		{"the name in url", "127.0.0.1:9", "http://page.example.com/nodes", http.StatusSeeOther, "./login?to=%2Fnodes"},
 		{"another name without TLS", "127.0.0.1:9", "http://evil.example/nodes", http.StatusMisdirectedRequest, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			faketime.Test(t, func(t *testing.T) {
-				s := newStage(t, Options{LoginFromAfar: true})
+				s := newStage(t, Options{LocalOnly: true, Page: func() string { return "http://page.example.com" }})
 				r, w := httptest.NewRequest(http.MethodGet, tc.address, nil), httptest.NewRecorder()
 				r.RemoteAddr = tc.from
 				s.d.ServeHTTP(w, r)

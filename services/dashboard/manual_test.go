@@ -70,7 +70,8 @@ func TestManualIsServed(t *testing.T) {
 				t.Errorf("%s: %d with %v, want %d", page, a.code, a.header, want)
 			}
 		}
-		stranger := newReader(t, s.below(false))
+		keyed, _ := newFullStage(t)
+		stranger := newReader(t, keyed.below(false))
 		if _, at, _ := stranger.open(stranger.first + "manual/index.html"); !strings.HasSuffix(at.Path, "/login") {
 			t.Errorf("a stranger is led to %s", at)
 		}

@@ -19,7 +19,6 @@ import (
 func TestMyPageExplains(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newTeam(t)
-		s.sees("nobody", mePath, "login?to=/me")
 		s.sees("classic", mePath, "no file of your own")
 		s.sees("group", mePath, "no file of your own")
 		s.sees("new", mePath, "You have no steps", "people.d/new", "/do/device", "!/do/steps", "!/do/feed", "!/do/away", "!/do/drill")

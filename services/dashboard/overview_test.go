@@ -97,8 +97,8 @@ func TestOverviewButtons(t *testing.T) {
 	} {
 		page := renderOverview(t, b, c.frame)
 		acknowledge, silence := strings.Count(page, `action="/do/acknowledge"`), strings.Count(page, `action="/do/silence"`)
-		if hint := strings.Contains(page, "to acknowledge outages"); acknowledge != c.acknowledge || silence != c.silence || hint != c.hint {
-			t.Errorf("%s gets %d buttons to acknowledge, %d to silence, and a way to log in: %t", name, acknowledge, silence, hint)
+		if hint := strings.Contains(page, "dmonitor ack HOST/TEST"); acknowledge != c.acknowledge || silence != c.silence || hint != c.hint {
+			t.Errorf("%s gets %d buttons to acknowledge, %d to silence, and the command: %t", name, acknowledge, silence, hint)
 		}
 	}
 }

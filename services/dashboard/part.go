@@ -33,13 +33,12 @@ func part(p *proc.Process, tests []Test, files *filedesk.Desk) (proc.Part, error
 		Bus: p.Bus, Node: p.Env.Node, Version: proc.Version(), Log: p.Log,
 		Names: p.Env.HTTPNames, Public: p.Env.HTTPPublic, Key: p.Ring, Problems: p.Problems, Access: access.Of(p), Lists: listdesk.Of(p),
 		Config: p.Env.Config, Tests: tests, Editor: editor.Of(p), BeatAddress: beatAddress(p), Settings: channelSettings(p),
-		LoginFromAfar: p.Env.HasCertificate() && !p.Env.Insecure, Page: func() string { return env().HTTPURL },
-		Now:          func() time.Time { return wallclock.Moved(time.Now(), -p.Clock.Ahead()) },
-		Files:        files,
-		LinkCommand:  linkCommand(&p.Env),
-		Manual:       installedManual(),
-		LoginAlways:  p.Env.ForLAN(),
-		LoginWithTLS: !p.Env.HasCertificate(), // Then TLS is that of https: auto.
+		LocalOnly: !p.Env.Insecure || p.Env.ForLAN(), Page: func() string { return env().HTTPURL },
+		Now:         func() time.Time { return wallclock.Moved(time.Now(), -p.Clock.Ahead()) },
+		Files:       files,
+		LinkCommand: linkCommand(&p.Env),
+		Manual:      installedManual(),
+		ForLAN:      p.Env.ForLAN(),
 	})
 	if err != nil {
 		return proc.Part{}, err
@@ -59,7 +58,7 @@ func linkCommand(e *proc.Env) string {
 	if !machine.IsContainerID(container) {
 		container = "dmonitor" // as in the manual
 	}
-	return tool + " exec " + container + " dmonitor login admin"
+	return tool + " exec " + container + " dmonitor login"
 }
 
 func channelSettings(p *proc.Process) func(*events.Catalog, string) (events.ChannelSettings, error) {

@@ -18,7 +18,9 @@ func TestAFailedReplyNeedsALogin(t *testing.T) {
 		s := newStage(t, Options{Key: func() *key.Ring { return ring }})
 		c := events.Check{Host: "www.example.com", Test: "http"}
 		s.configure(c)
+		keyless := newStage(t, Options{Bus: s.bus})
 		s.until("/", c.Host)
+		keyless.until("/", c.Host)
 		must(t, s.bus.Publish(&events.Result{
 			ID: "1", Node: "fra", Site: "fra", Check: c, Status: events.Fail, Output: "status 503", Started: time.Now(), Reply: "<i>no database",
 		}))
@@ -27,7 +29,7 @@ func TestAFailedReplyNeedsALogin(t *testing.T) {
 			path := page + c.String()
 			testkit.Eventually(t, path+" has the reply", func() bool { return strings.Contains(s.with(path, ann).body, "&lt;i&gt;no database") })
 			for _, open := range []string{path, "/api" + path} {
-				if strings.Contains(s.until(open, "status 503"), "no database") {
+				if strings.Contains(keyless.until(open, "status 503"), "no database") {
 					t.Errorf("%s has the reply without a login", open)
 				}
 			}

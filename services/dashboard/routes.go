@@ -20,10 +20,10 @@ type route struct {
 type audience int
 
 const (
-	readers   audience = iota // people who may see everything
+	readers   audience = iota // people who may see everything: with a key, those who have logged in and are no customers
 	strangers                 // everybody; these requests have a limit of their own, so they can't lock out the readers
 	anybody                   // everybody; the handler checks a secret, or shows nothing of the cluster
-	people                    // who have logged in, with any role
+	people                    // who have logged in, with any role, and are no customers
 	operators
 	editors
 	admins
@@ -145,7 +145,7 @@ func (d *Dashboard) admit(who audience, h handler) http.HandlerFunc {
 	case admins:
 		return d.allowed(access.Admin, h.serve)
 	default:
-		return d.known(open)
+		return d.forReaders(open)
 	}
 }
 

@@ -170,7 +170,7 @@ func newFullStage(t *testing.T) (*stage, *key.Ring) {
 	return newStage(t, Options{Key: func() *key.Ring { return ring }, Public: []string{"shop.*", "mail.*"}, Manual: smallManual(t)}), ring
 }
 
-// After a bad night, every page works and no link is broken: for people on this machine, for an operator, and behind a web server that
+// After a bad night, every page works and no link is broken: for an operator, also behind a web server that
 // serves dmonitor below a path. A stranger there finds the login and the public page.
 func TestEveryLink(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
@@ -199,13 +199,11 @@ func TestEveryLink(t *testing.T) {
 		every["over"], every["never configured"], every["behind a slash"] = "/outage/"+over, "/why/"+gone.String(), "/status/"
 
 		for name, r := range map[string]*reader{
-			"on this machine": newReader(t, s.srv.URL+"/"), "operator": newReader(t, s.srv.URL+"/"),
+			"operator":              newReader(t, s.srv.URL+"/"),
 			"operator below a path": newReader(t, s.below(false)), "operator below a path that is named": newReader(t, s.below(true)),
 		} {
 			t.Log(name)
-			if strings.HasPrefix(name, "operator") {
-				r.logIn(token)
-			}
+			r.logIn(token)
 			var from []string
 			for _, page := range slices.Sorted(maps.Values(every)) {
 				from = append(from, r.first+page[1:])

@@ -98,7 +98,6 @@ var functions = template.FuncMap{
 	"past":     func(outages []board.Span, page frame) pastList { return pastList{outages, page} },
 	"step":     stepSign,
 	"capital":  capital,
-	"operate":  func(check string, f frame) any { return operate{f, check} },
 	"keys":     ballotKey,
 	"silence":  func(pattern, back string) any { return silence{pattern, back} },
 	"remind":   func(pattern string, ofHost bool, back string) remindForm { return remindForm{pattern, ofHost, back} },
@@ -120,12 +119,6 @@ type act struct {
 func newAct(span any, f frame) act {
 	s := asSpan(span)
 	return act{s, f.Here, f.May("acknowledge", s.Host), f.May("silence", s.Host)}
-}
-
-// operate is the data of the hint for readers who haven't logged in: how to acknowledge a check.
-type operate struct {
-	frame
-	Check string
 }
 
 // pastList is the data of a list of a check's outages.

@@ -49,7 +49,10 @@ func TestTrialOnThePage(t *testing.T) {
 		})
 		must(t, err)
 		t.Cleanup(sub.Stop)
-		s.until("/notices/test", "Log in</a> to send a test")
+		s.until("/notices/test", "/do/notify")
+		if body := s.with("/notices/test", s.logInViewer()).body; !strings.Contains(body, "Only operators may send a test") {
+			t.Errorf("a viewer sees\n%s", body)
+		}
 
 		to := url.Values{"recipient": {"ops@example.com"}, "back": {trialsPath}}
 		if res := s.post("/do/notify", to, nil); res.code != http.StatusForbidden || len(asked) > 0 {

@@ -63,6 +63,6 @@ func (s *stage) printLinks(out *Timeline) error {
 		return err
 	}
 	out.plain("The page:         %s\nFor customers:    %[1]s/status/%s/\nThe inbox:        http://%s\nThe nodes' logs:  %s/*/log\n\n"+
-		"To acknowledge, silence and add checks, log in. The link works once:\n%s", s.page, shop.StatusPage, s.inbox.HTTPAddr(), s.dir, link)
+		"Open this link first. It logs you in on the page, and works once:\n%s", s.page, shop.StatusPage, s.inbox.HTTPAddr(), s.dir, link)
 	return nil
 }

@@ -9,11 +9,11 @@ import (
 // OfCredentials returns the rights of an operator's credentials. Personal ones were made for a file in people.d, and have its rights.
 //
 // Suppose Ann has other credentials, and gets a file that only says how to notify her. She must still be able to acknowledge. So a file
-// limits those only if it names a role.
+// limits those only if it names a role, or is a customer's.
 func OfCredentials(c *events.Catalog, name string, personal bool) Grant {
 	file, hasFile := c.Logins.Person(name)
 	namesRole := hasFile && (file.Role != events.Viewer || file.NamedViewer)
-	if personal || namesRole {
+	if personal || namesRole || file.IsCustomer() {
 		return Grant{Name: name, Role: file.Role, Hosts: file.Hosts, Catalog: c}
 	}
 	return Grant{Name: name, Role: events.Operator, Catalog: c}

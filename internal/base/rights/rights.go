@@ -34,15 +34,16 @@ func deny(format string, args ...any) error { return DeniedError(fmt.Sprintf(for
 func IsDenied(err error) bool { return errors.As(err, new(DeniedError)) }
 
 // May returns nil if the person has a role, and may change all that the patterns match, now and later. A pattern is a host, a check, or
-// any other that events.ValidatePattern accepts.
+// any other that events.ValidatePattern accepts. A customer counts as having no role.
 func (g Grant) May(role events.PersonRole, patterns ...string) error {
+	if g.IsCustomer() {
+		return deny("%s is a customer, and may see only her status pages.", g.Name)
+	}
 	if !g.Role.Includes(role) {
 		return deny("This needs the role %s, and %s has the role %s.", role, g.Name, g.Role)
 	}
 	for _, pattern := range patterns {
-		host, _, _ := strings.Cut(strings.ToLower(pattern), "/")
-		covers := func(limit string) bool { return g.within(host, strings.ToLower(limit)) }
-		if len(g.Hosts) == 0 || slices.ContainsFunc(g.Hosts, covers) {
+		if g.hasPattern(pattern) {
 			continue
 		}
 		if pattern == Everything {
@@ -51,6 +52,13 @@ func (g Grant) May(role events.PersonRole, patterns ...string) error {
 		return deny("%s may change only %s, and %q is not within that.", g.Name, strings.Join(g.Hosts, ", "), events.Excerpt(pattern))
 	}
 	return nil
+}
+
+// hasPattern reports whether all that a pattern can ever match is within the person's hosts.
+func (g Grant) hasPattern(pattern string) bool {
+	host, _, _ := strings.Cut(strings.ToLower(pattern), "/")
+	covers := func(limit string) bool { return g.within(host, strings.ToLower(limit)) }
+	return len(g.Hosts) == 0 || slices.ContainsFunc(g.Hosts, covers)
 }
 
 func (g Grant) operates(pattern string) bool { return g.May(events.Operator, pattern) == nil }

@@ -38,7 +38,7 @@ var stageFiles = map[string]string{
 	"alert.d/rota/ops": "", "oncall.d/ops": "weekly from 2020-01-06 09:00 UTC ann@example.com, bob@example.com",
 }
 
-// newStage returns a stage with a person for each role, named after it; web, who may edit only web*; and revoked.
+// newStage returns a stage with a person for each role, named after it; web, who may edit only web*; a customer of db1; and revoked.
 func newStage(t *testing.T) *stage {
 	t.Helper()
 	s, now := &stage{t: t, bus: faketime.Member(t).Bus(0), ring: bustest.NewRing(t)}, time.Now()
@@ -51,6 +51,7 @@ func newStage(t *testing.T) *stage {
 	c := events.Contribution{Node: "files", Time: now, Checks: read.Checks, Hosts: read.Hosts, Recipients: read.Recipients, Rotas: read.Rotas}
 	c.Logins.People = []events.Person{
 		{Name: "admin", Role: access.Admin},
+		{Name: "customer", Role: access.Viewer, Hosts: []string{"db1"}},
 		{Name: "editor", Role: access.Editor},
 		{Name: "limited-admin", Role: access.Admin, Hosts: []string{"web*"}},
 		{Name: "operator", Role: access.Operator, Steps: []events.PersonStep{{To: "operator@example.com"}}},

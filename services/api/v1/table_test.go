@@ -98,7 +98,8 @@ func TestDescriptionHasEachRoute(t *testing.T) {
 }
 
 // Every route is tried with the examples of its description, which are about the host db1: by every role, without a token, with tokens that
-// are no longer valid, and by somebody who may change only other hosts. Whoever may use the route gets past the guard.
+// are no longer valid, by a customer, and by somebody who may change only other hosts. All requests come from loopback.
+// Whoever may use the route gets past the guard.
 func TestEveryRouteWithEveryRole(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		operations := described(t)
@@ -116,12 +117,12 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 			target, body := example(t, r, operations[r.method+" "+r.path])
 			for person, has := range map[string]access.Role{
 				"": "", "revoked": "", "no-file": "", "viewer": access.Viewer, "operator": access.Operator, "classic": access.Operator, "editor": access.Editor, "web": access.Editor,
-				"admin": access.Admin,
+				"admin": access.Admin, "customer": access.Viewer,
 			} {
 				want := 0
 				if has == "" {
 					want = http.StatusUnauthorized
-				} else if !has.Includes(r.role) || person == "web" && r.role != access.Viewer {
+				} else if !has.Includes(r.role) || person == "customer" || person == "web" && r.role != access.Viewer {
 					want = http.StatusForbidden
 				}
 				all.Go(func() {
