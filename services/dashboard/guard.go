@@ -141,10 +141,21 @@ func (d *Dashboard) ownForms(next http.Handler) http.Handler {
 		protection.AddInsecureBypassPattern("POST " + beginning + "{token}")
 	}
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if d.isFromPage(r) {
+			next.ServeHTTP(w, r)
+			return
+		}
 		d.fail(w, r, http.StatusForbidden, "This form was not sent from a page of this dmonitor, so nothing was done. If it was, the web server in "+
 			"front hides its name or its port: let it hand on the whole Host header. In nginx, write: proxy_set_header Host $http_host;")
 	}))
 	return protection.Handler(next)
+}
+
+// isFromPage reports whether a form was sent from the configured address of the page. Then a web server in front may hide that name, as
+// nginx does with nothing but proxy_pass.
+func (d *Dashboard) isFromPage(r *http.Request) bool {
+	page, err := url.Parse(d.configuredPage())
+	return err == nil && page.Host != "" && strings.EqualFold(r.Header.Get("Origin"), page.Scheme+"://"+page.Host)
 }
 
 // knownAs reports whether a request's Host is one of our names.

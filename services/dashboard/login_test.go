@@ -142,7 +142,7 @@ func TestLogin(t *testing.T) {
 func TestFormsOfBrowsers(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		ring := bustest.NewRing(t)
-		s := newStage(t, Options{Key: func() *key.Ring { return ring }, Names: []string{"monitor.example.com"}})
+		s := newStage(t, Options{Key: func() *key.Ring { return ring }, Page: func() string { return "http://tools.example.com/monitor" }})
 		if policy := s.get("/login").header.Get("Referrer-Policy"); policy != "same-origin" {
 			t.Errorf("Referrer-Policy is %q: with no-referrer, browsers send our own forms with Origin: null", policy)
 		}
@@ -155,6 +155,8 @@ func TestFormsOfBrowsers(t *testing.T) {
 			{"plain HTTP, by name", "monitor.example.com", map[string]string{"Origin": "http://monitor.example.com"}, http.StatusSeeOther},
 			{"HTTPS, behind a proxy", "monitor.example.com", map[string]string{"Origin": "https://monitor.example.com", "Sec-Fetch-Site": "same-origin", "X-Forwarded-Proto": "https"}, http.StatusSeeOther},
 			{"localhost, which browsers trust", "localhost:8080", map[string]string{"Origin": "http://localhost:8080", "Sec-Fetch-Site": "same-origin"}, http.StatusSeeOther},
+			{"the page's url, behind a proxy that hides it", "127.0.0.1:8080", map[string]string{"Origin": "http://tools.example.com"}, http.StatusSeeOther},
+			{"another port of that name", "127.0.0.1:8080", map[string]string{"Origin": "http://tools.example.com:81"}, http.StatusForbidden},
 			{"another page", "192.0.2.7:8080", map[string]string{"Origin": "http://evil.example"}, http.StatusForbidden},
 			{"another page that hides", "192.0.2.7:8080", map[string]string{"Origin": "null"}, http.StatusForbidden},
 			{"another port", "192.0.2.7:8080", map[string]string{"Origin": "http://192.0.2.7:9090"}, http.StatusForbidden},

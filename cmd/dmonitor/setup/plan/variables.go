@@ -129,13 +129,12 @@ func obstacle(name string, others []*Place, p *Place) string {
 	page := cmp.Or(have[pageVar], "127.0.0.1:8080")
 	opensPage := name == pageVar && page != "off" && !isLoopback(Host(page))
 	insecure, _ := strconv.ParseBool(have[insecureVar])
-	losesLogin := onlyOthersHave(namesVar) && p.Env[insecureVar] == "" // The names make everybody log in.
 	switch {
 	case name == smtpVar && onlyOthersHave(passwordVar):
 		return "it needs " + passwordVar + " for that"
 	case opensPage && onlyOthersHave(certVar):
 		return "it needs " + certVar + " for that. Until then, only its own machine reaches its web page"
-	case opensPage && have[certVar] == "" && !namesProxy(have[namesVar]) && (!insecure || losesLogin):
+	case opensPage && have[certVar] == "" && !namesProxy(have[namesVar]) && !insecure:
 		return "it needs " + namesVar + " or a certificate for that. Until then, only its own machine reaches its web page"
 	case name == publicVar && page != "off" && Port(have[publicVar]) == Port(page):
 		return "its web page has that port. Give it another " + pageVar + " first"

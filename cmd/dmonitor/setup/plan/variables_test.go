@@ -49,8 +49,8 @@ func TestInherit(t *testing.T) {
 		{rule: "or a trusted network", others: open + " DMONITOR_INSECURE=true", gets: "DMONITOR_HTTP_LISTEN DMONITOR_INSECURE"},
 		{rule: "false trusts none", others: open + " DMONITOR_INSECURE=true", own: "DMONITOR_INSECURE=false", missing: "DMONITOR_HTTP_LISTEN"},
 		{
-			rule: "a page that needs a login elsewhere doesn't open without one", others: open + " DMONITOR_INSECURE=true DMONITOR_HTTP_NAMES=c.test",
-			onlyB: "DMONITOR_HTTP_NAMES=b.test", gets: "DMONITOR_INSECURE", missing: "DMONITOR_HTTP_LISTEN",
+			rule: "on a trusted network, the page needs a login without names, too", others: open + " DMONITOR_INSECURE=true DMONITOR_HTTP_NAMES=c.test",
+			onlyB: "DMONITOR_HTTP_NAMES=b.test", gets: "DMONITOR_HTTP_LISTEN DMONITOR_INSECURE", missing: "DMONITOR_HTTP_NAMES",
 		},
 		{
 			rule: "the port for jobs isn't that of its page", others: "DMONITOR_PUBLIC_LISTEN=:8080 DMONITOR_HTTP_LISTEN=:8443 DMONITOR_HTTP_CERT=/c",
