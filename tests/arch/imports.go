@@ -52,7 +52,7 @@ var house = []layer{
 	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
 	{"pkg/proc", []string{
 		"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker",
-		"internal/base/problem", "internal/base/proxy", "internal/base/resolvers", "internal/base/sleep",
+		"internal/base/owner", "internal/base/problem", "internal/base/proxy", "internal/base/resolvers", "internal/base/sleep",
 	}},
 
 	{everywhere, nil},

@@ -15,6 +15,7 @@ var otherWriters = map[string]string{
 	"pkg/bus/embed/data.go":     "moves a whole store of the server",
 	"pkg/bus/embed/fill.go":     "moves a whole store of the server",
 	"pkg/bus/embed/storage.go":  "tries whether the disk takes a file, and deletes it",
+	"pkg/proc/own_key.go":       "moves a file that it can't read out of the way",
 	"plugins/link.go":           "replaces a symbolic link; plugins import nothing of the project",
 	"cmd/dmonitor/demo/node.go": "the demo's configuration, which is deleted at its end",
 	"internal/shape/record.go":  "test data, which git keeps",
