@@ -186,7 +186,7 @@ func logGone(err error) error {
 	return hintError{
 		fmt.Errorf("%w: %w", errBusGone, err),
 		"are more than half of the nodes in nodes.txt up, with the same cluster.key? A first start needs all of them; " +
-			"dmonitor's log and /readyz name the nodes that it waits for, and why",
+			"dmonitor's log names the nodes that it waits for, and why",
 	}
 }
 

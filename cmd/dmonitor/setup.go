@@ -248,7 +248,7 @@ func (c setupCmd) finish(a *app, s *setup.Setup, p *plan.Plan) error {
 	}
 	fmt.Fprintf(a.stdout, "\ndmonitor runs on %s.\n", strings.Join(names, ", "))
 	fmt.Fprintln(a.stdout, cmp.Or(s.MayFail(), "This release doesn't say how many nodes may fail")+".")
-	const getLink = `For a link to the page, run "dmonitor login NAME" on a node.`
+	const getLink = `For a link to the page, run "dmonitor login" on a node.`
 	switch link, tunnel, err := s.Login(a.ctx, p); {
 	case errors.Is(err, setup.ErrNoPerson):
 		fmt.Fprintln(a.stdout, getLink)

@@ -62,7 +62,7 @@ type Env struct {
 	PluginSocket string        `env:"PLUGIN_SOCKET" help:"socket of the process that runs the plugins as another user (default: this process runs them itself)"`
 	Traces       string        `env:"TRACES" envDefault:"on" help:"on: this node traces the path to a host that some node doesn't reach, and each usual path daily; off: never"`
 	HTTPListen   string        `env:"HTTP_LISTEN" envDefault:"127.0.0.1:8080" help:"address of the page, /metrics, /healthz, /servingz and /readyz; off: none"`
-	HTTPNames    []string      `env:"HTTP_NAMES" help:"host names of the page behind a proxy that ends TLS; with them, users see no more than /status until they log in, and the proxy may be on another machine"`
+	HTTPNames    []string      `env:"HTTP_NAMES" help:"host names of the page behind a proxy that ends TLS; with them, the proxy may be on another machine"`
 	HTTPPublic   []string      `env:"HTTP_PUBLIC" help:"checks that /status shows to everyone, as www.example.com,mail.*/smtp (default: none)"`
 	HTTPCert     string        `env:"HTTP_CERT" help:"file with the page's certificate and its chain, in PEM; with it other machines may open the page (default: no TLS)"`
 	HTTPKey      string        `env:"HTTP_KEY" help:"file with the private key of that certificate, in PEM"`
