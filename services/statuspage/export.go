@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -21,19 +19,33 @@ import (
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
 )
 
-// ErrUnknown marks the errors of Current that aren't about the page's name.
+// ErrUnknown marks the errors of Know and Current that aren't about the page's name.
 var ErrUnknown = errors.New("this node doesn't know the current state, so nothing is exported")
 
-// Current returns the files of a page; without a name, those of all public pages. They are by the page's name. It returns no files without a
-// majority: they might replace better ones from another node.
-func Current(ctx context.Context, b *bus.Bus, name string) (map[string]map[string][]byte, error) {
-	cat, err := b.Catalog(ctx)
+// Know reads the configuration for an export. It fails without a majority: the files might replace better ones from another node.
+func Know(ctx context.Context, b *bus.Bus) (Known, error) {
+	var k Known
+	var err error
+	if k.Catalog, err = b.WholeCatalog(ctx); err != nil {
+		k.Incomplete = true
+		k.Catalog, err = b.Catalog(ctx)
+	}
 	if err == nil {
 		err = stillMajority(ctx, b)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnknown, err)
+		return Known{}, fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
+	nodes, _ := b.AskHealth(ctx) // After an error, nobody has answered.
+	k.Incomplete = k.Incomplete || len(nodes) == 0
+	for _, h := range nodes {
+		k.Problems = append(k.Problems, h.Problems...)
+	}
+	return k, nil
+}
+
+// Current returns the files of a page; without a name, those of all public pages. They are by the page's name.
+func Current(ctx context.Context, b *bus.Bus, cat events.Catalog, name string) (map[string]map[string][]byte, error) {
 	if name != "" {
 		p, err := customer.FindPage(cat, name)
 		if err != nil {
@@ -100,8 +112,7 @@ func Export(dir string, files map[string][]byte) error {
 			return fmt.Errorf("export %s: %w", name, err)
 		}
 	}
-	badges, _ := fs.Glob(os.DirFS(dir), path.Join(site.BadgeDir, "*.svg")) // The pattern is valid.
-	for _, name := range badges {
+	for _, name := range ownBadges(dir) {
 		if files[name] == nil { // It would stay green for ever.
 			if err := os.Remove(filepath.Join(dir, name)); err != nil {
 				return fmt.Errorf("export: %w", err)

@@ -146,7 +146,7 @@ func TestExport(t *testing.T) {
 	t.Parallel()
 	dir, page := t.TempDir(), serving(t).site("shop").files["index.html"].plain
 	for _, badge := range []string{"badge/old.svg", "badge/new.svg"} {
-		if err := Export(dir, map[string][]byte{"index.html": page, badge: []byte("<svg/>")}); err != nil {
+		if err := Export(dir, map[string][]byte{"index.html": page, badge: serving(t).site("shop").files["badge.svg"].plain}); err != nil {
 			t.Fatal(err)
 		}
 	}
