@@ -21,8 +21,9 @@ func NewPhoneAnswers(b *bus.Bus) PhoneAnswers { return PhoneAnswers{bus.RawOf(b)
 
 // Acknowledge acknowledges the first n outages of a call, and returns how many of them are open, and how many of those are acknowledged.
 // The answer counts as given when the call was dialed. So to repeat it changes nothing after somebody has undone the acknowledgement.
-func (s PhoneAnswers) Acknowledge(ctx context.Context, c *phone.Call, n int, by, because string) (open, acknowledged int, err error) {
-	all, err := s.Answer(ctx, c.Bundle(n), bus.Answer{By: by, Because: because, Time: c.Dialed})
+func (s PhoneAnswers) Acknowledge(ctx context.Context, c *phone.Call, n int, a bus.Answer) (open, acknowledged int, err error) {
+	a.Time = c.Dialed
+	all, err := s.Answer(ctx, c.Bundle(n), a)
 	open, acknowledged = CountAnswers(all)
 	return open, acknowledged, err
 }

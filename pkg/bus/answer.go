@@ -3,7 +3,9 @@ package bus
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -20,6 +22,24 @@ type Answer struct {
 	Code    string        // for events.Remark.Code; may be empty
 	Time    time.Time     // when it was given
 	For     time.Duration // "remind me": the acknowledgement ends after this time; 0: it doesn't
+
+	// May reports whether she may acknowledge an outage; nil: she may acknowledge all.
+	May func(*events.Outage) bool
+}
+
+// ErrMayNot is returned for an answer that may acknowledge none of its outages.
+var ErrMayNot = errors.New("this recipient may not acknowledge it")
+
+// Allows reports whether the answer may acknowledge an outage.
+func (a *Answer) Allows(o *events.Outage) bool { return a.May == nil || a.May(o) }
+
+// Allowed returns the outages that the answer may acknowledge. It returns ErrMayNot if there are only others.
+func (a *Answer) Allowed(all []Answered) ([]Answered, error) {
+	allowed := slices.DeleteFunc(slices.Clone(all), func(is Answered) bool { return !a.Allows(&is.Outage) })
+	if len(allowed) == 0 && len(all) > 0 {
+		return nil, ErrMayNot
+	}
+	return allowed, nil
 }
 
 // Answered is what is known of an outage that an answer is about.
@@ -91,6 +111,8 @@ func (b *Bus) Answer(ctx context.Context, a Answer) (Answered, error) {
 
 func (b *Bus) answer(ctx context.Context, is Answered, a Answer) (Answered, error) {
 	switch {
+	case !a.Allows(&is.Outage):
+		return Answered{}, fmt.Errorf("acknowledge the outage %s: %w", a.Outage, ErrMayNot)
 	case is.Event != events.Opened && !is.InSeries:
 		return is, fmt.Errorf("acknowledge the outage %s, which has ended: %w", a.Outage, ErrNotFound)
 	case is.By != nil && (is.By.Ends.IsZero() || !a.Time.After(is.undone)):

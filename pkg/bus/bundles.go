@@ -45,9 +45,13 @@ func (s Bundles) Find(ctx context.Context, name string) ([]Answered, error) {
 }
 
 // Answer is Bus.Answer for each outage of the bundle that a.Outage names, and returns them as Find does. It skips an outage that
-// Bus.Answer refuses with ErrNotFound. After an error some may be acknowledged, and it is safe to call it again.
+// Bus.Answer refuses with ErrNotFound, and returns only those that are Allowed. After an error some may be acknowledged, and it is safe to
+// call it again.
 func (s Bundles) Answer(ctx context.Context, a Answer) ([]Answered, error) {
-	return s.each(ctx, a.Outage, func(is Answered) (Answered, error) {
+	all, err := s.each(ctx, a.Outage, func(is Answered) (Answered, error) {
+		if !a.Allows(&is.Outage) {
+			return is, nil
+		}
 		one := a
 		one.Outage = is.Outage.Outage
 		is, err := s.b.answer(ctx, is, one)
@@ -56,6 +60,10 @@ func (s Bundles) Answer(ctx context.Context, a Answer) ([]Answered, error) {
 		}
 		return is, err
 	})
+	if err != nil {
+		return nil, err
+	}
+	return a.Allowed(all)
 }
 
 // each calls do for each outage of a bundle that is still the latest of its check, or InSeries.

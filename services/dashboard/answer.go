@@ -158,6 +158,9 @@ func (d *Dashboard) answeredOutage(r *http.Request, given bus.Answer) (code int,
 	} else {
 		is, err = d.bus.FindOutage(r.Context(), given.Outage)
 	}
+	if errors.Is(err, bus.ErrMayNot) || err == nil && !given.Allows(&is.Outage) {
+		return unanswered(http.StatusForbidden, reach.ViewersMayNot)
+	}
 	data = answerData{Outage: is.Outage, As: given.By, By: is.By, InSeries: seriesAnswer(is)}
 	switch {
 	case err == nil && r.Method == http.MethodPost:
@@ -185,7 +188,12 @@ func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, dat
 	} else {
 		all, err = d.bus.Bundles().Find(r.Context(), a.Outage)
 	}
+	if err == nil {
+		all, err = a.Allowed(all)
+	}
 	switch {
+	case errors.Is(err, bus.ErrMayNot):
+		return unanswered(http.StatusForbidden, reach.ViewersMayNot)
 	case errors.Is(err, bus.ErrNotFound):
 		return http.StatusGone, answerData{Problem: "The nodes no longer know which outages this link is for. If they last, the next reminder has a new one."}
 	case err != nil:

@@ -30,7 +30,7 @@ const mostLinkComments = 20
 
 // answeredForm is answered for the valid token of an outage or a bundle.
 func (d *Dashboard) answeredForm(r *http.Request, catalog events.Catalog, a key.Answer) (code int, data answerData) {
-	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: d.now()}
+	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: d.now(), May: reach.Answerable(catalog, a.Recipient)}
 	if r.Method != http.MethodPost {
 		return d.answeredOwn(r, a, given)
 	}
@@ -68,11 +68,14 @@ func (d *Dashboard) answeredOwn(r *http.Request, a key.Answer, given bus.Answer)
 		code, data = d.answeredOutage(r, given)
 	}
 	if code == http.StatusServiceUnavailable {
-		data.Rows = d.knownRows(r, a)
+		data.Rows = d.knownRows(r, a, given)
+		return code, data
+	}
+	if code == http.StatusForbidden {
 		return code, data
 	}
 	data.As = given.By
-	d.addRows(r, a.Recipient, &data)
+	d.addRows(r, a.Recipient, given, &data)
 	if r.Method != http.MethodPost && data.Problem == "" {
 		code = http.StatusOK
 	}

@@ -68,7 +68,7 @@ func (a answerData) own() []bus.Answered {
 }
 
 // addRows adds what the board knows about the token's outages, and the other outages that the link offers.
-func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData) {
+func (d *Dashboard) addRows(r *http.Request, recipient string, given bus.Answer, data *answerData) {
 	l := d.linkOf(r, recipient)
 	ready := d.watch.withBoard(r.Context(), func(b *board.Board) {
 		for _, is := range data.own() { // The board may not have them yet.
@@ -78,7 +78,7 @@ func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData)
 				b.Remark(*is.By)
 			}
 		}
-		data.Offer = b.Offer(l, d.now())
+		data.Offer = allowedOffer(b.Offer(l, d.now()), given)
 		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), reach.Zone(b.Known(), recipient), d.now())
 	})
 	data.Reading = !ready
@@ -89,14 +89,24 @@ func (d *Dashboard) addRows(r *http.Request, recipient string, data *answerData)
 }
 
 // knownRows returns what this node remembers of a link's outages while the log can't be read. The repair needs no majority.
-func (d *Dashboard) knownRows(r *http.Request, a key.Answer) (rows []answerRow) {
+func (d *Dashboard) knownRows(r *http.Request, a key.Answer, given bus.Answer) (rows []answerRow) {
 	l := d.linkOf(r, a.Recipient)
 	l.Outages[a.Outage] = true
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		o := b.Offer(l, d.now())
+		o := allowedOffer(b.Offer(l, d.now()), given)
 		rows = answerRows(b, slices.Concat(o.Own, o.Earlier), reach.Zone(b.Known(), a.Recipient), d.now())
 	})
 	return rows
+}
+
+// allowedOffer leaves out the outages that the recipient may not acknowledge.
+func allowedOffer(o board.Offer, given bus.Answer) board.Offer {
+	isBarred := func(s board.Span) bool {
+		return !given.Allows(&events.Outage{Check: s.Check, Alert: s.Alert, ReportedBy: s.ReportedBy})
+	}
+	o.Own = slices.DeleteFunc(o.Own, isBarred)
+	o.Earlier = slices.DeleteFunc(o.Earlier, isBarred)
+	return o
 }
 
 func (d *Dashboard) linkOf(r *http.Request, recipient string) board.Link {

@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
 )
@@ -74,7 +76,11 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 	}
 	heard, _ := strconv.Atoi(r.URL.Query().Get("heard"))
 	heard = min(max(heard, c.Named), len(c.Outages))
-	open, acknowledged, err := store.NewPhoneAnswers(d.bus).Acknowledge(ctx, c, heard, reach.Reader(catalog, a.Recipient), "pressed 1 during the call")
+	given := bus.Answer{By: reach.Reader(catalog, a.Recipient), Because: "pressed 1 during the call", May: reach.Answerable(catalog, a.Recipient)}
+	open, acknowledged, err := store.NewPhoneAnswers(d.bus).Acknowledge(ctx, c, heard, given)
+	if errors.Is(err, bus.ErrMayNot) {
+		return reach.ViewersMayNot + " Goodbye.", "", true
+	}
 	if err != nil {
 		d.log.Warn().Err(err).Msgf("%s can't acknowledge a call now", a.Recipient)
 		return keyFailed, "", true

@@ -26,6 +26,21 @@ func (m *Mailer) reader(recipient string) string {
 	return recipient
 }
 
+// mayAnswer returns which outages a recipient may acknowledge: see reach.Answerable.
+func (m *Mailer) mayAnswer(recipient string) func(*events.Outage) bool {
+	var c events.Catalog
+	if known := m.catalog.Load(); known != nil {
+		c = *known
+	}
+	return reach.Answerable(c, recipient)
+}
+
+// mayAnswerAny reports whether a recipient may acknowledge one of a bundle's outages.
+func (m *Mailer) mayAnswerAny(recipient string, bundle events.Bundle) bool {
+	may := m.mayAnswer(recipient)
+	return slices.ContainsFunc(bundle.Outages, func(o events.Bundled) bool { return may(&events.Outage{Check: o.Check}) })
+}
+
 // answerToken returns the token with which the recipient of some notices can acknowledge their outages; empty without a cluster key.
 // For several outages it first stores their bundle, and returns nothing if that takes too long: the notification matters more.
 func (m *Mailer) answerToken(notices ...events.Notice) string {

@@ -14,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -231,11 +232,14 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 		return a.m.drills.answer(ctx, proved, drill.ByButton)
 	}
 	answer.Outage, answer.By = proved.Outage, a.m.reader(proved.Recipient)
+	answer.May = a.m.mayAnswer(proved.Recipient)
 	if proved.Bundle {
 		return a.handleBundle(ctx, proved.Recipient, answer)
 	}
 	is, err := a.m.bus.Answer(ctx, answer)
 	switch {
+	case errors.Is(err, bus.ErrMayNot):
+		return reach.ViewersMayNot, nil
 	case errors.Is(err, bus.ErrNotFound) && (is.Event.Ends() || a.m.bus.Majority(ctx) == nil): // Otherwise it may not be committed yet.
 		return "This outage has ended.", nil
 	case err != nil:
@@ -259,6 +263,8 @@ func (a *answers) handleBundle(ctx context.Context, recipient string, answer bus
 	all, err := a.m.bus.Bundles().Answer(ctx, answer)
 	open, acknowledged := store.CountAnswers(all)
 	switch {
+	case errors.Is(err, bus.ErrMayNot):
+		return reach.ViewersMayNot, nil
 	case errors.Is(err, bus.ErrNotFound):
 		return notValid, nil
 	case err != nil:

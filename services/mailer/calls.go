@@ -85,7 +85,9 @@ func (c *channelSender) call(ctx context.Context, message *outbox.Send, r route,
 	if first := slices.MinFunc(message.Items, func(a, b letter.Item) int { return a.Again - b.Again }); first.Again > 0 {
 		need = need.Repeats(first.Again, cmp.Or(first.Due, first.Created))
 	}
-	need.Provable = c.m.ring() != nil && !message.Turn && message.Items[0].Trouble == nil
+	may := c.m.mayAnswer(recipient)
+	mayAnswer := slices.ContainsFunc(message.Items, func(i letter.Item) bool { return may(&i.Outage) })
+	need.Provable = mayAnswer && c.m.ring() != nil && !message.Turn && message.Items[0].Trouble == nil
 	return c.ring(ctx, recipient, r, need, h)
 }
 

@@ -226,6 +226,10 @@ func (c *channelSender) cancelLater(recipient, sid string) {
 
 // way returns how a call can be acknowledged.
 func (a *attempt) way(c *phone.Call) phone.Way {
+	mayAnswer := c.Test || a.need.Provable || a.m.mayAnswerAny(a.recipient, c.Bundle(c.Named)) // The call may name the outages of other needs.
+	if !mayAnswer {
+		return phone.Way{}
+	}
 	w := phone.Way{SMS: a.m.ring() != nil && a.phone.Answers() != "no"}
 	if c.Page != "" {
 		w.Key = phone.KeyAddress(c.Page, a.m.ring().AnswerToken(key.Answer{Recipient: a.recipient, Outage: c.ID, Expires: c.Dialed.Add(time.Hour)}))

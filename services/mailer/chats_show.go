@@ -76,6 +76,7 @@ func (c *chats) options(recipient string, way route, change chat.Change, event e
 	o := c.m.withOtherOutages(items, c.m.letterOptions(), change.Sent)
 	o.StillDown = "" // Nobody would edit the message again when those have ended.
 	o.Answer = c.m.answerToken
+	o.MayAnswer = c.m.mayAnswer(recipient)
 	if channels.AcknowledgesAtOnce(way.channel, channels.Settings(way.settings)) {
 		o.Earlier = change.Earlier(o.Open)
 	}

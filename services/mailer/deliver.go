@@ -48,6 +48,7 @@ func (m *Mailer) send(ctx context.Context, id uint64, message outbox.Send, tasks
 	known := m.awaitSettings(ctx)
 	o := m.letterOptions()
 	o.Host, o.Answer = message.Host, m.answerToken
+	o.MayAnswer = m.mayAnswer(message.Items[0].Recipient)
 	if o.Lone {
 		m.ask(func(s *outbox.State, _ time.Time) { o.HasProber = s.KnowsOtherNodes() })
 	}

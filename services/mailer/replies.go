@@ -55,14 +55,14 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 	if err != nil {
 		return nil, err
 	}
-	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Code: remarkcode.SMS, Time: at}
+	answer := bus.Answer{By: m.reader(recipient), Because: bySMS, Code: remarkcode.SMS, Time: at, May: m.mayAnswer(recipient)}
 	var all []bus.Answered
 	for _, answer.Outage = range m.answerable(last, sent, at) {
 		if !slices.Contains(codes, m.code(key.Answer{Recipient: recipient, Outage: answer.Outage})) {
 			continue
 		}
 		is, err := m.bus.Answer(ctx, answer)
-		if err != nil && !errors.Is(err, bus.ErrNotFound) {
+		if isFailure(err) {
 			return nil, err
 		}
 		all = append(all, is)
@@ -72,12 +72,17 @@ func (m *Mailer) acknowledgeCodes(ctx context.Context, recipient string, codes [
 			continue
 		}
 		some, err := m.bus.Bundles().Answer(ctx, answer)
-		if err != nil && !errors.Is(err, bus.ErrNotFound) {
+		if isFailure(err) {
 			return nil, err
 		}
 		all = append(all, some...)
 	}
 	return acknowledgedSince(all, at), nil
+}
+
+// isFailure reports whether an answer has to be given again. Other errors say that there is nothing for it to acknowledge.
+func isFailure(err error) bool {
+	return err != nil && !errors.Is(err, bus.ErrNotFound) && !errors.Is(err, bus.ErrMayNot)
 }
 
 // answerable returns the ids of the outages that a reply can acknowledge. last has the last event of each check.

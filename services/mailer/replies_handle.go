@@ -193,12 +193,12 @@ func (r *reply) ok(ctx context.Context) (response, error) {
 		return response{}, nil
 	}
 	m := meant[0]
-	answer := bus.Answer{By: r.m.reader(m.Recipient), Because: bySMS, Code: remarkcode.SMS, Time: r.Time}
+	answer := bus.Answer{By: r.m.reader(m.Recipient), Because: bySMS, Code: remarkcode.SMS, Time: r.Time, May: r.m.mayAnswer(m.Recipient)}
 	if channelOf(m.Recipient) == phone.Channel {
 		answer.Time = m.Time // She knows only what the voice has said, and not what was undone since.
 	}
 	all, err := store.NewPhoneAnswers(r.m.bus).Answer(ctx, m.Bundle(), answer)
-	if err != nil {
+	if err != nil && !errors.Is(err, bus.ErrMayNot) {
 		return response{}, err
 	}
 	done := acknowledgedSince(all, r.Time)
@@ -226,6 +226,9 @@ func (r *reply) ask(ctx context.Context, meant []phone.Message, doubt string) (r
 func (r *reply) choices(ctx context.Context, meant []phone.Message) (choices []phone.Choice, err error) {
 	for _, m := range meant {
 		if len(choices) == phone.MostChoices || !slices.Contains(r.reading, m.Recipient) {
+			continue
+		}
+		if !r.m.mayAnswerAny(m.Recipient, m.Bundle()) {
 			continue
 		}
 		if bundle := m.Bundle(); len(bundle.Outages) > 1 {

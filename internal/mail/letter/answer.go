@@ -2,6 +2,7 @@ package letter
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -14,9 +15,20 @@ func buttonForAll(outages int, address string) fact {
 	return fact{fmt.Sprintf("Acknowledge all %d", outages), address}
 }
 
+// mayAnswer reports whether the recipient may acknowledge an outage.
+func (o Options) mayAnswer(ev *events.Outage) bool { return o.MayAnswer == nil || o.MayAnswer(ev) }
+
+// hers returns the lines whose outages the recipient may acknowledge.
+func (o Options) hers(lines []*outageLine) []*outageLine {
+	return slices.DeleteFunc(slices.Clone(lines), func(x *outageLine) bool { return x.opened != nil && !o.mayAnswer(x.opened) })
+}
+
 // answer returns the token that acknowledges the outage of a notice; empty if there is none, or nothing to acknowledge.
 func (o Options) answer(n events.Notice) string {
 	if o.Answer == nil || n.Trouble != nil || n.Bulletin != nil || n.Outage.Event != events.Opened || ackCommand(n.Outage) == "" {
+		return ""
+	}
+	if !o.mayAnswer(&n.Outage) {
 		return ""
 	}
 	return o.Answer(n)
@@ -72,6 +84,7 @@ func (o Options) answerAll(lines []*outageLine, alone bool) (token string, outag
 			all = append(all, other)
 		}
 	}
+	all = slices.DeleteFunc(all, func(n events.Notice) bool { return !o.mayAnswer(&n.Outage) })
 	if o.Answer == nil || len(all) < 2 || o.Uncommitted != "" || o.Page == "" && !o.Channel {
 		return "", 0
 	}
@@ -93,6 +106,9 @@ func answers(lines []*outageLine, o Options) (ask string, out []fact, forAll boo
 
 // offerAnswer says how to acknowledge the outage of a letter with one notice, with the others that it names.
 func (v *view) offerAnswer(n events.Notice, o Options) {
+	if !o.mayAnswer(&n.Outage) {
+		return
+	}
 	token, outages := o.answerAll(linesOf([]Item{{Notice: n}}), true)
 	if token == "" {
 		token, outages = o.answer(n), 0

@@ -106,19 +106,20 @@ func WriteGroup(items []Item, o Options) Letter {
 		s.Heading = "Each outage, with its reason:"
 	}
 	s.Ask, s.Answers, s.forAll = answers(lines, o)
-	if o.Host != nil && o.Host.ack(lines) != "" {
+	hers := o.hers(lines)
+	if o.Host != nil && len(hers) == len(lines) && o.Host.ack(lines) != "" {
 		s.Commands = append(s.Commands, o.Host.ack(lines))
 	}
 	s.Wheres, s.Rows = wheresAndRows(lines, o)
 	s.Wheres = append(o.extent(), s.Wheres...)
 	o.inZone(s.Sentences, s.Wheres)
 	o.inZone(s.Asides)
-	for _, x := range lines {
+	for _, x := range hers {
 		if x.state() == stillDown && x.acknowledged == nil && ackCommand(*x.opened) != "" && len(s.Commands) == 2 { // One is enough as an example.
 			s.Commands = append(s.Commands, ackCommand(*x.opened))
 		}
 	}
-	s.offerClosing(lines)
+	s.offerClosing(hers)
 	l.Subject, l.Text, l.HTML = s.Title, s.text(), s.html()
 	return l
 }

@@ -54,6 +54,9 @@ type Options struct {
 	Open    []Open                    // all open outages
 	Earlier []Open                    // set if the button opens no page: then it is also for the recipient's other outages
 
+	// MayAnswer reports whether the recipient may acknowledge an outage. If not, the letter doesn't offer it. It may be nil: she may.
+	MayAnswer func(*events.Outage) bool
+
 	StillDown string // see the function of that name
 
 	acknowledged *events.Remark // as in Item

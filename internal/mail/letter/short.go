@@ -232,7 +232,9 @@ func (s *short) insteadOfPage(lines []*outageLine) {
 	if w := commonWhere(lines); w != nil {
 		s.add(sayWhere(cause.InZone(w.Text, s.zone()), "", false).sentence())
 	}
-	s.add("To acknowledge:", ackCommand(*lines[0].opened))
+	if s.mayAnswer(lines[0].opened) {
+		s.add("To acknowledge:", ackCommand(*lines[0].opened))
+	}
 }
 
 // notes adds the notes of what is still down. They come last, because a service may cut the text.

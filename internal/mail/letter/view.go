@@ -97,7 +97,7 @@ func newView(n events.Notice, o Options) view {
 	} else if ev.Event == events.Opened && o.Closed.IsZero() {
 		v.offerAnswer(n, o)
 	}
-	if o.Closed.IsZero() && isEndless(&ev) {
+	if o.Closed.IsZero() && isEndless(&ev) && o.mayAnswer(&ev) {
 		v.Sentences = append(v.Sentences, endless(&ev))
 		v.Close = closeCommand(&ev)
 	}
