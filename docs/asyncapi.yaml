@@ -1375,6 +1375,7 @@ components:
         rings_again: {type: boolean, description: 'The settings of a call have the key tries.'}
         has_api_key: {type: boolean, description: 'The settings of a call or an SMS have the key user.'}
         interactive: {type: boolean, description: 'The settings of a recipient in Slack have the key answers or mention.'}
+        operator_by: {type: string, description: 'Why a channel without hosts and tests is an operator: default, or file if its file says so. Missing: an older node has read the file.'}
         mentioned_rotas: {type: array, items: {type: string}, description: 'The rotas in the setting mention, as rota/NAME.'}
         sealed: {type: string, maxLength: 65536, description: 'The url and settings of a channel, encrypted with the cluster key.'}
         holder: {$ref: '#/components/schemas/Node', description: 'Without a cluster key, url and settings stay on this node.'}

@@ -37,7 +37,7 @@ func TestReadChannels(t *testing.T) {
 		Checks: []events.Definition{ssh},
 		Recipients: []events.Recipient{
 			{Address: "ann@example.com", Operator: true, Edited: edited},
-			{Address: "ntfy/on-call", Operator: true, Edited: edited},
+			{Address: "ntfy/on-call", Operator: true, OperatorBy: events.OperatorByDefault, Edited: edited},
 			{Address: "slack/Ops", Hosts: []string{"www.*"}, Edited: edited},
 			{Address: "webhook/tickets", Edited: edited},
 		},

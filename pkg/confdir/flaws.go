@@ -105,7 +105,7 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 	if message, remedy := missing(f.catalog, r.Address); message != "" {
 		f.report(file, message, remedy)
 	}
-	standsIn := f.standsIn(r.Address) || f.followsPage(r.Address) || f.getsAlerts(r.Address) || f.anyHostMayCome() && !slices.Contains(r.Hosts, Off)
+	standsIn := f.standsIn(r.Address) || f.catalog.FollowsPage(r.Address) || f.getsAlerts(r.Address) || f.anyHostMayCome() && !slices.Contains(r.Hosts, Off)
 	empty := f.emptyGroup(r.Hosts)
 	matched := func(key string, patterns []string, match func(pattern string, c events.Check) bool) {
 		for _, p := range patterns {

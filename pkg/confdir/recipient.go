@@ -65,10 +65,23 @@ func (l *lines) recipient(fields []field, address string, edited time.Time) even
 			r.TurnReminder = l.duration(f, "24h", time.Minute, events.MaxAfter, 0)
 		}
 	}
+	r.OperatorBy = operatorBy(&r, fields)
 	if err := r.Validate(); err != nil && len(l.problems) == 0 {
 		l.report(0, err.Error(), "")
 	}
 	return r
+}
+
+// operatorBy returns why a channel gets everything; nothing for any other recipient.
+func operatorBy(r *events.Recipient, fields []field) events.OperatorBy {
+	switch {
+	case !events.IsChannel(r.Address), !r.GetsAllByDefault():
+		return ""
+	case slices.ContainsFunc(fields, func(f field) bool { return f.key == "operator" }):
+		return events.OperatorByFile
+	default:
+		return events.OperatorByDefault
+	}
 }
 
 // warnings reads a mode, or the hours in which warnings come at once.

@@ -198,9 +198,8 @@ func (f *flaws) pages() {
 		for _, r := range p.Recipients {
 			if message, remedy := missing(f.catalog, r); message != "" {
 				f.report(file, "recipients: "+message, remedy)
-			} else if !p.Login && f.getsInternals(r) {
-				f.report(file, "recipients: "+r+" also gets the operators' notifications, with the names of hosts",
-					"if customers read it, write \"hosts: off\" into "+recipientFile(r)+", and no \"operator: true\"")
+			} else {
+				f.getsEverything(file, &p, r)
 			}
 		}
 		if other, twice := urls[strings.ToLower(p.URL)]; twice && p.URL != "" {
@@ -210,16 +209,15 @@ func (f *flaws) pages() {
 	}
 }
 
-// getsInternals reports whether a recipient's file asks for outages, or for problems of dmonitor itself.
-func (f *flaws) getsInternals(recipient string) bool {
-	return slices.ContainsFunc(f.catalog.Recipients, func(r events.Recipient) bool {
-		return events.SameRecipient(r.Address, recipient) && (r.Operator || !slices.Contains(r.Hosts, Off))
-	})
-}
-
-// followsPage reports whether a status page has this recipient.
-func (f *flaws) followsPage(recipient string) bool {
-	return slices.ContainsFunc(f.catalog.Pages, func(p events.StatusPage) bool {
-		return slices.ContainsFunc(p.Recipients, func(r string) bool { return events.SameRecipient(r, recipient) })
-	})
+// getsEverything reports a recipient of a page that gets all outages, too, although its file doesn't say so.
+func (f *flaws) getsEverything(file string, p *events.StatusPage, recipient string) {
+	switch r := f.catalog.Recipient(recipient); {
+	case !r.GetsAllByDefault():
+	case events.IsChannel(recipient):
+		f.report(file, "recipients: "+recipient+" counts as the team's own channel and gets all outages, because there is no other operator",
+			"if customers read it, add a file for your team to "+AlertDir+`; otherwise write "operator: true" into `+recipientFile(r.Address))
+	case !p.Login:
+		f.report(file, "recipients: "+recipient+" also gets all outages, because it has a file in "+AlertDir,
+			"if customers read it, remove "+recipientFile(r.Address)+`; otherwise write hosts: "*" and "operator: true" into that file`)
+	}
 }

@@ -89,6 +89,7 @@ func Merge(contributions []Contribution) Catalog {
 	cat.Recipients = slices.SortedFunc(maps.Values(recipients), func(a, b Recipient) int {
 		return strings.Compare(a.Address, b.Address)
 	})
+	cat.limitPageChannels(sorted)
 	cat.mergeChanges(sorted) // After findConflicts: what it adds to the rotas is in no file.
 	slices.SortFunc(cat.Conflicts, func(a, b Conflict) int {
 		return cmp.Or(strings.Compare(a.Check.String(), b.Check.String()), strings.Compare(a.Other, b.Other))

@@ -173,6 +173,9 @@ type Recipient struct {
 	// Interactive is set for a recipient in Slack whose ChannelSettings have the key answers or mention, which nodes of format 6 refuse.
 	Interactive bool `json:"interactive,omitempty"`
 
+	// OperatorBy tells Merge whether a status page may take the channel's outages away. Operator is set either way, as older nodes expect.
+	OperatorBy OperatorBy `json:"operator_by,omitempty"`
+
 	// MentionedRotas are the rotas in its setting mention, as rota/NAME. Not every reader can open the ChannelSettings.
 	MentionedRotas []string `json:"mentioned_rotas,omitempty"`
 

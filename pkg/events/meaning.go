@@ -26,6 +26,7 @@ func (r Recipient) meaning() Recipient {
 	r.HasAPIKey = false
 	r.Interactive = false
 	r.MentionedRotas = nil
+	r.OperatorBy = ""
 	return r
 }
 

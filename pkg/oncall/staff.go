@@ -6,15 +6,14 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Staff returns everybody who may read the names of hosts and nodes. That leaves out a recipient whose file exists only for a public status
+// Staff returns everybody who may read the names of hosts and nodes. That leaves out a recipient whose file exists only for a status
 // page: customers read what it gets.
 func Staff(c events.Catalog) []string {
 	c.Recipients = slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool { return ForCustomers(c, &r) })
 	return c.Everybody()
 }
 
-// ForCustomers reports whether a recipient follows a public status page, and its file asks for nothing else.
+// ForCustomers reports whether a recipient follows a status page, and its file asks for nothing else.
 func ForCustomers(c events.Catalog, r *events.Recipient) bool {
-	return !r.Operator && slices.Contains(r.Hosts, "off") &&
-		slices.ContainsFunc(c.Pages, func(p events.StatusPage) bool { return !p.Login && has(p.Recipients, r.Address) })
+	return !r.Operator && slices.Contains(r.Hosts, "off") && c.FollowsPage(r.Address)
 }

@@ -51,6 +51,7 @@ const (
 	Heartbeat     Kind = "heartbeat"      // cluster.yaml has no outgoing heartbeat any more
 	Duty          Kind = "duty"           // a swap or an absence that isn't over loses its rota or its person
 	Job           Kind = "job"            // a job that has reported loses its address
+	PageChannel   Kind = "page_channel"   // a channel that only follows status pages gets all outages
 )
 
 // Damage is one reason for --yes.
@@ -73,7 +74,7 @@ func Judge(c Change) []Damage {
 	if !slices.ContainsFunc(all, saysItAlready) {
 		all = append(all, lostOperators(c)...)
 	}
-	return slices.Concat(all, lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c), lostDuties(c), lostJobs(c))
+	return slices.Concat(all, exposedChannels(c), lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c), lostDuties(c), lostJobs(c))
 }
 
 // Summary returns the first damage of a list that isn't empty, and counts the others.

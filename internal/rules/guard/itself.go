@@ -1,6 +1,9 @@
 package guard
 
-import "github.com/dmonitor/dmonitor/pkg/events"
+import (
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/oncall"
+)
 
 // lostOperators returns the damage of losing the last operator who can be reached.
 func lostOperators(c Change) []Damage {
@@ -9,6 +12,19 @@ func lostOperators(c Change) []Damage {
 		return nil
 	}
 	return []Damage{{LastOperator, "no operator could be reached any more, so nobody would hear of dmonitor's own problems"}}
+}
+
+// exposedChannels returns the damage of a customers' channel becoming an operator, because its page or the last other operator is removed.
+func exposedChannels(c Change) (all []Damage) {
+	for _, r := range c.After.Recipients {
+		if !r.GetsAllByDefault() {
+			continue
+		}
+		if before := c.Before.Recipient(r.Address); oncall.ForCustomers(c.Before, &before) {
+			all = append(all, Damage{PageChannel, r.Address + " gets only the updates of a status page, and would get all outages"})
+		}
+	}
+	return all
 }
 
 func lostHeartbeat(c Change) []Damage {
