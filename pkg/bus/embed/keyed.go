@@ -141,6 +141,7 @@ func (s *Server) reload(conf *server.Options) error {
 		conf.Cluster.TLSConfig = s.routes.config
 	}
 	conf.TLSConfig = s.clientTLS
+	defer func() { dropOldDispatchers(s.ns.SystemAccount()) }() // Any reload opens the stores if they are closed.
 	return s.ns.ReloadOptions(conf)
 }
 

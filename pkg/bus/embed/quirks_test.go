@@ -5,6 +5,7 @@ package embed
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -144,5 +145,33 @@ func TestRaftLogIsShortWhileAMemberIsAway(t *testing.T) {
 	testrun.Await(t, elections, "keepRaftLogsShort has shortened the Raft log", func() bool { return !isLong(with) })
 	if !isLong(without) {
 		t.Error("the server itself shortens a Raft log while a member is away: delete compact.go")
+	}
+}
+
+// The server adds a subscription to its API each time that it opens its stores. With two, it would answer each request twice.
+func TestRequestsAreHandledOnceAfterReopening(t *testing.T) {
+	t.Parallel()
+	s := run(t, Options{Name: "n0", ClientListen: "127.0.0.1:0", Data: t.TempDir(), MaxPayload: 1 << 20, Log: zerolog.Nop()})
+	count := func() int {
+		_, all := dispatchers(s.ns.SystemAccount())
+		return len(all)
+	}
+	if err := errors.Join(s.closeStores(within(t)), s.ns.ReloadOptions(s.conf.Clone())); err != nil {
+		t.Fatal(err)
+	}
+	if n := count(); n != 2 {
+		t.Fatalf("the server has %d subscriptions to its API, want 2; if it unsubscribes by itself, delete dropOldDispatchers", n)
+	}
+	if err := s.Reopen(within(t)); err != nil || count() != 1 {
+		t.Fatalf("%d subscriptions to the API after Reopen, %v; want 1", count(), err)
+	}
+	nc, err := nats.Connect("", nats.InProcessServer(s))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	js, _ := nc.JetStream(nats.MaxWait(testrun.Patience()))
+	if _, err := js.AddStream(&nats.StreamConfig{Name: "LOG"}); err != nil {
+		t.Errorf("the subscription that is left doesn't work: %v", err)
 	}
 }
