@@ -7,12 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/user"
-	"strconv"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
@@ -102,20 +101,10 @@ func (c configRestoreCmd) write(all []files.File) (plan files.Plan, err error) {
 		printFiles(&list, "nothing was written, because "+c.To+" has other content in these files", plan.Differ)
 		return plan, hintError{errors.New(strings.TrimSpace(list.String())), "to replace them, add --force; to compare them, restore into an empty folder"}
 	}
-	if err := files.Restore(root, plan, serviceGroup()); err != nil {
+	if err := files.Restore(root, plan, owner.ServiceGroup()); err != nil {
 		return fail(err)
 	}
 	return plan, nil
-}
-
-// serviceGroup returns the number of the packages' group; -1 if there is none.
-func serviceGroup() int {
-	if g, err := user.LookupGroup(group); err == nil {
-		if gid, err := strconv.Atoi(g.Gid); err == nil {
-			return gid
-		}
-	}
-	return -1
 }
 
 // omissions says why the cluster can't bring a file back.

@@ -64,7 +64,7 @@ func writeImported(root *os.Root, file imports.File) error {
 		return err
 	}
 	_, err = f.Write(file.Data)
-	return errors.Join(err, f.Chmod(file.Mode), f.Close())
+	return errors.Join(err, f.Chmod(confdir.ModeFor(file.Path, file.Data, file.Mode)), f.Close())
 }
 
 // checkImport returns an error if the files aren't valid, which would be our mistake.

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -33,7 +34,7 @@ type ExistingCheck struct {
 // changes an existing file. The host may have a port: www.example.com:8443. If Read would refuse or ignore the files, or the host can't be
 // reached by its name, Add returns the problems and creates nothing.
 //
-// Everybody may read the files. New folders have the group and the mode of hosts.d, so that whoever may add hosts may also add checks
+// Everybody may read the files, unless ModeFor forbids that. New folders have the group and the mode of hosts.d, so that whoever may add hosts may also add checks
 // to them.
 func Add(dir, host string, tests []string, content []byte) (Addition, Problems, error) {
 	hosts := filepath.Join(dir, HostsDir)
@@ -187,16 +188,32 @@ func makeLike(dir, like string) error {
 	return os.Chmod(dir, info.Mode().Perm())
 }
 
-// create writes a new file. If that fails, there is no file.
+// create writes the file of a new check. If that fails, there is no file.
 func create(file string, content []byte) error {
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	mode := ModeFor(HostsDir+"/"+anyHost+"/"+filepath.Base(file), content, 0o644)
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode&0o604)
 	if err != nil {
 		return err
 	}
+	if mode&0o004 == 0 {
+		giveToService(f)
+	}
 	_, err = f.Write(content)
-	err = errors.Join(err, f.Chmod(0o644), f.Sync(), f.Close()) // whatever the umask is: the service has to read it
+	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close()) // whatever the umask is: the service has to read it
 	if err != nil {
 		return fmt.Errorf("write %s: %w", file, errors.Join(err, os.Remove(file)))
 	}
 	return nil
+}
+
+// giveToService gives a file the group of the packages' service, or else that of its folder. If neither works, the node reports that it can't
+// read the file.
+func giveToService(f *os.File) {
+	if gid := owner.ServiceGroup(); gid >= 0 && f.Chown(-1, gid) == nil {
+		return
+	}
+	var dir unix.Stat_t
+	if unix.Stat(filepath.Dir(f.Name()), &dir) == nil {
+		_ = f.Chown(-1, int(dir.Gid))
+	}
 }

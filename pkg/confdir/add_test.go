@@ -117,3 +117,36 @@ func TestAddRefusesWhatReadRefuses(t *testing.T) {
 		}
 	}
 }
+
+// Others can't read the file of a check that may have a token.
+func TestAddClosesWhatACheckSends(t *testing.T) {
+	t.Parallel()
+	for content, want := range map[string]os.FileMode{
+		"":                                   0o644,
+		"url: /health\n":                     0o644,
+		"url: /health?t=1\n":                 0o640,
+		"url: /\nheaders: {X-Tenant: a}\n":   0o640,
+		"url: /\njson: {id: a}\n":            0o640,
+		"args: [www, -k, \"X-Tenant: a\"]\n": 0o640,
+	} {
+		dir := t.TempDir()
+		if _, problems, err := Add(dir, "www.example.com", []string{"http"}, []byte(content)); err != nil || len(problems) > 0 {
+			t.Fatal(problems, err)
+		}
+		if info, err := os.Stat(filepath.Join(dir, "hosts.d/www.example.com/http")); err != nil || info.Mode() != want {
+			t.Errorf("%q: %v, %v; want %v", content, info.Mode(), err, want)
+		}
+	}
+}
+
+func TestModeForKeepsOtherFiles(t *testing.T) {
+	t.Parallel()
+	for name, text := range map[string]string{
+		"hosts.d/www/_host": "address: 192.0.2.1\n", "groups.d/web/" + HostListFile: "www\n", "people.d/ann": "role: admin\n",
+		"groups.d/web/health": "url: https://" + hostPlaceholder + "/health\n", "hosts.d/www/ssh": "off: true\n",
+	} {
+		if mode := ModeFor(name, []byte(text), 0o644); mode != 0o644 {
+			t.Errorf("%s: %v", name, mode)
+		}
+	}
+}

@@ -21,6 +21,7 @@ var purePackages = []string{
 	"internal/base/remarkcode",
 	"internal/base/rights",
 	"internal/base/rotatext",
+	"internal/base/sent",
 	"internal/base/setting",
 	"internal/base/trait",
 	"internal/base/words",

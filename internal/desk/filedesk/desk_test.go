@@ -146,6 +146,7 @@ func TestAFileWithASecretIsClosedToOthers(t *testing.T) {
 		must(t, os.Chmod(s.path("cluster.yaml"), 0o644))
 		for name, text := range map[string]string{
 			"cluster.yaml": "smtp_url: smtp://a@mx:587\nsmtp_password: b\n", "alert.d/ntfy/a": "url: https://ntfy.example.com/a", "secrets.d/a": "b",
+			"hosts.d/a.example.com/api": "url: /\nheaders: {X-Tenant: b}\n",
 		} {
 			s.save(s.edit(name, text))
 			if info, err := os.Stat(s.path(name)); err != nil || info.Mode().Perm()&0o037 != 0 {

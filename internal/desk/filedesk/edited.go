@@ -13,6 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // edited is a folder on the disk as it would be after one change. Nothing changes before write is called.
@@ -27,7 +28,7 @@ func unchanged(dir string) edited { return edited{dir: dir} }
 
 // with returns a folder with a new content of a file. The file keeps its mode, unless that is too open for a secret in it.
 func with(dir, name string, data []byte, mode fs.FileMode, now time.Time) edited {
-	mode = cmp.Or(mode, 0o644)
+	mode = confdir.ModeFor(name, data, cmp.Or(mode, 0o644))
 	if files.HasSecret(name, data) {
 		mode &= 0o640
 	}

@@ -129,16 +129,21 @@ func (w *writer) write(f File, sync bool) error {
 	return w.settle(name, f)
 }
 
-// settle gives a file the owner, the mode and the time of f.
+// settle gives a file the owner, the mode and the time of f. A check that may have a token is closed to others.
 func (w *writer) settle(name string, f File) error {
+	mode := confdir.ModeFor(f.Path, f.Data, f.Mode&^fs.ModeDir)
 	if os.Geteuid() == 0 {
 		ids := w.owner(f.Owner)
+		if closed := mode != f.Mode&^fs.ModeDir; closed && w.group >= 0 { // The service may have read it as one of the others.
+			ids[1] = w.group
+			mode |= 0o040
+		}
 		// In a container, root may not have every number.
 		if err := w.root.Chown(name, ids[0], ids[1]); err != nil && !errors.Is(err, syscall.EINVAL) {
 			return err
 		}
 	}
-	if err := w.root.Chmod(name, f.Mode&^fs.ModeDir); err != nil || f.Time.IsZero() {
+	if err := w.root.Chmod(name, mode); err != nil || f.Time.IsZero() {
 		return err
 	}
 	return w.root.Chtimes(name, f.Time, f.Time)
