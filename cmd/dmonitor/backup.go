@@ -2,11 +2,13 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,11 +18,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type backupCmd struct {
-	Out string `short:"o" required:"" placeholder:"FILE" help:"Write the backup to this file, mode 0600. An older backup is replaced when the new one is complete."`
+	Out string `short:"o" required:"" placeholder:"FILE" help:"Write the backup to this file, mode 0600. An older backup is replaced only after the new one was restored on trial."`
 }
 
 // Help is shown under the command's flags.
@@ -40,17 +43,20 @@ func (c backupCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	var info bus.BackupInfo
-	err = folder.ReplaceWith(c.Out, func(w io.Writer) (err error) {
-		info, err = bus.WriteBackup(a.ctx, b, w)
-		_, ofFile := errors.AsType[*fs.PathError](err)
-		switch {
-		case errors.Is(err, bus.ErrNeedsKey):
-			return hintError{err, "run the command as root on a node, without DMONITOR_BUS_CREDS"}
-		case err != nil && !ofFile:
-			return logGone(err)
-		}
+	ring, err := e.LoadKey()
+	if err != nil {
 		return err
+	}
+	censor, err := backup.NewCensor(a.ctx, b)
+	if err != nil {
+		return fmt.Errorf("write the backup %s: %w", c.Out, logGone(err))
+	}
+	var info bus.BackupInfo
+	err = folder.ReplaceWith(c.Out, func(f *os.File) (err error) {
+		if info, err = bus.WriteBackup(a.ctx, b, f, bus.Secrecy{Ring: ring, Censor: censor}); err != nil {
+			return backupError(err)
+		}
+		return tryBackup(a.ctx, f, ring)
 	})
 	if err != nil {
 		return fmt.Errorf("write the backup %s: %w", c.Out, err)
@@ -59,8 +65,37 @@ func (c backupCmd) Run(a *app) error {
 	fmt.Fprintf(a.stdout, "Wrote the backup %s: everything that was stored at %s.\n", c.Out, moment(info.Time))
 	fmt.Fprintf(a.stdout, "It has the files of the configuration; the secrets in it are still encrypted.\n")
 	fmt.Fprintf(a.stdout, "Not included: the cluster key (%s), your own plugins and each node's settings. Back them up separately.\n", keyPath)
+	if ring == nil && censor.Checks > 0 {
+		fmt.Fprintln(a.stdout, "note: there is no key, so the headers, bodies and queries of checks are not encrypted")
+	}
 	if info.WithoutHour > 0 {
 		fmt.Fprintf(a.stdout, "note: no node sent the statistics of the current hour for %s\n", events.Count(info.WithoutHour, "check"))
+	}
+	return nil
+}
+
+// backupError adds a hint to an error of bus.WriteBackup, if there is one.
+func backupError(err error) error {
+	_, ofFile := errors.AsType[*fs.PathError](err)
+	switch {
+	case errors.Is(err, bus.ErrNeedsKey):
+		return hintError{err, "run the command as root on a node, without DMONITOR_BUS_CREDS"}
+	case errors.Is(err, bus.ErrDamaged):
+		return hintError{err, "no file was replaced; if it happens again, restart the nodes one after the other"}
+	case ofFile:
+		return err
+	}
+	return logGone(err)
+}
+
+// tryBackup reads back a backup that has just been written. It uses the file's own folder, because the command may have no other to write to.
+func tryBackup(ctx context.Context, f *os.File, ring *key.Ring) error {
+	_, err := f.Seek(0, io.SeekStart)
+	if err == nil {
+		err = bus.TryBackup(ctx, f, filepath.Dir(f.Name()), ring, zerolog.Nop())
+	}
+	if err != nil {
+		return hintError{fmt.Errorf("restore it on trial: %w", err), "no file was replaced; run the command again"}
 	}
 	return nil
 }
@@ -97,8 +132,8 @@ type restoreCmd struct {
 
 // Help is shown under the command's flags.
 func (restoreCmd) Help() string {
-	return "Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) must be empty. That node then\n" +
-		"starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/operations/backup.md.\n" +
+	return "Put back the key first. Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) must be empty.\n" +
+		"That node then starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/operations/backup.md.\n" +
 		"\"dmonitor setup NODE... --restore FILE --key-file FILE\" does all steps for a whole cluster."
 }
 
@@ -122,7 +157,8 @@ func (c restoreCmd) Run(a *app) error {
 	}
 	defer f.Close()
 	log := e.Logger(a.stderr).Level(zerolog.WarnLevel)
-	r, err := bus.RestoreBackup(a.ctx, f, e.Data, log)
+	ring, keyErr := e.LoadKey()
+	r, err := bus.RestoreBackup(a.ctx, f, e.Data, ring, log)
 	if err != nil {
 		return restoreError(fmt.Errorf("restore %s: %w", c.File, err))
 	}
@@ -134,6 +170,11 @@ func (c restoreCmd) Run(a *app) error {
 	if r.Dropped > 0 {
 		fmt.Fprintf(a.stdout, "Dropped %s that had not been sent.\n", events.Count(r.Dropped, "notification"))
 	}
+	if r.Key != "" && !ring.Accepts(r.Key) {
+		keyPath, _ := e.KeyPath()
+		fmt.Fprintf(a.stdout, "warning: checks with headers, a body or a query are off, because the key %s is missing.\n", events.Excerpt(r.Key))
+		fmt.Fprintf(a.stdout, "If you have that key, put it into %s, empty the data folder, and restore again.\n", keyPath)
+	}
 	if err := c.finish(a, r.Single, e.Config); err != nil {
 		return err
 	}
@@ -141,9 +182,8 @@ func (c restoreCmd) Run(a *app) error {
 		fmt.Fprintf(a.stdout, "The backup has the configuration of %s. For a node that won't come back: dmonitor nodes forget NAME\n",
 			events.CleanText(strings.Join(r.Nodes, ", "), events.MaxReason))
 	}
-	ring, err := e.LoadKey()
-	if err != nil {
-		fmt.Fprintf(a.stdout, "note: the cluster key can't be compared with the backup: %v\n", err)
+	if keyErr != nil {
+		fmt.Fprintf(a.stdout, "note: the cluster key can't be compared with the backup: %v\n", keyErr)
 	}
 	var contents backup.Contents
 	if _, err = f.Seek(0, io.SeekStart); err == nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -21,6 +22,7 @@ type BackupInfo struct {
 	Streams []string  `json:"streams"`
 	Nodes   []string  `json:"nodes"`            // whose configuration it has
 	Single  string    `json:"single,omitempty"` // the node's name, if it was the only one
+	Key     string    `json:"key,omitempty"`    // the fingerprint of the key that the sealed messages need; empty: there are none
 
 	WithoutHour int `json:"without_hour,omitempty"` // checks whose statistics of the current hour no arbiter sent
 }
@@ -30,7 +32,7 @@ var ErrNeedsKey = errors.New("a backup needs the cluster key or a node's credent
 
 // WriteBackup writes everything that the running cluster has stored: each stream that the server has on disk, also those that this
 // version doesn't know, and the statistics that only the arbiters have so far.
-func WriteBackup(ctx context.Context, b *Bus, w io.Writer) (BackupInfo, error) {
+func WriteBackup(ctx context.Context, b *Bus, w io.Writer, secrecy Secrecy) (BackupInfo, error) {
 	info := BackupInfo{Time: time.Now().UTC()}
 	if b.kind != "" && b.kind != events.CredentialNode {
 		return info, ErrNeedsKey
@@ -57,18 +59,24 @@ func WriteBackup(ctx context.Context, b *Bus, w io.Writer) (BackupInfo, error) {
 		return info, err
 	}
 	info.WithoutHour = len(checks)
-	if err := out.json(frameAbout, info); err != nil {
-		return info, err
-	}
+	seal := &sealer{Secrecy: secrecy}
 	for _, name := range info.Streams {
-		err := snapshotWithRetry(ctx, b.stores, name,
-			func(p packed) error { return out.json(frameStream, p) },
-			func(piece []byte) error { return out.frame(framePiece, piece) })
-		if err != nil {
+		if err := writeStream(ctx, b, out, name, seal.edit); err != nil {
 			return info, err
 		}
 	}
+	info.Key = seal.usedID
+	if err := out.json(frameAbout, info); err != nil {
+		return info, err
+	}
 	return info, out.end()
+}
+
+// writeStream writes the snapshot of a stream. The error is ErrDamaged if the server has sent anything but one whole snapshot.
+func writeStream(ctx context.Context, b *Bus, out *frameWriter, name string, edit embed.Edit) error {
+	r := repack(name, edit, func(piece []byte) error { return out.frame(framePiece, piece) })
+	err := snapshotWithRetry(ctx, b.stores, name, func(p packed) error { return out.json(frameStream, p) }, r.add)
+	return cmp.Or(err, r.finish())
 }
 
 // streamsToBackUp returns the names of the streams, in the order in which a notification passes through them. Streams change while

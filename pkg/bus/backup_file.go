@@ -17,7 +17,8 @@ import (
 // has the SHA-256 of all bytes before its own content.
 const (
 	backupName   = "dmonitor backup "
-	backupFormat = backupName + "1\n"
+	backupFormat = backupName + "2\n"
+	plainFormat  = backupName + "1\n" // up to 1.3, which couldn't restore a sealedEntry
 	maxFrame     = 16 << 20
 )
 
@@ -104,7 +105,7 @@ func readFrames(file io.Reader, handle func(kind byte, data []byte) error) error
 		return ErrNoBackup
 	case err != nil:
 		return err
-	case string(format) != backupFormat:
+	case string(format) != backupFormat && string(format) != plainFormat:
 		return fmt.Errorf("%w, or a newer version of dmonitor wrote it", ErrDamaged)
 	}
 	for {

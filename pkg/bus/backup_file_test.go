@@ -15,7 +15,7 @@ func FuzzBackupFile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, file []byte) {
 		var again bytes.Buffer
 		w := newFrameWriter(&again)
-		if readFrames(bytes.NewReader(file), w.frame) != nil {
+		if bytes.HasPrefix(file, []byte(plainFormat)) || readFrames(bytes.NewReader(file), w.frame) != nil {
 			return
 		}
 		if err := w.end(); err != nil || !bytes.Equal(again.Bytes(), file) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"errors"
 	"os"
 	"path/filepath"
@@ -25,14 +26,14 @@ import (
 func backupOf(t *testing.T, b *bus.Bus) []byte {
 	t.Helper()
 	var file bytes.Buffer
-	_, err := bus.WriteBackup(within(t), b, &file)
+	_, err := bus.WriteBackup(within(t), b, &file, bus.Secrecy{})
 	must(t, err)
 	return file.Bytes()
 }
 
 func restoreInto(t *testing.T, file []byte, data string) (bus.Restored, error) {
 	t.Helper()
-	return bus.RestoreBackup(within(t), bytes.NewReader(file), data, zerolog.Nop())
+	return bus.RestoreBackup(within(t), bytes.NewReader(file), data, nil, zerolog.Nop())
 }
 
 // A restored node has the same events, configuration and unknown streams. It owes nobody a notification: neither what was queued or
@@ -118,7 +119,7 @@ func TestRestoreRefuses(t *testing.T) {
 	c := bustest.New(t, 1)
 	file, data := backupOf(t, c.Bus(0)), filepath.Join(t.TempDir(), "new")
 	refused := func(what string, at int, bad []byte) {
-		_, err := bus.RestoreBackup(t.Context(), bytes.NewReader(bad), data, zerolog.Nop())
+		_, err := bus.RestoreBackup(t.Context(), bytes.NewReader(bad), data, nil, zerolog.Nop())
 		if _, missing := os.Stat(data); missing == nil || !errors.Is(err, bus.ErrDamaged) && !errors.Is(err, bus.ErrNoBackup) {
 			t.Fatalf("%s at byte %d: %v; the data folder: %v", what, at, err, missing)
 		}
@@ -156,4 +157,57 @@ func TestRestoredFilesBelongToTheFoldersOwner(t *testing.T) {
 		}
 		return err
 	}))
+}
+
+// A backup of the last release with the first format has its outage and its check after a restore.
+func TestRestoreTheFirstFormat(t *testing.T) {
+	t.Parallel()
+	file, err := os.ReadFile("testdata/1.3.backup")
+	must(t, err)
+	data, dead := t.TempDir(), events.Check{Host: "www.example.com", Test: "dead"}
+	_, err = restoreInto(t, file, data)
+	must(t, err)
+	b := bustest.On(t, data).Bus(0)
+	if o, err := b.LastOutage(within(t), dead); err != nil || o.Event != events.Opened {
+		t.Errorf("the outage: %+v, %v", o, err)
+	}
+	if cat, err := b.Catalog(within(t)); err != nil || cat.Checks[dead].Plugin != "thing" {
+		t.Errorf("the checks: %+v, %v", cat.Checks, err)
+	}
+}
+
+// resummed returns a backup with the right checksum, after something has changed before that.
+func resummed(file []byte) []byte {
+	body := file[:len(file)-sha256.Size]
+	sum := sha256.Sum256(body)
+	return slices.Concat(body, sum[:])
+}
+
+// A trial finds the damage that the checksum covers, also what only the server notices. It leaves nothing behind.
+func TestTryBackup(t *testing.T) {
+	t.Parallel()
+	b, dir := bustest.New(t, 1).Bus(0), t.TempDir()
+	for i := range 3 {
+		o := opened(check(hostN(i)), "n0")
+		propose(t, b, o, 0)
+		must(t, b.PutNotice(within(t), notice(o, "ann@example.com")))
+	}
+	file := backupOf(t, b)
+	try := func(file []byte) error {
+		return bus.TryBackup(within(t), bytes.NewReader(file), dir, nil, zerolog.Nop())
+	}
+	must(t, try(file))
+	broken := resummed(bytes.Replace(file, []byte("S2sTwO"), []byte("S2sTw0"), 1)) // That begins a snapshot.
+	if err := try(broken); !errors.Is(err, bus.ErrDamaged) {
+		t.Errorf("a damaged snapshot: %v", err)
+	}
+	if _, err := restoreInto(t, broken, t.TempDir()); !errors.Is(err, bus.ErrDamaged) {
+		t.Errorf("its restore: %v", err)
+	}
+	if try(resummed(bytes.Replace(file, []byte(`"name":"OUTAGES"`), []byte(`"name":"NOTICES"`), 1))) == nil {
+		t.Error("a backup with two streams of one name has passed")
+	}
+	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
+		t.Errorf("the trials have left %v, %v", left, err)
+	}
 }

@@ -2,6 +2,7 @@ package bus_test
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -27,7 +29,7 @@ func urgent(reported *problemtest.List) (texts string) {
 }
 
 // The disk of a node that is alone fills up and is freed. The node reports that, and continues with what needs no disk. Then it
-// stores again by itself, and its earlier data is there.
+// stores again by itself, and its earlier data is there. Its next backup restores.
 func TestFullDiskIsOutlived(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can mount a small disk")
@@ -78,5 +80,19 @@ func TestFullDiskIsOutlived(t *testing.T) {
 	must(t, err)
 	if last[check("before")].Seq != 1 || last[check("after")].Seq == 0 {
 		t.Errorf("the log has %+v", last)
+	}
+
+	for i := range 4 { // The snapshot gets several pieces.
+		large := opened(check("large-"+hostN(i)), "n0")
+		for len(large.Note) < events.MaxNote/2 {
+			large.Note += rand.Text()
+		}
+		last[large.Check] = bus.Committed{Seq: propose(t, b, large, 0)}
+	}
+	data := t.TempDir()
+	_, err = restoreInto(t, backupOf(t, b), data)
+	must(t, err)
+	if restored, err := bustest.On(t, data).Bus(0).LastOutages(within(t)); err != nil || len(restored) != len(last) {
+		t.Errorf("the restored log has %d outages, want %d; %v", len(restored), len(last), err)
 	}
 }

@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/pkg/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // Errors of RestoreBackup about the data folder.
@@ -58,13 +60,14 @@ func CheckBackup(ctx context.Context, file io.ReadSeeker) (info BackupInfo, err 
 }
 
 // RestoreBackup fills an empty data folder from a backup. It writes nothing unless the backup is whole. The result is the store of a
-// node that ran alone, so a node starts from it, or carries it into a new cluster.
-func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zerolog.Logger) (r Restored, err error) {
+// node that ran alone, so a node starts from it, or carries it into a new cluster. If the ring is nil or lacks the backup's Key, the store
+// gets the messages as the Censor has left them.
+func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, ring *key.Ring, log zerolog.Logger) (r Restored, err error) {
 	if r.BackupInfo, err = CheckBackup(ctx, file); err != nil {
 		return r, err
 	}
 	err = fill(ctx, data, log, func(b *Bus) error {
-		if err := restoreFrames(ctx, b, file, nil); err != nil {
+		if err := restoreFrames(ctx, b, file, unpacking{ring: ring}); err != nil {
 			return err
 		}
 		if r.Dropped, err = dropOwed(ctx, b); err != nil {
@@ -78,7 +81,8 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, log zer
 	return r, storeRestoredName(data, r.Single)
 }
 
-// ReadBackup calls read with a bus that has the configuration and the records of a backup. It reads them into a temporary folder.
+// ReadBackup calls read with a bus that has the configuration and the records of a backup, as they are without its Key. It reads them
+// into a temporary folder.
 func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, read func(Raw) error) error {
 	if _, err := CheckBackup(ctx, file); err != nil {
 		return err
@@ -89,17 +93,36 @@ func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, rea
 	}
 	defer os.RemoveAll(data)
 	return fill(ctx, data, log, func(b *Bus) error {
-		if err := restoreFrames(ctx, b, file, []string{kvStream + events.BucketConfig, events.StreamRecords}); err != nil {
+		if err := restoreFrames(ctx, b, file, unpacking{only: []string{kvStream + events.BucketConfig, events.StreamRecords}}); err != nil {
 			return err
 		}
 		return read(RawOf(b))
 	})
 }
 
+// TryBackup restores a backup on trial, and returns an error if that fails. The server takes each message, but keeps only the last one of each
+// stream, in memory. So a backup of any size needs only some empty folders in dir.
+func TryBackup(ctx context.Context, file io.ReadSeeker, dir string, ring *key.Ring, log zerolog.Logger) error {
+	if _, err := CheckBackup(ctx, file); err != nil {
+		return err
+	}
+	return embed.Scratch(ctx, restoreOptions(dir, log), withBus(ctx, log, func(b *Bus) error {
+		return restoreFrames(ctx, b, file, unpacking{ring: ring, trial: true})
+	}))
+}
+
 // fill creates a store in an empty data folder, and calls do with a bus that is connected to it alone.
 func fill(ctx context.Context, data string, log zerolog.Logger, do func(*Bus) error) error {
-	o := embed.Options{Name: "restore", Data: data, MaxPayload: events.MaxMessage + spareBytes, Log: log}
-	return embed.Fill(ctx, o, func(store *embed.Old) error {
+	return embed.Fill(ctx, restoreOptions(data, log), withBus(ctx, log, do))
+}
+
+func restoreOptions(data string, log zerolog.Logger) embed.Options {
+	return embed.Options{Name: "restore", Data: data, MaxPayload: events.MaxMessage + spareBytes, Log: log}
+}
+
+// withBus returns a function that calls do with a bus that is connected to one store alone.
+func withBus(ctx context.Context, log zerolog.Logger, do func(*Bus) error) func(*embed.Old) error {
+	return func(store *embed.Old) error {
 		nc, err := nats.Connect("", nats.InProcessServer(store), nats.MaxReconnects(0))
 		if err != nil {
 			return err
@@ -112,36 +135,57 @@ func fill(ctx context.Context, data string, log zerolog.Logger, do func(*Bus) er
 			return err
 		}
 		return do(b)
-	})
+	}
 }
 
-// restoreFrames creates the streams of a backup, each with one copy: only some of them, or all if that is nil.
-func restoreFrames(ctx context.Context, b *Bus, file io.Reader, only []string) error {
+// unpacking says how restoreFrames reads a backup.
+type unpacking struct {
+	only  []string  // the streams to create; nil: all
+	ring  *key.Ring // may be nil
+	trial bool      // see TryBackup
+}
+
+// settle returns the settings that a stream of the backup gets.
+func (r unpacking) settle(c jetstream.StreamConfig) jetstream.StreamConfig {
+	c.Replicas = 1
+	c.MaxAge = 0 // A backup of an older version has one.
+	if r.trial {
+		c.Storage, c.Discard = jetstream.MemoryStorage, jetstream.DiscardOld
+		c.MaxMsgs, c.MaxBytes = 1, -1
+	}
+	return c
+}
+
+// restoreFrames creates the streams of a backup.
+func restoreFrames(ctx context.Context, b *Bus, file io.Reader, how unpacking) error {
 	var stream *restoring
+	var pieces *repacking                  // on their way to that stream; nil: it is left out
+	defer func() { _ = pieces.finish() }() // after another error
 	var hours [][]byte
 	finish := func() error {
-		if stream == nil {
-			return nil
+		if err := pieces.finish(); err != nil || pieces == nil {
+			return err
 		}
+		pieces = nil
 		return stream.finish(ctx)
 	}
 	err := readFrames(file, func(kind byte, data []byte) (err error) {
 		switch {
-		case kind == frameHour && only == nil:
+		case kind == frameHour && how.only == nil:
 			hours = append(hours, data)
 		case kind == frameStream:
 			var p packed
-			if err := errors.Join(finish(), json.Unmarshal(data, &p)); err != nil {
+			if err := cmp.Or(finish(), json.Unmarshal(data, &p)); err != nil {
 				return err
 			}
-			stream = nil
-			p.Config.Replicas = 1
-			p.Config.MaxAge = 0 // A backup of an older version has one.
-			if only == nil || slices.Contains(only, p.Config.Name) {
-				stream, err = restore(ctx, b.stores, p.Config, p.State)
+			if how.only != nil && !slices.Contains(how.only, p.Config.Name) {
+				return nil
 			}
-		case kind == framePiece && stream != nil:
-			err = stream.send(ctx, data)
+			if stream, err = restore(ctx, b.stores, how.settle(p.Config), p.State); err == nil {
+				pieces = repack(p.Config.Name, unseal(how.ring), func(piece []byte) error { return stream.send(ctx, piece) })
+			}
+		case kind == framePiece && pieces != nil:
+			err = pieces.add(data)
 		}
 		return err
 	})

@@ -3,7 +3,9 @@
 package cluster
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -11,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
@@ -112,4 +115,56 @@ func sameReport(a, b report.Report) bool {
 	near := is.Down == b.Checks[0].Down && (was.Down-is.Down).Duration().Abs() < was.Down.Duration()
 	is.Down = was.Down
 	return near && reflect.DeepEqual(was, is) && b.Checks[0].Outages == a.Checks[0].Outages
+}
+
+// Suppose a server mixes other bytes into its snapshots. The command fails, and the older backup stays as it is.
+func TestADamagedBackupReplacesNothing(t *testing.T) {
+	t.Parallel()
+	s := rig.SetStage(t, 1, interval, "DMONITOR_AGREE=1")
+	n, dir := s.Nodes[0], t.TempDir()
+	n.Start()
+	rig.Until(t, "the node is ready", func() bool { return allReady(s.Nodes) })
+	file := filepath.Join(dir, "Mon.backup")
+	run(t, n, "backup", "-o", file)
+	older, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	nc := member(t, n).Conn()
+	_, err = nc.Subscribe(events.JetStreamAPI+"STREAM.SNAPSHOT.*", func(m *nats.Msg) {
+		var request struct {
+			Inbox string `json:"deliver_subject"`
+		}
+		_ = json.Unmarshal(m.Data, &request)
+		_ = nc.Publish(request.Inbox, []byte("a piece of another snapshot"))
+	})
+	if err := errors.Join(err, nc.Flush()); err != nil {
+		t.Fatal(err)
+	}
+	if _, said, code := n.RunAll("backup", "-o", file); code == 0 || !strings.Contains(said, "no file was replaced") {
+		t.Errorf("exit code %d: %s", code, said)
+	}
+	left, _ := os.ReadDir(dir)
+	if now, err := os.ReadFile(file); err != nil || !bytes.Equal(now, older) || len(left) != 1 {
+		t.Errorf("the older backup has changed, or isn't alone: %v, %v", left, err)
+	}
+}
+
+// wantBackupRestores lets each node write a backup. A new node that starts from it must have the same outages.
+func wantBackupRestores(t *testing.T, nodes []*rig.Node) {
+	t.Helper()
+	for _, n := range nodes {
+		file := filepath.Join(t.TempDir(), "dmonitor.backup")
+		outages := run(t, n, "outages", "--json")
+		run(t, n, "backup", "-o", file)
+		restored := rig.NewNodes(t, 1, nil, "DMONITOR_AGREE=1")[0]
+		run(t, restored, "restore", file)
+		restored.Start()
+		rig.Until(t, "the restored node has the same outages", func() bool {
+			out, _ := restored.Run("outages", "--json")
+			return out == outages
+		})
+		restored.Stop()
+	}
 }

@@ -79,11 +79,11 @@ func secretsProblem(d events.Definition, e *proc.Env) (p confdir.Problem) {
 		}
 		return p
 	}
-	p.Message = "an argument looks like a secret; it is on the bus and in backups, and every user of a node can see it with ps"
+	p.Message = "an argument looks like a secret; it is on the bus, and every user of a node can see it with ps"
 	p.Remedy = fmt.Sprintf("move it to %s/NAME (mode 0640), and ", confdir.SecretsDir)
 	switch {
 	case run.Plugin == events.WebPlugin:
-		p.Message = "a value looks like a secret; it is on the bus and in backups, unencrypted"
+		p.Message = "a value looks like a secret; it is on the bus, unencrypted"
 		p.Remedy += "write {{secret.NAME}} in its place"
 	case login && (run.Plugin == "http" || run.Plugin == "https"):
 		p.Remedy += `write "` + events.LoginOption + `, NAME" for user:password or "Bearer TOKEN"; for anything else use a check with url, and {{secret.NAME}}`

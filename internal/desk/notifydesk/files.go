@@ -3,7 +3,6 @@ package notifydesk
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -38,8 +37,7 @@ func (d Desk) create(file string, content []byte, record func() error) error {
 		}
 		defer removeIfEmpty(dir)
 	}
-	return folder.ReplaceWith(file, func(w io.Writer) error {
-		hidden := w.(*os.File) // It needs its group before the node sees it.
+	return folder.ReplaceWith(file, func(hidden *os.File) error { // It needs its group before the node sees it.
 		_, err := hidden.Write(content)
 		if err := errors.Join(err, d.letServiceRead(hidden, len(content) > 0)); err != nil {
 			return err

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/beat"
@@ -237,9 +238,10 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 	return want
 }
 
-// Restricted returns a stored check as the nodes get it. A heartbeat check runs nothing, so it needs no restriction.
+// Restricted returns a stored check as the nodes get it. A heartbeat check runs nothing, so it needs no restriction. Nor does
+// a check that is off after a restore.
 func Restricted(d events.Definition, cat events.Catalog) events.Definition {
-	if !beat.Is(d.Run) {
+	if !beat.Is(d.Run) && d.Plugin != sent.OffPlugin {
 		run, secrets := confdir.AtHost(d.Run, cat.Hosts[d.Host]).Unwrap()
 		d.Run = run.Restricted().WithSecrets(secrets)
 	}

@@ -17,6 +17,7 @@ type Need struct {
 	Key     string
 	Sources []string
 	Pages   []string // the status pages whose subscribers need it
+	Sent    bool     // the headers, bodies and queries of checks need it
 }
 
 // String says what the backup needs.
@@ -27,6 +28,9 @@ func (n Need) String() string {
 	}
 	if len(n.Pages) > 0 {
 		what = append(what, "the subscribers of "+strings.Join(n.Pages, ", "))
+	}
+	if n.Sent {
+		what = append(what, "the checks with headers, a body or a query")
 	}
 	return fmt.Sprintf("the backup needs the cluster key %s for %s", n.Key, strings.Join(what, " and for "))
 }
@@ -46,13 +50,16 @@ func (c Contents) Needs(have []string) (missing, older []Need) {
 		pages[id] = append(pages[id], page)
 	}
 	ids := slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Keys(pages))
+	if c.Sent != "" && !slices.Contains(have, c.Sent) { // Only the restore needs it, so it is no reason to keep an older key.
+		ids = append(ids, c.Sent)
+	}
 	slices.Sort(ids)
 	for _, id := range slices.Compact(ids) {
 		switch line := slices.Index(have, id); {
 		case line < 0:
-			missing = append(missing, Need{id, sources[id], pages[id]})
+			missing = append(missing, Need{id, sources[id], pages[id], id == c.Sent})
 		case line > 0:
-			older = append(older, Need{id, sources[id], pages[id]})
+			older = append(older, Need{id, sources[id], pages[id], false})
 		}
 	}
 	return missing, older

@@ -1,6 +1,7 @@
-// Package backup reads the sources in a backup, and says what a restore needs and what it leaves to people.
+// Package backup reads the sources in a backup, and says what a restore needs and what it leaves to people. Its Censor decides
+// what a backup shows only with the key.
 //
-//   - It needs no running node, and no cluster key. Without the key, a source has no files.
+//   - Reading needs no running node, and no cluster key. Without the key, a source has no files.
 //   - Its sentences have the names of keys, sources and files, but never their content.
 package backup
 
@@ -26,6 +27,7 @@ type Contents struct {
 	Catalog events.Catalog
 	Lists   map[string]string // the cluster key that the subscribers of each status page need
 	Probers []string          // the remote ones
+	Sent    string            // the cluster key that the headers, bodies and queries of checks need; empty: they have none
 }
 
 // Source is one of them.
@@ -37,6 +39,11 @@ type Source struct {
 
 // Read reads a backup with the keys of a ring, which may be nil.
 func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.Logger) (c Contents, err error) {
+	info, err := bus.CheckBackup(ctx, file)
+	if err != nil {
+		return c, err
+	}
+	c.Sent = info.Key
 	err = bus.ReadBackup(ctx, file, log, func(raw bus.Raw) error {
 		all, err := Inventory(ctx, raw)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -31,8 +32,13 @@ type Obstacle struct {
 // NodeDown is the obstacle of a node that is down.
 func NodeDown(node string) Obstacle { return Obstacle{node, "is down", "are down", troublecode.Plain} }
 
+const offRemedy = " (restore it again with the key, or write the check again)"
+
 // NoPlugin is the obstacle of a node that lacks a plugin.
 func NoPlugin(node, plugin string) Obstacle {
+	if plugin == sent.OffPlugin {
+		return Obstacle{node, "leaves it " + sent.WhyOff + offRemedy, "leave it " + sent.WhyOff + offRemedy, troublecode.Plain}
+	}
 	return Obstacle{node, "has no check_" + plugin + " it can run", "have no check_" + plugin + " they can run", troublecode.Plain}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -78,7 +79,9 @@ func (b *Board) Nodes(now time.Time) []Node {
 func (b *Board) missing(h LastPresence) []string {
 	lacks := map[string]bool{}
 	for _, d := range b.catalog.Checks {
-		if plugin := d.Lacks(h.Plugins); plugin != "" && plugin != events.BeatPlugin && d.LooksFrom(h.Node) { // nobody can install that one
+		plugin := d.Lacks(h.Plugins)
+		canBeInstalled := plugin != "" && plugin != events.BeatPlugin && plugin != sent.OffPlugin
+		if canBeInstalled && d.LooksFrom(h.Node) {
 			lacks[plugin] = true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -137,6 +138,9 @@ func (m *incident) ableNodes() (can, cannot []string) {
 			continue
 		}
 		why := p.Node + " has no working plugin check_" + lacks
+		if lacks == sent.OffPlugin {
+			why = p.Node + " leaves it " + sent.WhyOff
+		}
 		for _, w := range p.Withheld {
 			if w.Plugin == lacks {
 				why = "check_" + w.Plugin + " does not work on " + p.Node + aside(w.Why)

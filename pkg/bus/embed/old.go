@@ -22,7 +22,8 @@ type Old struct {
 func (o Options) openOld(ctx context.Context, dir string) (*Old, error) {
 	ns, err := server.NewServer(&server.Options{
 		ServerName: o.Name, DontListen: true, NoSigs: true, DisableJetStreamBanner: true, MaxPayload: int32(o.MaxPayload),
-		JetStream: true, StoreDir: dir, SyncAlways: true, JetStreamMaxStore: maxStore, JetStreamMaxMemory: maxMemory,
+		JetStream: true, StoreDir: dir, SyncAlways: true, JetStreamMaxStore: maxStore,
+		JetStreamMaxMemory: maxStore, // A trial restore uses little memory, but the server wants room for the whole stream.
 	})
 	if err != nil {
 		return nil, fmt.Errorf("open the history in %s: %w", dir, err)

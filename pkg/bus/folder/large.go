@@ -2,13 +2,12 @@ package folder
 
 import (
 	"errors"
-	"io"
 	"os"
 	"path/filepath"
 )
 
 // ReplaceWith is Replace for a file that is too large for memory, in a folder where others may write, too.
-func ReplaceWith(name string, write func(io.Writer) error) error {
+func ReplaceWith(name string, write func(*os.File) error) error {
 	f, err := os.CreateTemp(filepath.Dir(name), "."+filepath.Base(name)+".*.new")
 	if err != nil {
 		return err

@@ -134,10 +134,10 @@ func TestARestoredAlertIsOpenAndCanExpire(t *testing.T) {
 	n.accept(r, fire("b"))
 	n.awaitIdle()
 	var file bytes.Buffer
-	if _, err := bus.WriteBackup(t.Context(), b, &file); err != nil {
+	if _, err := bus.WriteBackup(t.Context(), b, &file, bus.Secrecy{}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := bus.RestoreBackup(t.Context(), bytes.NewReader(file.Bytes()), data, zerolog.Nop()); err != nil {
+	if _, err := bus.RestoreBackup(t.Context(), bytes.NewReader(file.Bytes()), data, nil, zerolog.Nop()); err != nil {
 		t.Fatal(err)
 	}
 	b = bustest.On(t, data).Bus(0)
