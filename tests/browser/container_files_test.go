@@ -79,7 +79,7 @@ func TestContainerWithoutAShell(t *testing.T) {
 	h.compose()
 	rig.Until(t, "the log has a link", func() bool { return h.link() != "" })
 	phone.open(h.page())
-	phone.says("#link-command", " dmonitor login admin")
+	phone.says("#link-command", " dmonitor login")
 	phone.allLooks("login")
 	newLink := phone.text("#link-command")
 	laptop.open(h.link())
@@ -145,7 +145,8 @@ func TestContainerWithoutAShell(t *testing.T) {
 func (h *home) compose() {
 	file := filepath.Join(h.t.TempDir(), "compose.yaml")
 	rig.Write(h.t, file, strings.NewReplacer(
-		"image: dmonitor", "image: "+h.image+"\n    network_mode: "+h.name, "name: dmonitor", "name: "+h.name, `"8080:`, `"`+h.address+":"+h.port+":",
+		"image: dmonitor", "image: "+h.image+"\n    network_mode: "+h.name, "name: dmonitor", "name: "+h.name,
+		`"127.0.0.1:8080:`, `"`+h.address+":"+h.port+":",
 	).Replace(h.inGuide(`services:\n[^`+"`"+`]*`)))
 	compose := "docker compose"
 	if exec.Command("docker", "compose", "version").Run() != nil {

@@ -112,13 +112,11 @@ func (h *home) awaitPush(title string) (push string) {
 	return push
 }
 
-// run runs the guide's command, with the test's own names, network and port.
+// run runs the guide's command, with the test's own names and network. It publishes the port as the guide says for a home network.
 func (h *home) run() {
 	h.t.Helper()
-	published := "-p " + h.address + ":" + h.port
 	line := strings.NewReplacer(
-		"--name dmonitor", "--name "+h.name+" --network "+h.name, "-v dmonitor", "-v "+h.name,
-		"-p 127.0.0.1:8080", published, "-p 8080", published,
+		"--name dmonitor", "--name "+h.name+" --network "+h.name, "-v dmonitor", "-v "+h.name, "-p 127.0.0.1:8080", "-p "+h.address+":"+h.port,
 		"dmonitor run", h.image+" run", `\`, "",
 	).Replace(h.inGuide(`docker run .*\n.*`))
 	rig.Docker(h.t, strings.Fields(line)[1:]...)

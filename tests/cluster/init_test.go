@@ -176,7 +176,7 @@ func TestInitMeetsAnotherSite(t *testing.T) {
 	n.await(`still decides 2 checks, .*: www/later, www/port`, "status")
 }
 
-// The data of an ordinary node needs its key, even without any secret. Data that was written without a key gets one.
+// The data of an ordinary node needs its key, even without any secret. A node's own key becomes the cluster key.
 func TestInitBesideOldData(t *testing.T) {
 	t.Parallel()
 	for _, keyed := range []bool{true, false} {

@@ -142,21 +142,20 @@ func TestKeyIsChangedWithoutAStop(t *testing.T) {
 // Running nodes get their first key. Each restarts by itself, and they connect when all have it.
 func TestFirstKey(t *testing.T) {
 	t.Parallel()
-	s := rig.NewStage(t, 1, interval)
 	if rig.Key() == "" {
 		t.Skip("the nodes have no key in this run")
 	}
-	n := s.Nodes[0]
-	rig.WaitClients(t, s.Nodes)
-	n.Stop()
-	n.WriteKey("")
-	n.Start()
-	rig.Until(t, "it runs without a key", func() bool {
-		out, code := n.Run("status", "--json")
-		return code < 2 && strings.Contains(out, "node-1")
-	})
-	n.WriteKey(rig.Key())
-	rig.Until(t, "it starts again with the key", func() bool { return strings.Contains(n.Log(), "there is a cluster key now") })
+	nodes := rig.NewNodes(t, 2, map[string]string{rig.KeyFile: ""}) // A single node would make its own key.
+	for _, n := range nodes {
+		n.Start()
+	}
+	n := nodes[0]
+	awaitStatus(t, n, "2 of 2 nodes up")
+	for _, each := range nodes {
+		each.WriteKey(rig.Key())
+		rig.Until(t, "it starts again with the key", func() bool { return strings.Contains(each.Log(), "there is a cluster key now") })
+	}
+	awaitStatus(t, n, "2 of 2 nodes up")
 	_, creds := rig.Mint(t, rig.Key(), events.CredentialNode, "x")
 	rig.Until(t, "it asks for credentials", func() bool {
 		nc, err := nats.Connect("nats://" + n.Addr + ":4222")

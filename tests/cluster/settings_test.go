@@ -62,12 +62,10 @@ func TestNewNodeNeedsNoSettings(t *testing.T) {
 	if got := first.Wait(t, 1)[0]; got.From != "shared@example.com" {
 		t.Errorf("the sender is %s", got.From)
 	}
-	page := "http://" + bare.Addr + ":8080"
-	if code, _ := rig.Get(page+"/", "monitor.example.com"); code != http.StatusSeeOther {
-		t.Errorf("by its name, the page answers %d, and doesn't ask for a login", code)
-	}
-	if code, _ := rig.Get(page+"/", "other.example.com"); code != http.StatusMisdirectedRequest {
-		t.Errorf("by another name, the page answers %d", code)
+	for _, name := range []string{"monitor.example.com", "other.example.com", "localhost"} {
+		if code, _ := rig.Get("http://"+bare.Addr+":8080/", name); code != http.StatusSeeOther {
+			t.Errorf("as %s, the page answers %d, and doesn't ask for a login", name, code)
+		}
 	}
 	if out, _ := bare.Run("add", "db.example.com", "backup", "--expect", "every 1d"); !strings.Contains(out, "https://monitor.example.com/ping/") {
 		t.Errorf("a job reports to\n%s", out)
@@ -98,10 +96,13 @@ func TestNewNodeNeedsNoSettings(t *testing.T) {
 	}
 	logins := second.Auths()
 	bare.Start()
-	rig.Until(t, "alone, it uses the server and the name that it remembers", func() bool {
-		code, _ := rig.Get(page+"/login", "moved.example.com")
+	rig.Until(t, "alone, it uses the server that it remembers, and knows who may log in", func() bool {
+		code, _ := bare.Get("/login")
 		return second.Auths() > logins && code == http.StatusOK
 	})
+	if page := bare.LogIn(bare.Token()).Post("/do/device", nil); !strings.Contains(page, "https://moved.example.com/login?") {
+		t.Errorf("alone, it makes a link without the name that it remembers:\n%s", page)
+	}
 	for _, n := range nodes {
 		for _, text := range []string{"p@ss one", "password-two", "planted-path"} {
 			if strings.Contains(n.Log(), text) {

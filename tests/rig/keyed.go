@@ -4,9 +4,7 @@ import (
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -23,10 +21,10 @@ import (
 )
 
 // KeyFile is the configuration file with the cluster key. All nodes of a process have the same key, unless a test passes
-// another text for this file to NewNodes; with an empty text they have none.
+// another text for this file to NewNodes; with an empty text they have none, and a single node makes its own.
 const KeyFile = proc.KeyFile
 
-// envKeyless, if it is set, makes all nodes run without a cluster key.
+// envKeyless, if it is set, makes all nodes run without a key. For that, a single node needs DMONITOR_INSECURE.
 const envKeyless = "RIG_KEYLESS"
 
 // Key is the cluster key of the nodes of this process; empty: they have none.
@@ -56,24 +54,19 @@ func (n *Node) WriteKey(text string) {
 	}
 }
 
-// OwnKeyFile is the file in the data folder with the key that a single node makes for itself.
-const OwnKeyFile = "own.key"
-
-// Token returns a token of the operator "rig", as "dmonitor creds token" would make it now on this node; empty if the node has no key.
+// Token returns a token of the operator "rig", as "dmonitor creds token" would make it now on this node: with the cluster key, or else with
+// the node's own. It is empty if the node has neither.
 func (n *Node) Token() string {
 	n.t.Helper()
-	for _, path := range []string{filepath.Join(n.Etc(), KeyFile), filepath.Join(n.Data(), OwnKeyFile)} {
-		ring, err := key.Load(path)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		must(n.t, err)
-		now := time.Now()
-		token, err := ring.Token("rig", now, now.Add(key.TokenLife)) // One that expires soon would be a problem in status.
-		must(n.t, err)
-		return token
+	ring, err := (&proc.Env{Config: n.Etc(), Data: n.Data()}).LoadKey()
+	must(n.t, err)
+	if ring == nil {
+		return ""
 	}
-	return ""
+	now := time.Now()
+	token, err := ring.Token("rig", now, now.Add(key.TokenLife)) // One that expires soon would be a problem in status.
+	must(n.t, err)
+	return token
 }
 
 // Mint makes credentials that don't expire with a cluster key. It returns their file and what was read from it.

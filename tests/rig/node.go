@@ -54,6 +54,9 @@ func NewNodes(t testing.TB, n int, files map[string]string, env ...string) []*No
 	if !given {
 		keyText = Key()
 	}
+	if keylessRun := !given && keyText == ""; keylessRun && n == 1 {
+		env = append([]string{"DMONITOR_INSECURE=true"}, env...)
+	}
 	for i := range n {
 		members = append(members, fmt.Sprintf("%s.%d:2929", base, i+1))
 	}

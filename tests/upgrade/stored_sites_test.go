@@ -3,9 +3,6 @@
 package upgrade
 
 import (
-	"net/http"
-	"net/http/cookiejar"
-	"net/url"
 	"path/filepath"
 	"testing"
 
@@ -31,8 +28,7 @@ func storedSites(t *testing.T, commit string) {
 	prints(t, n, "apply "+repository)
 	token := prints(t, n, "creds token admin")
 	rig.Until(t, "a check is stored", func() bool { return call(t, n, token, "PUT /checks/page/port", anywhere)/100 == 2 })
-	beat := func() bool { return rig.Beat("http://"+n.Addr+":8080/ping/"+pausedID, "42 tables saved") }
-	rig.Until(t, "a beat of the paused job is accepted", beat)
+	rig.Until(t, "the paused job reports", func() bool { return rig.Beat("http://"+n.Addr+":8080/ping/"+pausedID, "42 tables saved") })
 
 	prober := startProber(t, old, n)
 	agree := map[string]string{"git/port": "2", "page/port": "2", "git/own": "1", "nas.lan/port": "1"}
@@ -40,8 +36,8 @@ func storedSites(t *testing.T, commit string) {
 	prober.Kill()
 	says(t, n, "status", "node far is down")
 
-	phone, laptop := logIn(t, n, token), logIn(t, n, token)
-	laptop.post("/logout-others", nil)
+	phone, laptop := n.LogIn(token), n.LogIn(token)
+	laptop.Post("/logout-others", nil)
 
 	n.Stop()
 	n.Use("")
@@ -52,8 +48,8 @@ func storedSites(t *testing.T, commit string) {
 	prints(t, n, "nodes forget far")
 	wantSetting(t, n, "agree", map[string]string{"git/port": "1", "page/port": "1"})
 
-	rig.Until(t, "the laptop is still logged in", func() bool { return laptop.landsOn("/me") == "/me" })
-	if page := phone.landsOn("/me"); page != "/login" {
+	rig.Until(t, "the laptop is still logged in", func() bool { return laptop.LandsOn("/me") == "/me" })
+	if page := phone.LandsOn("/me"); page != "/login" {
 		t.Errorf("the phone that was logged out gets to %s", page)
 	}
 
@@ -64,45 +60,3 @@ func storedSites(t *testing.T, commit string) {
 
 // pausedID is the id of the paused job.
 const pausedID = "00000000-0000-4000-8000-000000000009"
-
-// device is a browser without a screen: it keeps cookies, and follows redirects.
-type device struct {
-	t      *testing.T
-	client *http.Client
-	page   string
-}
-
-// logIn returns a device on which the owner of a token has logged in.
-func logIn(t *testing.T, n *rig.Node, token string) device {
-	t.Helper()
-	jar, err := cookiejar.New(nil)
-	must(t, err)
-	client := &http.Client{Jar: jar, Timeout: rig.Patience, Transport: &http.Transport{DisableKeepAlives: true}}
-	d := device{t: t, client: client, page: "http://" + n.Addr + ":8080"}
-	d.post("/login", url.Values{"token": {token}})
-	return d
-}
-
-// post sends a form, which must be accepted.
-func (d device) post(path string, form url.Values) {
-	d.t.Helper()
-	reply, err := d.client.PostForm(d.page+path, form)
-	must(d.t, err)
-	reply.Body.Close()
-	if reply.StatusCode != http.StatusOK {
-		d.t.Fatalf("POST %s: %s", path, reply.Status)
-	}
-}
-
-// landsOn asks for a path, and returns that of the page that it gets; empty after an error.
-func (d device) landsOn(path string) string {
-	reply, err := d.client.Get(d.page + path)
-	if err != nil {
-		return ""
-	}
-	reply.Body.Close()
-	if reply.StatusCode != http.StatusOK {
-		return ""
-	}
-	return reply.Request.URL.Path
-}
