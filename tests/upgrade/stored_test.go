@@ -230,8 +230,9 @@ func (s *stage) answer(args []string) (all []any) {
 	return all
 }
 
-// asked are the fields with the time of the question, and those that explain the answer in a sentence of the program.
-var asked = []string{"at", "from", "to", "answer", "why"}
+// asked are the fields with the time of the question, and those that explain the answer in a sentence of the program. Failed tries are
+// counted in the latest results, which are only in memory.
+var asked = []string{"at", "from", "to", "answer", "why", "failed_tries"}
 
 // lacks returns where a newer answer differs from an older one, or lacks something; empty if it has everything. It may have
 // more.
