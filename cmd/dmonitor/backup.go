@@ -19,6 +19,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
@@ -61,10 +62,12 @@ func (c backupCmd) Run(a *app) error {
 	if err != nil {
 		return fmt.Errorf("write the backup %s: %w", c.Out, err)
 	}
-	keyPath, _ := e.KeyPath()
 	fmt.Fprintf(a.stdout, "Wrote the backup %s: everything that was stored at %s.\n", c.Out, moment(info.Time))
 	fmt.Fprintf(a.stdout, "It has the files of the configuration; the secrets in it are still encrypted.\n")
-	fmt.Fprintf(a.stdout, "Not included: the cluster key (%s), your own plugins and each node's settings. Back them up separately.\n", keyPath)
+	fmt.Fprintln(a.stdout, "Not included: your own plugins and each node's settings. Back them up separately.")
+	if ring != nil {
+		fmt.Fprintf(a.stdout, "A restore needs the key in %s. Keep a copy of that file, apart from the backup.\n", e.PathOf(ring))
+	}
 	if ring == nil && censor.Checks > 0 {
 		fmt.Fprintln(a.stdout, "note: there is no key, so the headers, bodies and queries of checks are not encrypted")
 	}
@@ -246,7 +249,7 @@ func restoreError(err error) error {
 	case errors.Is(err, bus.ErrDamaged), errors.Is(err, bus.ErrNoBackup):
 		return hintError{err, "nothing was written; try another copy, or an older backup"}
 	case errors.Is(err, bus.ErrNotEmpty), errors.Is(err, bus.ErrInUse):
-		return hintError{err, "stop dmonitor, and move everything out of the data folder"}
+		return hintError{err, "stop dmonitor, and move everything but " + key.OwnFile + " out of the data folder"}
 	case errors.Is(err, fs.ErrPermission):
 		return hintError{err, "run the command as root, or set DMONITOR_DATA"}
 	default:

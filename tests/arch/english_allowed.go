@@ -34,7 +34,7 @@ var mayRead = map[string][]string{
 	"the fixed marks of a format or a protocol, which only look like English": {
 		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go", "pkg/bus/door.go mayRequest",
 		"pkg/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
-		"pkg/confdir/group.go cutComplete",
+		"pkg/confdir/group.go cutComplete", "services/statuspage/site/exported.go IsBadge",
 	},
 	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go", "cmd/dmonitor/demo/group.go groupFails"},
 

@@ -32,7 +32,7 @@ var diskFaults = []diskFault{
 }
 
 // The disks of some nodes fail, and a host goes down. People are notified, or dmonitor reports why not; no node ends. When
-// the disks work again, all nodes recover by themselves, the outage is committed, and nobody is notified twice.
+// the disks work again, all nodes recover by themselves, the outage is committed, and nobody is notified twice. The next backup restores.
 func TestDisksFail(t *testing.T) {
 	for _, f := range diskFaults {
 		for _, c := range []struct{ failing, nodes int }{{1, 1}, {1, 3}, {2, 3}, {3, 3}} {
@@ -100,6 +100,7 @@ func testDisks(t *testing.T, f diskFault, failing, nodes int) {
 		rig.Until(t, "operators are notified that it stores again", func() bool { return mailsAbout(s, "DISK of node node-1 stores again") > 0 })
 		neverSaysMajority(t, s)
 	}
+	wantBackupRestores(t, s.Nodes)
 	for _, n := range s.Nodes {
 		n.Stop()
 	}

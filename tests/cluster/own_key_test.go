@@ -70,8 +70,9 @@ func TestLostOwnKey(t *testing.T) {
 	n.WriteKey("")
 	n.Start()
 	awaitFirstVersion(t, n, n)
-	n.Stop()
 	path := filepath.Join(n.Data(), key.OwnFile)
+	awaitSaying(t, n, "A restore needs the key in "+path, "backup", "-o", filepath.Join(t.TempDir(), "backup"))
+	n.Stop()
 	lost, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
