@@ -82,7 +82,7 @@ func TestFullDiskIsOutlived(t *testing.T) {
 		t.Errorf("the log has %+v", last)
 	}
 
-	for i := range 4 { // The snapshot gets several pieces.
+	for i := range 100 { // The snapshot takes long enough for a second one to overlap it.
 		large := opened(check("large-"+hostN(i)), "n0")
 		for len(large.Note) < events.MaxNote/2 {
 			large.Note += rand.Text()
@@ -90,6 +90,9 @@ func TestFullDiskIsOutlived(t *testing.T) {
 		last[large.Check] = bus.Committed{Seq: propose(t, b, large, 0)}
 	}
 	data := t.TempDir()
+	for range 10 { // Whether two snapshots would overlap is a matter of chance.
+		backupOf(t, b)
+	}
 	_, err = restoreInto(t, backupOf(t, b), data)
 	must(t, err)
 	if restored, err := bustest.On(t, data).Bus(0).LastOutages(within(t)); err != nil || len(restored) != len(last) {
