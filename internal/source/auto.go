@@ -39,22 +39,23 @@ func WithAuto(d events.Definition, text []byte, now confdir.Defaults) events.Def
 	return d
 }
 
-// UnsureOfAgree returns the applied and old sources, without their entries, for which it matters whether their texts have agree.
-func UnsureOfAgree(all []events.Contribution, now confdir.Defaults) (unsure []events.Contribution) {
+// Unsure returns the applied and old sources, without their entries, for which it matters what their texts say of agree or operator.
+func Unsure(all []events.Contribution, now confdir.Defaults) (unsure []events.Contribution) {
 	hasCheckFrom := slices.ContainsFunc(all, func(c events.Contribution) bool { return c.Cluster != nil && len(c.Cluster.CheckFrom) > 0 })
 	for _, c := range all {
 		if c.Source.Kind != events.SourceApplied && c.Source.Kind != events.SourceOld {
 			continue
 		}
-		if hasCheckFrom || slices.ContainsFunc(c.Checks, func(d events.Definition) bool { return outgrewAgree(&d, now) }) {
+		outgrew := slices.ContainsFunc(c.Checks, func(d events.Definition) bool { return outgrewAgree(&d, now) })
+		if hasCheckFrom || outgrew || slices.ContainsFunc(c.Channels, lacksOperatorBy) {
 			unsure = append(unsure, events.Contribution{Node: c.Node, Source: c.Source, Time: c.Time})
 		}
 	}
 	return unsure
 }
 
-// GiveAuto publishes an applied or old source again, if WithAuto changes one of its checks. Checks whose files are lost stay as they are.
-func (s Shelf) GiveAuto(ctx context.Context, name string, now confdir.Defaults, ring *key.Ring) error {
+// Complete publishes an applied or old source again, if WithAuto or withOperatorBy changes it. Entries whose files are lost stay as they are.
+func (s Shelf) Complete(ctx context.Context, name string, now confdir.Defaults, ring *key.Ring) error {
 	return Exclusively(ctx, s.bus, func(ctx context.Context) error {
 		all, err := s.Sources(ctx)
 		at := slices.IndexFunc(all, func(c events.Contribution) bool { return c.Name() == name })
@@ -72,7 +73,9 @@ func (s Shelf) GiveAuto(ctx context.Context, name string, now confdir.Defaults, 
 				next.Checks[i] = WithAuto(d, text, now)
 			}
 		}
-		if next.SameEntries(all[at]) {
+		next.Channels = withOperatorBy(next.Channels, texts)
+		sameOperatorBy := func(a, b events.Recipient) bool { return a.OperatorBy == b.OperatorBy }
+		if next.SameEntries(all[at]) && slices.EqualFunc(next.Channels, all[at].Channels, sameOperatorBy) {
 			return nil
 		}
 		return s.bus.PutContribution(ctx, next)

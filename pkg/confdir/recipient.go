@@ -84,6 +84,12 @@ func operatorBy(r *events.Recipient, fields []field) events.OperatorBy {
 	}
 }
 
+// OperatorByIn returns why the channel with this file gets everything; nothing if it doesn't.
+func OperatorByIn(channel string, text []byte) events.OperatorBy {
+	r, _, _ := parseChannelRecipient(recipientFile(channel), text, 0o600, channel, "", time.Time{}) // A mistake in another line doesn't matter.
+	return r.OperatorBy
+}
+
 // warnings reads a mode, or the hours in which warnings come at once.
 func (l *lines) warnings(f field) (events.WarningMode, []events.Window) {
 	if f.list || meantAsHours(f.vals[0]) {

@@ -213,6 +213,9 @@ func (f *flaws) pages() {
 func (f *flaws) getsEverything(file string, p *events.StatusPage, recipient string) {
 	switch r := f.catalog.Recipient(recipient); {
 	case !r.GetsAllByDefault():
+	case events.IsChannel(recipient) && r.OperatorBy == "":
+		f.report(file, "recipients: "+recipient+" also gets all outages, because an older release has read its file",
+			"finish the upgrade; if the file is in an applied folder, apply that again")
 	case events.IsChannel(recipient):
 		f.report(file, "recipients: "+recipient+" counts as the team's own channel and gets all outages, because there is no other operator",
 			"if customers read it, add a file for your team to "+AlertDir+`; otherwise write "operator: true" into `+recipientFile(r.Address))

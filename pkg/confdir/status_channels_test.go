@@ -75,5 +75,9 @@ func TestPageChannelsBesideAnOlderNode(t *testing.T) {
 		if c.Recipient("slack/customers").Operator != isOperator || len(c.FileConflicts) > 0 {
 			t.Errorf("%q: operators %v, conflicts %v", text, c.Operators(), c.FileConflicts)
 		}
+		c = events.Merge([]events.Contribution{older, pageFor("slack/customers")})
+		if flaws := Flaws(c, nil, 0); !c.Recipient("slack/customers").Operator || len(flaws) != 1 {
+			t.Errorf("%q, only on the older node: operators %v, flaws %v", text, c.Operators(), flaws)
+		}
 	}
 }

@@ -40,11 +40,12 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 		if !r.GetsAllByDefault() || !IsChannel(r.Address) || !c.FollowsPage(r.Address) {
 			continue
 		}
-		if r.OperatorBy == "" && anyCopyNamesOperator(sorted, r.Address) { // The copy of an older node is in force, and can't tell.
-			r.OperatorBy = OperatorByFile
-			continue
+		if r.OperatorBy == "" {
+			r.OperatorBy = operatorByOfCopies(sorted, r.Address)
 		}
-		limited = append(limited, r)
+		if r.OperatorBy == OperatorByDefault { // While nothing tells, it may be the team's, and must not lose its outages.
+			limited = append(limited, r)
+		}
 	}
 	if len(limited) == len(c.Operators()) {
 		return
@@ -56,8 +57,14 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 	}
 }
 
-// anyCopyNamesOperator reports whether a source has a channel's file with "operator: true".
-func anyCopyNamesOperator(sorted []Contribution, channel string) bool {
-	namesIt := func(r Recipient) bool { return r.OperatorBy == OperatorByFile && SameRecipient(r.Address, channel) }
-	return slices.ContainsFunc(sorted, func(c Contribution) bool { return slices.ContainsFunc(c.AllRecipients(), namesIt) })
+// operatorByOfCopies returns what other copies of a channel's file say, when an older node's copy is in force. "operator: true" wins.
+func operatorByOfCopies(sorted []Contribution, channel string) (by OperatorBy) {
+	for i := range sorted {
+		for _, r := range sorted[i].AllRecipients() {
+			if r.OperatorBy != "" && by != OperatorByFile && SameRecipient(r.Address, channel) {
+				by = r.OperatorBy
+			}
+		}
+	}
+	return by
 }

@@ -29,16 +29,16 @@ const (
 // tender looks after all sources. Every node removes superseded ones; the scheduler for all nodes does the rest.
 type tender struct {
 	*Scheduler
-	shelf    source.Shelf
-	all      []events.Contribution // the sources, without their entries
-	stale    bool                  // they have changed since
-	up       []string              // the nodes that were up then
-	lacking  map[string][]string   // by old source
-	strays   []string
-	asked    time.Time
-	reported map[string]bool
-	withAuto map[string]time.Time  // the sources that giveAuto has looked at, with the time of their contribution
-	unsure   []events.Contribution // those that it must look at, without their entries
+	shelf     source.Shelf
+	all       []events.Contribution // the sources, without their entries
+	stale     bool                  // they have changed since
+	up        []string              // the nodes that were up then
+	lacking   map[string][]string   // by old source
+	strays    []string
+	asked     time.Time
+	reported  map[string]bool
+	completed map[string]time.Time  // the sources that complete has looked at, with the time of their contribution
+	unsure    []events.Contribution // those that it must look at, without their entries
 
 	ring, earlier *key.Ring // the cluster key, and the one before it: people may remove the old line too soon
 	resealed      time.Time // when all stored files had the key in use; zero: unknown
@@ -46,7 +46,7 @@ type tender struct {
 
 // tendSources works until ctx ends.
 func (s *Scheduler) tendSources(ctx context.Context) error {
-	t := tender{Scheduler: s, shelf: source.NewShelf(s.o.Bus), withAuto: map[string]time.Time{}}
+	t := tender{Scheduler: s, shelf: source.NewShelf(s.o.Bus), completed: map[string]time.Time{}}
 	tick := proc.NewTicker(tendEvery)
 	defer tick.Stop()
 	for tidy := time.Now().Add(tidyAfter); ; {
@@ -70,7 +70,7 @@ func (s *Scheduler) tendSources(ctx context.Context) error {
 			t.report(nil)
 			continue
 		}
-		t.try(ctx, "give the checks of applied folders the default auto", t.giveAuto)
+		t.try(ctx, "complete applied folders from their stored files", t.complete)
 		t.try(ctx, "ask who the nodes are", t.findStrays)
 		t.report(t.problems())
 		if time.Now().After(tidy) {
@@ -103,7 +103,7 @@ func (t *tender) supersede(ctx context.Context) error {
 		t.log.Info().Msgf("removed the source %s: other sources have all its files", name)
 	}
 	t.all, t.up, t.lacking, t.stale = nil, up, map[string][]string{}, err != nil
-	t.unsure = source.UnsureOfAgree(all, t.o.Defaults)
+	t.unsure = source.Unsure(all, t.o.Defaults)
 	for i := range all {
 		if c := &all[i]; source.HasFiles(c) && !slices.Contains(removed, c.Name()) {
 			t.all = append(t.all, events.Contribution{Node: c.Node, Source: c.Source})
@@ -115,16 +115,16 @@ func (t *tender) supersede(ctx context.Context) error {
 	return err
 }
 
-// giveAuto calls GiveAuto once for each version of a source that may need it.
-func (t *tender) giveAuto(ctx context.Context) error {
+// complete calls Complete once for each version of a source that may need it.
+func (t *tender) complete(ctx context.Context) error {
 	for _, c := range t.unsure {
-		if t.withAuto[c.Name()].Equal(c.Time) {
+		if t.completed[c.Name()].Equal(c.Time) {
 			continue
 		}
-		if err := t.shelf.GiveAuto(ctx, c.Name(), t.o.Defaults, t.ring); err != nil {
+		if err := t.shelf.Complete(ctx, c.Name(), t.o.Defaults, t.ring); err != nil {
 			return err
 		}
-		t.withAuto[c.Name()] = c.Time
+		t.completed[c.Name()] = c.Time
 	}
 	return nil
 }

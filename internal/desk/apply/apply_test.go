@@ -170,13 +170,38 @@ func TestTheCommandGetsTheDefaultsOfItsNode(t *testing.T) {
 	})
 }
 
+// A folder that was applied before format 10 doesn't say why its channels are operators. Its stored files do.
+func TestOlderFolderLearnsWhyItsChannelsAreOperators(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.want(Request{}, team.with(texts{"alert.d/ntfy/team": "url: https://ntfy.example.com/team\noperator: true"}), Applied)
+		older, _ := s.inForce()
+		for i := range older.Channels {
+			older.Channels[i].OperatorBy = ""
+		}
+		must(t, s.Bus.PutContribution(t.Context(), older))
+		if unsure := source.Unsure([]events.Contribution{older}, confdir.Defaults{}); len(unsure) != 1 {
+			t.Fatalf("the scheduler would look at %v", unsure)
+		}
+		must(t, source.NewShelf(s.Bus).Complete(t.Context(), "git", confdir.Defaults{}, s.Key()))
+		now, _ := s.inForce()
+		got := map[string]events.OperatorBy{}
+		for _, r := range now.Channels {
+			got[r.Address] = r.OperatorBy
+		}
+		if got["ntfy/ops"] != events.OperatorByDefault || got["ntfy/team"] != events.OperatorByFile {
+			t.Errorf("got %v", got)
+		}
+	})
+}
+
 // Suppose a node with auto has given it to an applied folder, and CI applies the same files through a node with the usual default.
 func TestApplyKeepsAuto(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		s.Node.Agree = events.DefaultAgree
 		s.want(Request{}, team, Applied)
-		must(t, source.NewShelf(s.Bus).GiveAuto(t.Context(), "git", confdir.Defaults{AutoAgree: true}, s.Key()))
+		must(t, source.NewShelf(s.Bus).Complete(t.Context(), "git", confdir.Defaults{AutoAgree: true}, s.Key()))
 		if c, _ := s.inForce(); !slices.ContainsFunc(c.Checks, hasAuto) {
 			t.Fatalf("no check has got auto: %+v", c.Checks)
 		}
