@@ -46,7 +46,7 @@ func TestHere(t *testing.T) {
 	}
 
 	tokyo.want(0, setupHere, "dmonitor runs on tokyo.", "/login?link=", "dmonitor notify --add ADDRESS")
-	tokyo.run("test -s /etc/dmonitor/secrets.d/ping")
+	tokyo.run("test -s /etc/dmonitor/secrets.d/ping && test ! -e /var/lib/dmonitor/own.key")
 
 	t.Log("Nor does a second run, by sudo or with a variable of the admin's shell.")
 	before = fingerprint(tokyo)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -90,7 +91,8 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 		return m.install(ctx, step.Program, "")
 	case plan.WriteKey:
 		_, err = m.run(ctx, `if [ -e $etc/cluster.key ]; then echo "it has got a key meanwhile" >&2; exit 1; fi
-			put $etc/cluster.key root:dmonitor 0640 "$1"`, s.key)
+			put $etc/cluster.key root:dmonitor 0640 "$1"
+			if [ "$2" = true ]; then rm -f "$data/own.key"; fi`, s.key, strconv.FormatBool(step.DropsOwnKey))
 	case plan.WriteCreds:
 		return s.writeCreds(ctx, m, step.On.Name)
 	case plan.SetVariables:

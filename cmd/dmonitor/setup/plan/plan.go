@@ -60,7 +60,7 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 }
 
 // chooseKey finds a cluster key if no node has one. A node that is in use passes its own on, so that its tokens, credentials and backups
-// work on all nodes. The own key of an unused machine doesn't count: it may be from an image that others have, too.
+// work on all nodes. The own key of an unused machine is removed: it may be from an image that others have, too.
 func (m *maker) chooseKey() {
 	hasKey := func(p *Place) bool { return len(p.Keys) > 0 }
 	if m.Backup != nil || m.keyless() || slices.ContainsFunc(m.nodes, hasKey) {
@@ -104,7 +104,7 @@ func (m *maker) prepare(p *Place) {
 		m.add(Install, p)
 	}
 	if len(p.Keys) == 0 && !m.keyless() {
-		m.add(WriteKey, p)
+		m.add(WriteKey, p).DropsOwnKey = p.fresh()
 	}
 	m.inherit(p)
 	if vars := m.variables(p, p.variables()); len(vars) > 0 {

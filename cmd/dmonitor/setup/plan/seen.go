@@ -190,9 +190,9 @@ func (m *Machine) fresh() bool {
 	return !m.Member && !m.HasFiles && !slices.ContainsFunc(cmp.Or(m.View, &View{}).Sources, func(s Source) bool { return s.Kind == "applied" || s.Kind == "page" })
 }
 
-// acceptedKeys returns the names of all keys whose credentials the machine accepts.
+// acceptedKeys returns the names of all keys whose credentials the machine accepts after the setup.
 func (m *Machine) acceptedKeys() []string {
-	if m.OwnKey == "" {
+	if m.OwnKey == "" || m.fresh() {
 		return m.Keys
 	}
 	return append(slices.Clone(m.Keys), m.OwnKey)

@@ -50,6 +50,8 @@ type Step struct {
 	Risk    string   // how it costs the cluster its majority
 
 	AfterProbers bool // it waits until all remote probers are up
+
+	DropsOwnKey bool // of WriteKey: nothing needs the key that the machine has made for itself
 }
 
 // String says what the step does.
