@@ -52,16 +52,14 @@ func (c backupCmd) Run(a *app) error {
 		return fmt.Errorf("write the backup %s: %w", c.Out, logGone(err))
 	}
 	var info bus.BackupInfo
-	err = folder.ReplaceWith(c.Out, func(f *os.File) (err error) {
-		if info, err = bus.WriteBackup(a.ctx, b, f, bus.Secrecy{Ring: ring, Censor: censor}); err != nil {
-			return backupError(err)
-		}
-		return tryBackup(a.ctx, f, ring)
+	err = replaceBackup(a.ctx, c.Out, ring, func(w io.Writer) (err error) {
+		info, err = bus.WriteBackup(a.ctx, b, w, bus.Secrecy{Ring: ring, Censor: censor})
+		return err
 	})
 	if err != nil {
 		return fmt.Errorf("write the backup %s: %w", c.Out, err)
 	}
-	fmt.Fprintf(a.stdout, "Wrote the backup %s: everything that was stored at %s.\n", c.Out, moment(info.Time))
+	fmt.Fprintf(a.stdout, "Wrote the backup %s: everything that was stored at %s. A trial restore has worked.\n", c.Out, moment(info.Time))
 	fmt.Fprintf(a.stdout, "It has the files of the configuration; the secrets in it are still encrypted.\n")
 	fmt.Fprintln(a.stdout, "Not included: your own plugins and each node's settings. Back them up separately.")
 	if ring != nil {
@@ -90,16 +88,21 @@ func backupError(err error) error {
 	return logGone(err)
 }
 
-// tryBackup reads back a backup that has just been written. It uses the file's own folder, because the command may have no other to write to.
-func tryBackup(ctx context.Context, f *os.File, ring *key.Ring) error {
-	_, err := f.Seek(0, io.SeekStart)
-	if err == nil {
-		err = bus.TryBackup(ctx, f, filepath.Dir(f.Name()), ring, zerolog.Nop())
-	}
-	if err != nil {
-		return hintError{fmt.Errorf("restore it on trial: %w", err), "no file was replaced; run the command again"}
-	}
-	return nil
+// replaceBackup gives a name to the backup that write produces, but only after that was read back from the disk, and restored on trial.
+func replaceBackup(ctx context.Context, name string, ring *key.Ring, write func(io.Writer) error) error {
+	return folder.ReplaceWith(name, func(f *os.File) error {
+		if err := write(f); err != nil {
+			return backupError(err)
+		}
+		_, err := f.Seek(0, io.SeekStart)
+		if err == nil {
+			err = bus.TryBackup(ctx, f, filepath.Dir(f.Name()), ring, zerolog.Nop())
+		}
+		if err != nil {
+			return hintError{fmt.Errorf("restore it on trial: %w", err), "no file was replaced; run the command again"}
+		}
+		return nil
+	})
 }
 
 // mayReplace returns nil if a file is missing, empty or a backup. A mistyped name must not destroy a key or a device.
@@ -159,7 +162,10 @@ func (c restoreCmd) Run(a *app) error {
 	}
 	defer f.Close()
 	log := e.Logger(a.stderr).Level(zerolog.WarnLevel)
-	ring, keyErr := e.LoadKey()
+	ring, err := e.LoadKey()
+	if err != nil { // Without the key, some checks would be off.
+		return fmt.Errorf("nothing was restored: %w", err)
+	}
 	r, err := bus.RestoreBackup(a.ctx, f, e.Data, ring, log)
 	if err != nil {
 		return restoreError(fmt.Errorf("restore %s: %w", c.File, err))
@@ -183,9 +189,6 @@ func (c restoreCmd) Run(a *app) error {
 	if len(r.Nodes) > 1 {
 		fmt.Fprintf(a.stdout, "The backup has the configuration of %s. For a node that won't come back: dmonitor nodes forget NAME\n",
 			events.CleanText(strings.Join(r.Nodes, ", "), events.MaxReason))
-	}
-	if keyErr != nil {
-		fmt.Fprintf(a.stdout, "note: the cluster key can't be compared with the backup: %v\n", keyErr)
 	}
 	var contents backup.Contents
 	if _, err = f.Seek(0, io.SeekStart); err == nil {

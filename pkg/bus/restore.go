@@ -101,7 +101,8 @@ func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, rea
 }
 
 // TryBackup restores a backup on trial, and returns an error if that fails. The server takes each message, but keeps only the last one of each
-// stream, in memory. So a backup of any size needs only some empty folders in dir.
+// stream, in memory. So a backup of any size needs only some empty folders in dir. It leaves out what a restore changes afterwards, such as dropping
+// the queued notifications, because that needs all messages.
 func TryBackup(ctx context.Context, file io.ReadSeeker, dir string, ring *key.Ring, log zerolog.Logger) error {
 	if _, err := CheckBackup(ctx, file); err != nil {
 		return err

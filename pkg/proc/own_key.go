@@ -135,7 +135,7 @@ func (p *Process) reportLostKey() {
 	lost := problem.New(problem.KeyLost, events.Problem{
 		Text: "this node has lost its key, and has made a new one. Earlier versions of its files, the secrets of applied folders and " +
 			"the subscribers of status pages can't be read, and earlier tokens, credentials and links don't work",
-		Remedy: "if you have a copy of the old key, put it back as " + path + "; otherwise keep a copy of " + p.Env.OwnKeyPath() +
+		Remedy: "if you have a copy of the old key, put it back as " + path + " (a file that couldn't be read is now own.key.unusable); otherwise keep a copy of " + p.Env.OwnKeyPath() +
 			", make a new backup, and restart dmonitor to clear this line",
 	})
 	p.Log.Error().Msgf("%s. Remedy: %s", lost.Text, lost.Remedy)
