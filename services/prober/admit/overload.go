@@ -233,7 +233,7 @@ func (o Overload) Anonymous() Overload {
 	return o
 }
 
-// Text is Cause with figures. It names no person, because /readyz shows it without a login.
+// Text is Cause with figures. It names no person.
 func (o Overload) Text() string {
 	switch {
 	case o.Over:

@@ -7,13 +7,13 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// leastSent is the length from which a value that an editor's check sends is masked. A shorter one, such as 1, is everywhere.
+// leastSent is the length from which a value among a check's arguments is masked. A shorter one, such as 1, is everywhere.
 const leastSent = 4
 
-// sent returns what an editor's check sends and only its editors may see. Editors have no files for secrets, and a server may repeat a
-// key in its complaint.
-func sent(run events.Run) (all []Secret) {
-	if run.Plugin != events.RestrictedPlugin {
+// sent returns the masked arguments of a check, if its output may repeat them. Editors have no files for secrets, and a server may repeat a
+// key in its complaint. Plugins that aren't included often print their whole command line when they fail.
+func sent(run events.Run, isIncluded bool) (all []Secret) {
+	if isIncluded && run.Plugin != events.RestrictedPlugin {
 		return nil
 	}
 	for _, value := range sentby.Masked(withoutLimits(run)) {

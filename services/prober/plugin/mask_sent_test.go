@@ -23,14 +23,22 @@ func TestWhatAnEditorSendsIsMasked(t *testing.T) {
 	} {
 		args := strings.Split(c.args, "|")
 		run, seen := events.Run{Plugin: args[0], Args: args[1:]}, Seen{Stdout: []byte(c.output)}
-		if got := judgeMasked(seen, sent(run)).Output; got != c.output {
+		if got := judgeMasked(seen, sent(run, true)).Output; got != c.output {
 			t.Errorf("%s in a file: %s", c.args, got)
 		}
 		run = run.Restricted()
 		run.Args = append([]string{"--allow-network=127.0.0.2/32"}, run.Args...)
-		if got := judgeMasked(seen, sent(run)).Output; got != c.want {
+		if got := judgeMasked(seen, sent(run, true)).Output; got != c.want {
 			t.Errorf("%s: %s, want %s", c.args, got, c.want)
 		}
+	}
+}
+
+func TestAPasswordThatAPluginRepeatsIsMasked(t *testing.T) {
+	run := events.Run{Plugin: "mongodb", Args: []string{"-u", "monitor", "-p", "Pear8Tree", "-P", "27017"}}
+	seen := Seen{Stdout: []byte("no login with -u monitor -p Pear8Tree -P 27017")}
+	if got := judgeMasked(seen, sent(run, false)).Output; got != "no login with -u monitor -p *** -P 27017" {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -41,7 +49,7 @@ func FuzzSent(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string) {
 		value = "k7Qw" + value + "Zr9L"
 		run := events.Run{Plugin: events.WebPlugin, Args: []string{"--header=X-Shop: " + value}}.Restricted()
-		if got := judgeMasked(Seen{Stdout: []byte(value)}, sent(run)).Output; strings.HasPrefix(got, "k7Qw") {
+		if got := judgeMasked(Seen{Stdout: []byte(value)}, sent(run, true)).Output; strings.HasPrefix(got, "k7Qw") {
 			t.Errorf("%q", got)
 		}
 	})

@@ -153,7 +153,7 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 	if file.program != "" {
 		evidence, o.Stdout = frames.CutEvidence(o.Stdout)
 	}
-	secrets = append(sent(run), secrets...)
+	secrets = append(sent(run, file.program != ""), secrets...)
 	a.Verdict = judgeMasked(o.Seen, secrets)
 	evidence, a.Retry = CutAdvice(evidence)
 	evidence, a.Repeatable = frames.CutRepeatable(evidence)
