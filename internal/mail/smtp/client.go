@@ -185,10 +185,14 @@ func (c *Client) local(conn net.Conn) bool {
 // tlsConfig requires a certificate for the server's name, unless the server is on this host, or the settings allow any
 // certificate.
 func (c *Client) tlsConfig(conn net.Conn) *tls.Config {
-	return &tls.Config{
+	config := &tls.Config{
 		ServerName: c.server.host, RootCAs: c.roots, MinVersion: tls.VersionTLS12, CipherSuites: suites(),
 		InsecureSkipVerify: c.server.acceptsAnyCertificate() || c.local(conn),
 	}
+	if !c.server.needsTLS() { // The mail would be sent without any TLS, too.
+		config.MinVersion = tls.VersionTLS10
+	}
+	return config
 }
 
 // suites adds to the usual cipher suites those that old mail servers are limited to: a key exchange by RSA alone. If somebody

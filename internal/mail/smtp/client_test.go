@@ -110,6 +110,15 @@ func TestOldTLS(t *testing.T) {
 	if _, f := clientTo(t, "smtp://localhost?tls=required", in.Addr).Send(t.Context(), hello); f != nil {
 		t.Fatal(f)
 	}
+
+	// TLS 1.0 is good enough only where no TLS would be, too.
+	config = &tls.Config{Certificates: []tls.Certificate{*cert}, MinVersion: tls.VersionTLS10, MaxVersion: tls.VersionTLS10}
+	in = (&smtptest.Inbox{Cert: cert, TLS: config}).Serve(t)
+	for url, isSent := range map[string]bool{"smtp://localhost": true, "smtp://localhost?tls=required": false} {
+		if _, f := clientTo(t, url, in.Addr).Send(t.Context(), hello); (f == nil) != isSent {
+			t.Errorf("%s with TLS 1.0: %v", url, f)
+		}
+	}
 }
 
 // TestLogin: the password is sent over TLS or to this host only.

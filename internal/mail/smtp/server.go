@@ -151,9 +151,10 @@ func (s *server) acceptsAnyCertificate() bool {
 	if s.verify != "" {
 		return s.verify == "no"
 	}
-	needsTLS := s.implicit || s.tls == tlsRequired || s.user != ""
-	return !needsTLS
+	return !s.needsTLS()
 }
+
+func (s *server) needsTLS() bool { return s.implicit || s.tls == tlsRequired || s.user != "" }
 
 // loopback reports whether the server's name is one of this host.
 func (s *server) loopback() bool {
