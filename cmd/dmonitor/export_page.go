@@ -52,8 +52,8 @@ func (c statusPageCmd) Run(a *app) error {
 		return logGone(err)
 	case err != nil:
 		return err
-	case len(pages) == 0 && !removed && removeErr == nil: // After a removal, the command that copies the folder must still run.
-		return hintError{errors.New("there is no public status page"), "describe one in status.d/NAME/page"}
+	case len(pages) == 0: // That is no error: the command that copies the folder must go on running, until the copy is empty, too.
+		fmt.Fprintln(a.stdout, "There is no public status page. Describe one in status.d/NAME/page.")
 	}
 	for _, name := range slices.Sorted(maps.Keys(pages)) {
 		dir := c.Out
