@@ -14,7 +14,10 @@ func TestCustomersAreNoStaff(t *testing.T) {
 	off := []string{"off"}
 	c := events.Catalog{
 		Recipients: []events.Recipient{
-			{Address: "ann@example.com"}, {Address: "rota/missing", Operator: true}, {Address: "slack/customers", Hosts: off}, {Address: "slack/office", Hosts: off},
+			{Address: "ann@example.com"},
+			{Address: "rota/missing", Operator: true},
+			{Address: "slack/customers", Hosts: off},
+			{Address: "slack/office", Hosts: off},
 			{Address: "slack/partners", Hosts: off},
 		},
 		Pages: []events.StatusPage{{Recipients: []string{"ann@example.com", "slack/customers"}}, {Login: true, Recipients: []string{"slack/partners"}}},

@@ -16,7 +16,7 @@ func (customerData) Title() string { return "Your status pages" }
 // Still keeps the page from following the cluster.
 func (customerData) Still() {}
 
-// serveCustomer answers a customer who asks for a part of the web page. The first page lists her status pages.
+// serveCustomer answers a customer who asks for a part of the web page. Each part lists her status pages instead.
 func (d *Dashboard) serveCustomer(w http.ResponseWriter, r *http.Request, who access.Person) {
 	refusal := who.May(access.Viewer)
 	switch {
@@ -24,8 +24,8 @@ func (d *Dashboard) serveCustomer(w http.ResponseWriter, r *http.Request, who ac
 		d.show(w, http.StatusOK, d.frame(r, "customer", customerData{who.Pages()}))
 	case wantsJSON(r):
 		writeJSON(w, http.StatusForbidden, errorBody(refusal.Error()))
-	default:
-		d.refused(w, r, refusal)
+	default: // The links in her notifications lead here.
+		d.show(w, http.StatusForbidden, d.frame(r, "customer", customerData{who.Pages()}))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
@@ -21,6 +22,9 @@ var publicRoutes = []string{
 	// Their addresses are secrets.
 	"GET " + answerPath + "{token}", "POST " + answerPath + "{token}", "GET " + remindPath + "{token}", "POST " + remindPath + "{token}",
 	"GET " + closePath + "{token}", "POST " + closePath + "{token}",
+	"GET " + feedPath + "{person}/{secret}", "POST " + phone.KeyPath + "{token}",
+	// They only say that there is no such page.
+	"GET /status/{page}", " /api/", " /api", " /", " /assets",
 }
 
 var wildcard = regexp.MustCompile(`\{[^}]*\}`)
@@ -48,9 +52,9 @@ func (s *stage) walkRoutes(outage string, identify func(*http.Request), allowed 
 		stop()
 		name := rt.method + " " + rt.pattern
 		leadsToLogin := w.Code == http.StatusSeeOther && strings.Contains(w.Header().Get("Location"), "login?to=")
-		hasNothing := w.Code == http.StatusNotFound && rt.who == anybody
-		refused := leadsToLogin || hasNothing || w.Code == http.StatusUnauthorized || w.Code == http.StatusForbidden
-		if !refused && !slices.Contains(allowed, name) {
+		refused := leadsToLogin || w.Code == http.StatusUnauthorized || w.Code == http.StatusForbidden
+		isUnguarded := rt.who == anybody || rt.who == strangers
+		if (isUnguarded || !refused) && !slices.Contains(allowed, name) {
 			s.t.Errorf("%s isn't public, and answers %d", name, w.Code)
 		}
 		for _, secret := range []string{db.Host, "535 5.7.8", "ops@example.com", "nodes up", "rival"} {
@@ -92,6 +96,9 @@ func TestEveryRouteAsACustomer(t *testing.T) {
 		first := s.with("/", cookie).body
 		if !strings.Contains(first, `<a href="./status/acme/">Page of acme</a>`) || !strings.Contains(first, "Log out") {
 			t.Errorf("her first page:\n%s", first)
+		}
+		if linked := s.with("/check/"+www.Host+"/"+www.Test, cookie).body; !strings.Contains(linked, "Page of acme") {
+			t.Errorf("the link in her notification leads to:\n%s", linked)
 		}
 		allowed := append([]string{"GET /{$}"}, publicRoutes...)
 		s.walkRoutes(outage, func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+secret) }, allowed...)

@@ -28,7 +28,9 @@ func Answerable(c events.Catalog, address string) func(*events.Outage) bool {
 
 // onlyViewersRead reports whether an address belongs to people, as a step or as a login, and all of them are customers or named viewers.
 func onlyViewersRead(c events.Catalog, address string) bool {
-	isTeamChat := trait.OfRecipient(address).Shared && c.Recipient(address).Operator
+	file := c.Recipient(address)
+	asksForOutages := file.Operator || len(file.Hosts)+len(file.Tests) > 0 && !slices.Contains(file.Hosts, "off")
+	isTeamChat := trait.OfRecipient(address).Shared && asksForOutages
 	if isTeamChat { // The team keeps its buttons if a viewer lists the chat among her steps.
 		return false
 	}
