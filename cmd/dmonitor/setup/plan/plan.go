@@ -104,7 +104,7 @@ func (m *maker) prepare(p *Place) {
 		m.add(Install, p)
 	}
 	if len(p.Keys) == 0 && !m.keyless() {
-		m.add(WriteKey, p).DropsOwnKey = p.fresh()
+		m.add(WriteKey, p).DropsOwnKey = p.surelyUnused()
 	}
 	m.inherit(p)
 	if vars := m.variables(p, p.variables()); len(vars) > 0 {

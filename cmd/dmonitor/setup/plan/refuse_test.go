@@ -1,6 +1,9 @@
 package plan
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestWhoMayTakeOverTheHistory(t *testing.T) {
 	t.Parallel()
@@ -66,6 +69,31 @@ func TestWhichMachinesAreRefused(t *testing.T) {
 			change: func(w *world) { w.at("c").List = []string{address("x"), address("y")} },
 		},
 	})
+}
+
+func TestWhoseOwnKeyIsRemoved(t *testing.T) {
+	t.Parallel()
+	for rule, c := range map[string]struct {
+		view *View
+		want bool
+	}{
+		"that of a node without sources": {&View{Sources: []Source{}}, true},
+		"not with an applied folder":     {&View{Sources: []Source{{Kind: "applied"}}}, false},
+		"nor if it doesn't list them":    {&View{}, false},
+		"nor if it is stopped":           {nil, false},
+	} {
+		m := *newWorld().at("a")
+		m.OwnKey = "own"
+		m.Single = true
+		m.View = c.view
+		p, err := Make([]Machine{m}, Want{Programs: debs("1")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := slices.ContainsFunc(p.Steps, func(s Step) bool { return s.DropsOwnKey }); got != c.want {
+			t.Errorf("%s: got %t", rule, got)
+		}
+	}
 }
 
 func TestWhoGetsANewKey(t *testing.T) {

@@ -190,9 +190,15 @@ func (m *Machine) fresh() bool {
 	return !m.Member && !m.HasFiles && !slices.ContainsFunc(cmp.Or(m.View, &View{}).Sources, func(s Source) bool { return s.Kind == "applied" || s.Kind == "page" })
 }
 
+// surelyUnused is fresh without the benefit of the doubt. A node that is stopped doesn't say whether it has applied folders.
+func (m *Machine) surelyUnused() bool {
+	saysItsSources := m.View != nil && m.View.Sources != nil
+	return m.fresh() && (saysItsSources || !m.Single)
+}
+
 // acceptedKeys returns the names of all keys whose credentials the machine accepts after the setup.
 func (m *Machine) acceptedKeys() []string {
-	if m.OwnKey == "" || m.fresh() {
+	if m.OwnKey == "" || m.surelyUnused() {
 		return m.Keys
 	}
 	return append(slices.Clone(m.Keys), m.OwnKey)
