@@ -28,9 +28,7 @@ func Answerable(c events.Catalog, address string) func(*events.Outage) bool {
 
 // onlyViewersRead reports whether an address belongs to people, as a step or as a login, and all of them are customers or named viewers.
 func onlyViewersRead(c events.Catalog, address string) bool {
-	file := c.Recipient(address)
-	asksForOutages := file.Operator || len(file.Hosts)+len(file.Tests) > 0 && !slices.Contains(file.Hosts, "off")
-	isTeamChat := trait.OfRecipient(address).Shared && asksForOutages
+	isTeamChat := trait.OfRecipient(address).Shared && c.Recipient(address).Operator
 	if isTeamChat { // The team keeps its buttons if a viewer lists the chat among her steps.
 		return false
 	}
