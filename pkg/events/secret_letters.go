@@ -8,7 +8,7 @@ var secretLetters = map[string]string{
 	"http": "ab", "https": "ab", "curl": "ab", "ldap": "P", "ldaps": "P", "smtp": "P", "nt": "s",
 	"snmp": "CAX", "ifstatus": "CAX", "ifoperstatus": "CAX", "hpjd": "C",
 	"mysql": "p", "mysql_query": "p", "pgsql": "p", "radius": "p", "disk_smb": "p",
-	"": "", "by_ssh": "", "disk": "", "procs": "",
+	"": "", "by_ssh": "", "disk": "", "ping": "", "procs": "",
 }
 
 // Most other plugins take a password or a community with one of these options.
