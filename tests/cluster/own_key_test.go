@@ -80,7 +80,7 @@ func TestLostOwnKey(t *testing.T) {
 	rig.Write(t, path, "")
 
 	n.Start()
-	awaitSaying(t, n, "this node has lost its key", "status")
+	awaitSaying(t, n, "has lost its key", "status")
 	s.Host.Down()
 	rig.Until(t, "the mail", func() bool { return len(s.Inbox.Mails()) > 0 })
 
