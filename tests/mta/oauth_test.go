@@ -5,7 +5,6 @@ package mta
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -33,17 +32,6 @@ func introspection(t *testing.T, issuer *smtptest.Issuer) string {
 	}))
 	t.Cleanup(server.Close)
 	return server.URL
-}
-
-// get returns the status and the text of one of the node's pages; nothing while it doesn't answer.
-func (w *watch) get(path string) (status int, text string) {
-	answer, err := (&http.Client{Timeout: rig.Patience}).Get("http://" + w.Addr + ":8080" + path)
-	if err != nil {
-		return 0, ""
-	}
-	defer answer.Body.Close()
-	body, _ := io.ReadAll(answer.Body) // The caller tries again.
-	return answer.StatusCode, string(body)
 }
 
 // allExpired reports whether the time of all tokens is over.
@@ -89,8 +77,8 @@ smtp_oauth:
 
 	const metric = `dmonitor_problems{kind="mail",urgent="true"} 1`
 	rig.Until(t, "/readyz and the metric have the expired secret", func() bool {
-		status, ready := w.get("/readyz")
-		_, metrics := w.get("/metrics")
+		status, ready := w.Get("/readyz")
+		_, metrics := w.Get("/metrics")
 		return status == http.StatusServiceUnavailable && strings.Contains(ready, "AADSTS7000222") && strings.Contains(metrics, metric)
 	})
 
@@ -99,8 +87,8 @@ smtp_oauth:
 	w.setOutput("FAIL no answer")
 	inbox.Wait(t, 1)
 	rig.Until(t, "/readyz and the metric are well again", func() bool {
-		status, _ := w.get("/readyz")
-		_, metrics := w.get("/metrics")
+		status, _ := w.Get("/readyz")
+		_, metrics := w.Get("/metrics")
 		return status == http.StatusOK && !strings.Contains(metrics, metric)
 	})
 
