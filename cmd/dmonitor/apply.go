@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
 )
@@ -96,7 +97,7 @@ func (a *app) applyHere(ctx context.Context, r apply.Request) (result apply.Resu
 	if applier.Node, err = apply.AskNode(ctx, b); err != nil {
 		return result, hintError{err, "is a node with dmonitor run up? dmonitor nodes lists the nodes and their versions"}
 	}
-	if validate.SameFolder(e.Config, applier.Node.Config) && runsHere(&e) {
+	if folder.Same(e.Config, applier.Node.Config) && runsHere(&e) {
 		applier.CreatePing = func() ([]string, error) { return a.createPingForApply(&e) }
 	}
 	result, err = applier.Apply(ctx, r)

@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
-	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store/files"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -60,7 +60,7 @@ func (c configRestoreCmd) Run(a *app) error {
 			printFiles(a.stdout, "These files are in force, but this version lacks them or their last edit (try an earlier one: dmonitor config log "+e.Name+")",
 				source.Gaps(e.Published, all))
 		}
-		if validate.SameFolder(c.To, s.dir) {
+		if folder.Same(c.To, s.dir) {
 			printFiles(a.stdout, "Another source has a newer copy of these files, which wins; touch a file to put it in force",
 				source.Outdated(plan.Write, s.Published(e.Name)))
 		}

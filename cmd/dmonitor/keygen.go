@@ -55,7 +55,7 @@ func (c keygenCmd) Run(a *app) error {
 	fmt.Fprintf(a.stdout, "wrote the new cluster key %s to %s%s\n", ring, c.Out, letGroupRead(c.Out))
 	fmt.Fprintf(a.stdout, "next: copy it to the same place on every node; running nodes use it within seconds\n")
 	if e, err := a.env(); err == nil {
-		if want, _ := e.KeyPath(); !sameFile(want, c.Out) {
+		if want, _ := e.KeyPath(); !folder.Same(want, c.Out) {
 			fmt.Fprintf(a.stdout, "note: dmonitor expects the key at %s; set DMONITOR_KEY_FILE for another place\n", want)
 		}
 	}
@@ -82,12 +82,6 @@ func letGroupRead(file string) string {
 		return fmt.Sprintf(" (but the group %s can't read it: %v)", group, err)
 	}
 	return ", readable by the group " + group
-}
-
-func sameFile(a, b string) bool {
-	one, err := os.Stat(a)
-	two, err2 := os.Stat(b)
-	return err == nil && err2 == nil && os.SameFile(one, two)
 }
 
 func isTerminal(w any) bool {

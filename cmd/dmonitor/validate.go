@@ -12,6 +12,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -85,7 +86,7 @@ func printValidation(a *app, v validate.Report, dir string, e *proc.Env) error {
 	}
 	if !v.Valid {
 		fmt.Fprintf(a.stderr, "%s: %s\n", dir, events.Count(len(v.Problems), "problem"))
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil && !validate.SameFolder(dir, e.Config) {
+		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil && !folder.Same(dir, e.Config) {
 			fmt.Fprintf(a.stderr, "These are the rules for a node's folder. For those of dmonitor apply: dmonitor validate %s --checkout\n", dir)
 		}
 		return exitError(proc.ExitFailed)

@@ -116,8 +116,8 @@ func (p *Process) openKey() error {
 	if err != nil {
 		return err
 	}
-	if all, err := p.Env.LoadKey(); err == nil { // On a read-only disk, a damaged own key stays in its place.
-		ring = all
+	if own, err := key.Load(p.Env.OwnKeyPath()); err == nil { // On a read-only disk, a damaged own key stays in its place.
+		ring = ring.WithOwn(own)
 	}
 	p.key.ring.Store(ring)
 	switch path, _ := p.Env.KeyPath(); {

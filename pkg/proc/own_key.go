@@ -73,7 +73,7 @@ func (p *Process) provideOwnKey(nodes []string) error {
 func (e *Env) errOwnKeyInCluster() error {
 	path, _ := e.KeyPath()
 	return fmt.Errorf("%w at %s, and the other nodes don't have this node's own key; copy cluster.key from another node; "+
-		"only if no node has one, make it: dmonitor keygen -o %[2]s; to join nodes that run without a key, remove %s", bus.ErrNoKey, path, e.OwnKeyPath())
+		"only if no node has one, make it: dmonitor keygen -o %[2]s; to join nodes that run without a key, stop dmonitor, and then remove %s", bus.ErrNoKey, path, e.OwnKeyPath())
 }
 
 func (p *Process) makeOwnKey() error {
@@ -114,16 +114,9 @@ func (p *Process) removePassedKey() {
 	if err != nil || p.Ring().WithOwn(own).HasOwn() {
 		return
 	}
-	if areTwoFiles(path, ownPath) && os.Remove(ownPath) == nil {
+	if exists(path) && !folder.Same(path, ownPath) && os.Remove(ownPath) == nil {
 		p.Log.Info().Msgf("removed %s, because %s has that key", ownPath, path)
 	}
-}
-
-// areTwoFiles reports whether both files exist, and one isn't a link to the other.
-func areTwoFiles(a, b string) bool {
-	one, err := os.Stat(a)
-	other, otherErr := os.Stat(b)
-	return err == nil && otherErr == nil && !os.SameFile(one, other)
 }
 
 // reportLostKey says what can't be read with the key that this process has made.
@@ -135,8 +128,7 @@ func (p *Process) reportLostKey() {
 	lost := problem.New(problem.KeyLost, events.Problem{
 		Text: "this node has lost its key, and has made a new one. Earlier versions of its files, the secrets of applied folders and " +
 			"the subscribers of status pages can't be read, and earlier tokens, credentials and links don't work",
-		Remedy: "if you have a copy of the old key, put it back as " + path + " (a file that couldn't be read is now own.key.unusable); otherwise keep a copy of " + p.Env.OwnKeyPath() +
-			", make a new backup, and restart dmonitor to clear this line",
+		Remedy: "put your copy of the old key back as " + path + "; without one, make a new backup, and restart dmonitor",
 	})
 	p.Log.Error().Msgf("%s. Remedy: %s", lost.Text, lost.Remedy)
 	p.Problems.Report(lostKey, lost)

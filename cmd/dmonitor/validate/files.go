@@ -70,10 +70,3 @@ func notesOnRevocations(s confdir.Snapshot, fsys fs.FS) (notes []string) {
 	}
 	return notes
 }
-
-// SameFolder reports whether two paths lead to the same folder.
-func SameFolder(a, b string) bool {
-	one, err := os.Stat(a)
-	other, otherErr := os.Stat(b)
-	return err == nil && otherErr == nil && os.SameFile(one, other)
-}

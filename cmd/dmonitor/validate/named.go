@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -19,7 +20,7 @@ func namedSecrets(s confdir.Snapshot, m *mergedFolder, e *proc.Env, installed st
 		return named.Secrets{Catalog: &own, Config: e.Config}
 	}
 	own.Secrets = map[string]events.Secret{}
-	if !SameFolder(e.Config, installed) {
+	if !folder.Same(e.Config, installed) {
 		maps.Copy(own.Secrets, m.now.Secrets)
 	}
 	maps.Copy(own.Secrets, m.next.Secrets)

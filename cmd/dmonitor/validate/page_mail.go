@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -34,7 +35,7 @@ func checkPageMail(s confdir.Snapshot, m *mergedFolder, e proc.Env, installed st
 	if m != nil {
 		j.scope = source.AllSources
 	}
-	hasNode := m != nil || SameFolder(e.Config, installed)
+	hasNode := m != nil || folder.Same(e.Config, installed)
 	if hasNode && e.BusURL == "" { // Elsewhere, as on a laptop, the key is meant to be missing.
 		j.keyless = !e.MakesOwnKey(s.Nodes) && lacksKey(e, e.Config) && lacksKey(e, installed)
 	}

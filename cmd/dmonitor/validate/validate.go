@@ -24,6 +24,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/pkg/proc"
@@ -120,7 +121,7 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 	v.Notes = append(v.Notes, notesOnPublic(who.FS(dir), snapshot, merged, e.Node)...)
 	v.Notes = append(v.Notes, notesOnZones(who.FS(dir), defaults.Zone)...)
 	v.Notes = append(v.Notes, notesOnFlaws(o.Ask, snapshot, merged, &e, installed, problems)...)
-	another := !SameFolder(dir, installed)
+	another := !folder.Same(dir, installed)
 	if another { // Its files may be copied into the one in use, which has further plugins.
 		e.Plugins = append([]string{filepath.Join(installed, "plugins")}, e.Plugins...)
 	}
