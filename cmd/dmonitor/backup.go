@@ -181,7 +181,7 @@ func (c restoreCmd) Run(a *app) error {
 	if r.Key != "" && !ring.Accepts(r.Key) {
 		keyPath, _ := e.KeyPath()
 		fmt.Fprintf(a.stdout, "warning: checks with headers, a body or a query are off, because the key %s is missing.\n", events.Excerpt(r.Key))
-		fmt.Fprintf(a.stdout, "If you have that key, put it into %s, empty the data folder, and restore again.\n", keyPath)
+		fmt.Fprintf(a.stdout, "If you have that key, put it into %s, move everything but %s out of the data folder, and restore again.\n", keyPath, key.OwnFile)
 	}
 	if err := c.finish(a, r.Single, e.Config); err != nil {
 		return err

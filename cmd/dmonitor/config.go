@@ -97,7 +97,7 @@ func readBackup(ctx context.Context, name string, log zerolog.Logger, use func(b
 		return fmt.Errorf("read the backup: %w", err)
 	}
 	defer f.Close()
-	err = bus.ReadBackup(ctx, f, log, use)
+	_, err = bus.ReadBackup(ctx, f, log, use)
 	if errors.Is(err, bus.ErrDamaged) || errors.Is(err, bus.ErrNoBackup) {
 		return restoreError(fmt.Errorf("read %s: %w", name, err))
 	}

@@ -83,16 +83,17 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, ring *k
 
 // ReadBackup calls read with a bus that has the configuration and the records of a backup, as they are without its Key. It reads them
 // into a temporary folder.
-func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, read func(Raw) error) error {
-	if _, err := CheckBackup(ctx, file); err != nil {
-		return err
+func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, read func(Raw) error) (BackupInfo, error) {
+	info, err := CheckBackup(ctx, file)
+	if err != nil {
+		return info, err
 	}
 	data, err := os.MkdirTemp("", "dmonitor-backup-")
 	if err != nil {
-		return fmt.Errorf("unpack the backup: %w", err)
+		return info, fmt.Errorf("unpack the backup: %w", err)
 	}
 	defer os.RemoveAll(data)
-	return fill(ctx, data, log, func(b *Bus) error {
+	return info, fill(ctx, data, log, func(b *Bus) error {
 		if err := restoreFrames(ctx, b, file, unpacking{only: []string{kvStream + events.BucketConfig, events.StreamRecords}}); err != nil {
 			return err
 		}

@@ -39,12 +39,7 @@ type Source struct {
 
 // Read reads a backup with the keys of a ring, which may be nil.
 func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.Logger) (c Contents, err error) {
-	info, err := bus.CheckBackup(ctx, file)
-	if err != nil {
-		return c, err
-	}
-	c.Sent = info.Key
-	err = bus.ReadBackup(ctx, file, log, func(raw bus.Raw) error {
+	info, err := bus.ReadBackup(ctx, file, log, func(raw bus.Raw) error {
 		all, err := Inventory(ctx, raw)
 		if err != nil {
 			return err
@@ -67,6 +62,7 @@ func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.L
 		c.Lists, err = store.ListKeys(ctx, raw)
 		return err
 	})
+	c.Sent = info.Key
 	return c, err
 }
 
