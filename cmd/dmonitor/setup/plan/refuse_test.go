@@ -77,10 +77,11 @@ func TestWhoseOwnKeyIsRemoved(t *testing.T) {
 		view *View
 		want bool
 	}{
-		"that of a node without sources": {&View{Sources: []Source{}}, true},
-		"not with an applied folder":     {&View{Sources: []Source{{Kind: "applied"}}}, false},
-		"nor if it doesn't list them":    {&View{}, false},
-		"nor if it is stopped":           {nil, false},
+		"that of a node without sources":  {&View{Sources: []Source{}}, true},
+		"not with an applied folder":      {&View{Sources: []Source{{Kind: "applied"}}}, false},
+		"nor with files that it has lost": {&View{Sources: []Source{{Kind: "old"}}}, false},
+		"nor if it doesn't list them":     {&View{}, false},
+		"nor if it is stopped":            {nil, false},
 	} {
 		m := *newWorld().at("a")
 		m.OwnKey = "own"

@@ -187,7 +187,8 @@ func (m *Machine) clustered() bool { return len(m.List) > 1 }
 
 // fresh reports whether the machine has nothing of a node's past. A package that started by itself doesn't change that.
 func (m *Machine) fresh() bool {
-	return !m.Member && !m.HasFiles && !slices.ContainsFunc(cmp.Or(m.View, &View{}).Sources, func(s Source) bool { return s.Kind == "applied" || s.Kind == "page" })
+	isOnlyStored := func(s Source) bool { return s.Kind == "applied" || s.Kind == "page" || s.Kind == "old" }
+	return !m.Member && !m.HasFiles && !slices.ContainsFunc(cmp.Or(m.View, &View{}).Sources, isOnlyStored)
 }
 
 // surelyUnused is fresh without the benefit of the doubt. A node that is stopped doesn't say whether it has applied folders.
