@@ -137,7 +137,7 @@ type restoreCmd struct {
 
 // Help is shown under the command's flags.
 func (restoreCmd) Help() string {
-	return "Put back the key first. Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) must be empty.\n" +
+	return "Put back the key first. Run it on one node, while dmonitor is stopped there. The data folder (DMONITOR_DATA) may have only own.key.\n" +
 		"That node then starts alone, or as a new cluster with other nodes whose data folders are empty. See docs/operations/backup.md.\n" +
 		"\"dmonitor setup NODE... --restore FILE --key-file FILE\" does all steps for a whole cluster."
 }
