@@ -20,11 +20,12 @@ func TestAnswerable(t *testing.T) {
 			{Name: "ann", Role: events.Viewer, Steps: steps("ann@example.com", "ntfy/both")},
 			{Name: "carla", Role: events.Viewer, Hosts: []string{"shop"}, Steps: steps("carla@example.com"), Login: "c@example.com"},
 			{Name: "olga", Role: events.Operator, Hosts: []string{"shop"}, Steps: steps("olga@example.com")},
-			{Name: "vera", Role: events.Viewer, NamedViewer: true, Steps: steps("call/vera", "ntfy/both", "slack/ops")},
+			{Name: "vera", Role: events.Viewer, NamedViewer: true, Steps: steps("call/vera", "ntfy/both", "slack/ops", "slack/db")},
 		}},
 		Rotas: map[string]events.Rota{"db": {Name: "db", Turns: []events.Turn{{People: []string{"person/vera"}}}}},
 		Recipients: []events.Recipient{
 			{Address: "person/vera", Hosts: []string{"shop", "db"}}, {Address: "rota/db", Hosts: []string{"db"}}, {Address: "slack/ops", Operator: true},
+			{Address: "slack/db", Hosts: []string{"db", "shop"}},
 		},
 	}
 	of := func(host string) *events.Outage { return &events.Outage{Check: events.Check{Host: host, Test: "ssh"}} }
@@ -46,6 +47,7 @@ func TestAnswerable(t *testing.T) {
 		"an alert for her rota":      {"call/vera", alert, true},
 		"a step that she shares":     {"ntfy/both", of("shop"), true},
 		"the team's chat, as a step": {"slack/ops", of("shop"), true},
+		"her own chat, with hosts":   {"slack/db", of("shop"), false},
 	} {
 		if got := Answerable(c, test.address)(test.outage); got != test.want {
 			t.Errorf("%s: got %v", name, got)
