@@ -69,9 +69,13 @@ func (w watch) outageAndItsEnd() {
 	w.docker("exec", w.container, "/app", "break", "the disk is slow")
 	w.reports(beat.Failed, "unhealthy")
 	w.docker("exec", w.container, "/app", "break", "the database is not healthy")
-	rig.Until(w.t, "the reason is the last output alone", func() bool {
-		return w.turn().Summary == "the database is not healthy | "+w.container+": unhealthy"
+	rig.Until(w.t, "Docker has the new reason", func() bool { // Each turn before that would count towards an outage with the old one.
+		log, _ := command(w.t.Context(), nil, "docker", "container", "inspect", "--format", "{{json .State.Health.Log}}", w.container)
+		return strings.Contains(log, "the database is not healthy")
 	})
+	if got := w.turn().Summary; got != "the database is not healthy | "+w.container+": unhealthy" {
+		w.t.Errorf("the reason is %q, want the last output alone", got)
+	}
 	w.turn()
 	w.mailed("DOWN web on app.example.com", "the database is not healthy")
 	w.docker("exec", w.container, "/app", "mend")
