@@ -172,7 +172,7 @@ func TestNodePublishesATraceWithTheUsualPath(t *testing.T) {
 	t.Parallel()
 	c, dir := newChain(t), t.TempDir()
 	n := &node{Space: c.spaces[0], t: t, name: one, env: []string{
-		"DMONITOR_CONFIG=" + dir, "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_NODE=" + one,
+		"DMONITOR_CONFIG=" + dir, "DMONITOR_DATA=" + t.TempDir(), "DMONITOR_NODE=" + one, "DMONITOR_INSECURE=true",
 	}}
 	address := chainAddress(false, chainHost, 2)
 	rig.Write(t, filepath.Join(dir, "hosts.d", address, "tcp"), "interval: 2s\ntimeout: 1s\nargs: [-p, \"80\"]\n")
