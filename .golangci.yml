@@ -46,10 +46,10 @@ linters:
     depguard:
       rules:
         server:
-          files: ["!**/pkg/bus/embed/**", "!**/tests/**", "!$test"]
+          files: ["!**/internal/bus/embed/**", "!**/tests/**", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: github.com/nats-io/nats-server, desc: only pkg/bus/embed imports the server}
+            - {pkg: github.com/nats-io/nats-server, desc: only internal/bus/embed imports the server}
         logging:
           files: ["!$test"]
           list-mode: lax

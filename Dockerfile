@@ -20,7 +20,7 @@ COPY . .
 # An image from scratch has no user and no certificate authorities: they come from /rootfs. The build cache is dropped, since no
 # later step uses it.
 RUN set -e; \
-    go build -trimpath -gcflags=all=-dwarf=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$VERSION" \
+    go build -trimpath -gcflags=all=-dwarf=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/internal/proc.version=$VERSION" \
       -o /out/bin/ ./cmd/... ./services/... ./plugins/... ./demo/...; \
     go clean -cache; \
     mkdir -p /rootfs/etc/ssl/certs; \

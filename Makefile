@@ -71,7 +71,7 @@ down: ## stop the containers and delete their data
 
 .PHONY: build
 build: ## all programs into bin/, static
-	$(GO) build -buildvcs=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/pkg/proc.version=$(VERSION)" -o bin/ $(MAINS)
+	$(GO) build -buildvcs=false -ldflags "-s -w -X github.com/dmonitor/dmonitor/internal/proc.version=$(VERSION)" -o bin/ $(MAINS)
 
 # After this time, Go ends the tests of a package, and names those that hang. The gate waits twice as long, so that it gets these names.
 HANGS := 12m

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 )
 

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type applyCmd struct {

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 var withToken = []string{"DMONITOR_TOKEN=dmonitor-person-1.ci.x"}

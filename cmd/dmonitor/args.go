@@ -3,7 +3,7 @@ package main
 import (
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type auditCmd struct {

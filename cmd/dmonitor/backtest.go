@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/desk/backtestdesk"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // sinceFlag is the flag with which validate and apply try a folder on the past.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type busCmd struct {

@@ -12,10 +12,10 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/history"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/sqlite"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type compareCmd struct {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // operatorFlag is the flag of the commands that let somebody in.

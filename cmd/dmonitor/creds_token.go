@@ -3,9 +3,9 @@ package main
 import (
 	"fmt"
 
+	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type credsTokenCmd struct {

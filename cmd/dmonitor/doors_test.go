@@ -24,7 +24,7 @@ type door struct {
 // doors has addresses for each call that adds routes to a process. The web page and the API walk their own tables.
 var doors = map[string][]door{
 	`mux.Handle(metricsPage`:      {{"/metrics", 403, 403, 200}, {"/metrics?values=*", 403, 403, 200}},
-	`mux.Handle(readyPage`:        nil, // It is public: see TestWhoMayScrape in pkg/proc for its reasons.
+	`mux.Handle(readyPage`:        nil, // It is public: see TestWhoMayScrape in internal/proc for its reasons.
 	`p.HTTP.Handle("/"`:           {{"/", 303, 200, 200}, {"/nodes", 303, 403, 200}, {"/api/overview", 401, 403, 200}, {"/status", 200, 200, 200}},
 	`p.HTTP.Handle(v1.Prefix+"/"`: {{"/api/v1/checks", 401, 403, 200}},
 	`p.HTTP.Handle(Path+"{page}"`: {{"/status/acme", 303, 302, 302}, {"/status/rival", 303, 404, 302}},
@@ -51,7 +51,7 @@ func TestNoRouteOfAProcessIsLeftOut(t *testing.T) {
 				return err
 			}
 			call := adds
-			if strings.HasPrefix(name, "pkg/proc/") {
+			if strings.HasPrefix(name, "internal/proc/") {
 				call = addsToOwnMux
 			}
 			text, err := fs.ReadFile(root, name)

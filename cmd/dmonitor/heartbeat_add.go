@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
-	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 // beatFlags are the flags of `dmonitor add` for a heartbeat check.

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 func TestWhichEntrancesAJobGets(t *testing.T) {

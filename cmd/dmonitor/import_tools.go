@@ -10,7 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/sqlite"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 type importNagiosCmd struct {

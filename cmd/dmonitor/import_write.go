@@ -7,8 +7,8 @@ import (
 	"os"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 // usableFolder returns an error unless dir is empty or doesn't exist.

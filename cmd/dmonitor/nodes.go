@@ -11,12 +11,12 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/newsite"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
-	"github.com/dmonitor/dmonitor/internal/base/rights"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/rights"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type nodesCmd struct {

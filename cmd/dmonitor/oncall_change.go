@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // gapFlag is for commands that change who is on call.

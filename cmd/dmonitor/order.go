@@ -6,11 +6,11 @@ import (
 	"os/user"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/rights"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/rights"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // person returns the name for orders if the credentials have none: the user who is logged in, also with sudo.

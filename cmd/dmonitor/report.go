@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type reportCmd struct {

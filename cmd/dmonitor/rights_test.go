@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 func succeeds(t *testing.T, err error) {

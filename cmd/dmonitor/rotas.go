@@ -6,10 +6,10 @@ import (
 	"path"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/rotatext"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // onCall names the people on call.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type setupCmd struct {

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // liftFor is how long the removal of a command's silence is tried. The command may have restarted dmonitor itself.

@@ -6,8 +6,8 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 
+	"github.com/dmonitor/dmonitor/internal/base/child"
 	"github.com/dmonitor/dmonitor/internal/base/machine"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
 const (

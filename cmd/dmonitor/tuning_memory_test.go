@@ -8,8 +8,8 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/base/child"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 func TestMemoryLimit(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/desk/backtestdesk"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // checkout is Run with --checkout. A good folder gets one line.

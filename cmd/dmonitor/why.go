@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 type whyCmd struct {

@@ -19,7 +19,7 @@ func TestTheListOfQuirksIsTrue(t *testing.T) {
 		return string(text)
 	}
 	var tests strings.Builder
-	for _, folder := range []string{"pkg/bus", "pkg/bus/embed"} {
+	for _, folder := range []string{"internal/bus", "internal/bus/embed"} {
 		paths, _ := fs.Glob(root, folder+"/*_test.go")
 		for _, path := range paths {
 			if code := read(path); !strings.HasPrefix(code, "//go:build") {

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A member with a key follows the configuration from its start, so it may store a newer copy before there is a guard. The guard still

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 // A node without a majority lets people in and out, also after a restart. The others and the audit learn of it when they are back.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/rights"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/rules/rights"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // SessionCookie is the name of the cookie that has a session.

@@ -2,7 +2,7 @@
 // of rules decide, and stores the result. The command line, the API and the web page all go through the same desk.
 //
 // Two desks leave the rights to the API and the web page, so a new way in must check them itself: the one for applies, whose commands need
-// the cluster key, and the one for incidents, whose commands the bus checks when they arrive (pkg/bus/door.go).
+// the cluster key, and the one for incidents, whose commands the bus checks when they arrive (internal/bus/door.go).
 //
 // Guarantees:
 //

@@ -3,8 +3,8 @@ package source
 import (
 	"bytes"
 
-	"github.com/dmonitor/dmonitor/internal/base/setting"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

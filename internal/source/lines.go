@@ -4,7 +4,7 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 )
 
 // AddSettingLines sets the line in each problem about one of a channel's settings. The channel that finds such a mistake knows only the

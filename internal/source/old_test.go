@@ -9,11 +9,11 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/store/files"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 var monday = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)

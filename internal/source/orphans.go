@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // Secrets encrypts the settings of channels and the files in secrets.d before they are published. Without a cluster key they are never published: then the recipient

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // Duties is the one record with all swaps and absences.

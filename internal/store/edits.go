@@ -3,8 +3,8 @@ package store
 import (
 	"fmt"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/edits"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // editsRoom limits the record of the rotas, packed.

@@ -3,6 +3,7 @@ package store
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
@@ -13,12 +14,11 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/retention"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // kinds is the table of all that the stream RECORDS has. A test fails if a kind is missing.
 //
-// The kinds that have only a name and a share here are read and written by pkg/bus, as messages of pkg/events. A message that can't be read is
+// The kinds that have only a name and a share here are read and written by internal/bus, as messages of pkg/events. A message that can't be read is
 // an error for whoever asks for that one. Lists pass over it.
 var kinds = []row{
 	checkKind.row(), historyKind.row(), pieceKind.row(), conflictsKind.row(), editsKind.row(),

@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/store/files"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -300,7 +300,7 @@ func (u usual) month() events.Month {
 	return m
 }
 
-// restored stores one part of an hour of the large cluster, packed as pkg/bus does when it restores a backup.
+// restored stores one part of an hour of the large cluster, packed as internal/bus does when it restores a backup.
 func (u usual) restored(ctx context.Context, b *bus.Bus) error {
 	hour := events.Summaries{Period: events.Hour, From: sampleTime.Truncate(time.Hour)}
 	for i := range largeChecks / events.SummaryParts {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
 // Probers has the names of the remote probers. They have no source, so nothing else in a backup says which there were.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // readingShifts is what an error says that a reader was doing.

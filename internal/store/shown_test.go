@@ -3,8 +3,8 @@ package store
 import (
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // Mailers of other releases use the same subject and bytes.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // The records of a list are PAGE.secret, and its parts PAGE.0 to PAGE.31.

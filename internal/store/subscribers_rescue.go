@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // RescueListKeys is for people who remove the old line from cluster.key too soon. It encrypts the lists that only the earlier ring can open

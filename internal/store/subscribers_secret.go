@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // The cluster key encrypts only the secret of a list, and that secret encrypts the addresses. So a new cluster key changes one small record,

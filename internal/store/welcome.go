@@ -3,7 +3,7 @@ package store
 import (
 	"context"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
 // WelcomeStage says how far a cluster is with the first steps on the web page.

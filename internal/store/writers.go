@@ -1,6 +1,6 @@
 package store
 
-import "github.com/dmonitor/dmonitor/pkg/bus"
+import "github.com/dmonitor/dmonitor/internal/bus"
 
 // Writers returns how many writes of one kind a process should have under way.
 //

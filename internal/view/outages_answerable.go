@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/dmonitor/dmonitor/internal/base/pause"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )

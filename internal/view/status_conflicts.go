@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 )
 
 // findFileConflicts lists the files about which two sources differ. Secrets are left out if the scheduler has reported them: it knows

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // listKeys says which cluster key the subscribers of each status page need.

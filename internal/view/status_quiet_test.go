@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

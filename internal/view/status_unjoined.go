@@ -3,8 +3,8 @@ package view
 import (
 	"context"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 )
 
 // ReadUnjoined asks the nodes why they haven't joined each other. It reads no log, so it also works before a cluster has formed.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // The accepted formats of a time: with a date, with a date without the year, and as a time of day. They include every format that a

@@ -1,6 +1,7 @@
 // Package events defines everything that dmonitor sends or stores: each message, subject, stream and bucket is defined here
-// once, and functions of this package build and parse them. It imports only the standard library, so any Go program can read
-// dmonitor's messages without dmonitor's dependencies.
+// once, and functions of this package build and parse them. It imports no library.
+//
+// Other tools may rely on the JSON of outage events, which docs/reference/events.md describes. No Go name is promised.
 //
 // Guarantees:
 //

@@ -12,8 +12,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 )
 
 // Limits of a request's body, in bytes.

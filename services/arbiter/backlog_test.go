@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
 )
 
 // allWriters is more than an arbiter has. While so many count as busy, it writes nothing.

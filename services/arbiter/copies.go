@@ -3,9 +3,9 @@ package arbiter
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/view/copies"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // reportCopies reports missing copies as a problem of this process. It gets and returns since when they are missing; zero: they aren't.

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A reading that goes on from the last one returns what a reading of the whole log does, also after the log has lost its end.

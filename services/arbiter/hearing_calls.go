@@ -3,9 +3,9 @@ package arbiter
 import (
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // acknowledgeableCalls returns the calls whose voice asks for an acknowledgement. That takes a cluster key, and `answers: no` turns it off.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 func TestWhichCallsCanBeAcknowledged(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

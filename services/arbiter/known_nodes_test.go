@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

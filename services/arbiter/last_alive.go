@@ -10,12 +10,12 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/internal/base/ticker"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/ticker"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
 

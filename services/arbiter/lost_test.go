@@ -4,10 +4,10 @@ import (
 	"context"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // A former leader that has stood still lacks the end of an outage. Only if its successor lacks it too, the end is lost.

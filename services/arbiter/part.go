@@ -1,7 +1,7 @@
 package arbiter
 
 import (
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"
 )
 

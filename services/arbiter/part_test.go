@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 func TestAGraceThatIsSetKeepsItsMeaning(t *testing.T) {

@@ -3,7 +3,7 @@ package arbiter
 import (
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
 )
 
 // Without a proof, a node votes only for a site that no other node proves to be at.

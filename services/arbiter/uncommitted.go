@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 	"github.com/dmonitor/dmonitor/services/arbiter/trouble"

@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
 )
 

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access/link"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // linkStage returns a stage with checks of these hosts, and a function that returns an outage's link, with and without the proof of its time.

@@ -3,7 +3,7 @@ package dashboard
 import (
 	"slices"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
 // seriesAnswer returns an outage that has ended and can still be acknowledged, if possible one that isn't yet; nil if there is none.

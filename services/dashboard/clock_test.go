@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment/wallclock"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // The machine's clock is wrong by two years, and the node knows that.

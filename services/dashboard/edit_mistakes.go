@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // fieldLabels has the labels of the fields under "More settings" that stand for one key of the file.

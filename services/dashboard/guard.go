@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // Limits on the work that strangers can cause at once. A page takes some milliseconds.

@@ -8,7 +8,7 @@ import (
 	"net/http"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
 // pageError is an error that the page shows to its reader.

@@ -8,13 +8,13 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/base/machine"
 	"github.com/dmonitor/dmonitor/internal/base/moment/wallclock"
-	secrets "github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/desk/filedesk"
 	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	secrets "github.com/dmonitor/dmonitor/internal/proc/named"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // Part returns the dashboard as a part of a process, configured by its environment. It is served on the same port as the metrics.

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // The form makes a silence within its author's hosts, and the list names the alert that it covers.

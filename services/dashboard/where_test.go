@@ -11,8 +11,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/paths"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // diagnose stores that fra gets no further than a router, and nyc gets through. Without a text there is no conclusion.

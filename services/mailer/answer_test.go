@@ -10,12 +10,12 @@ import (
 
 	"github.com/emersion/go-smtp"
 
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // TestAnswerAddress: everybody gets an address of their own that acknowledges the outage. It appears neither in the log nor in the records,

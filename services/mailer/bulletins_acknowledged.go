@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/digest"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
+	"github.com/dmonitor/dmonitor/internal/base/ticker"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/mention"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/ticker"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
 

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/named"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/proc/named"
 )
 
 // errNoBus is what New returns if nothing else is wrong with the options.

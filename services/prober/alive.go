@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 // maxSilence is how old the latest presence may be, which is published each second, and how long the lock may be held: a

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/ticker"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/ticker"
 )
 
 // gather is how long a result may wait for others. Each message on its own wakes every member of the bus several times, which

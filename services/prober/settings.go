@@ -7,9 +7,9 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/dmonitor/dmonitor/internal/base/child"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
-	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/prober/admit"
 )
 

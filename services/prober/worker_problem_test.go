@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )
 

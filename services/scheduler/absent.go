@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // While the cluster key is being changed, each node encrypts the secrets in its own files with the new key. A node that is down can't, and

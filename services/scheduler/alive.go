@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 // maxSilence is how long the fallback may stand still: ten of its turns.

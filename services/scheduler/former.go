@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -1,9 +1,9 @@
 package scheduler
 
 import (
+	"github.com/dmonitor/dmonitor/internal/base/child"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/source"
-	"github.com/dmonitor/dmonitor/pkg/proc"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 )
 
 // Part returns the scheduler as a part of a process, set up by its environment.

@@ -3,8 +3,8 @@ package scheduler
 import (
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

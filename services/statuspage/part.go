@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
-	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/statuspage/subscription"
 )
 

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/statuspage/site"
 	"github.com/dmonitor/dmonitor/services/statuspage/subscription"

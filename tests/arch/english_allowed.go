@@ -5,26 +5,26 @@ package arch
 var mayRead = map[string][]string{
 	"the replies of hosts, and the errors of libraries; a plugin's own words never come back to it": {"plugins", "plugins/webcheck"},
 	"the files and requests of other tools": {
-		"cmd/dmonitor/imports", "cmd/dmonitor/imports/sqlite", "internal/rules/inbound", "internal/mail/letter/alert.go linksOf", "pkg/beat/copied.go",
+		"cmd/dmonitor/imports", "cmd/dmonitor/imports/sqlite", "internal/rules/inbound", "internal/mail/letter/alert.go linksOf", "internal/rules/beat/copied.go",
 	},
 	"what people type, or write in their files": {
 		"cmd/dmonitor/heartbeat_add.go beatContent", "cmd/dmonitor/validate/hosts.go moreTime",
 		"internal/desk/backtestdesk/since.go ParseSince", "internal/desk/editor/form.go String", "internal/desk/notifydesk/link.go urlLine",
 		"internal/desk/filedesk/examples.go Beside",
 		"internal/store/files/read.go keyInText", "internal/view/board/search.go hasWord", "internal/view/times.go readSpan",
-		"pkg/confdir/duration.go spelled", "pkg/confdir/oncall_line.go", "pkg/confdir/people_oncall.go absences",
-		"pkg/confdir/window_days.go dayListPart", "pkg/confdir/yaml.go bareCron", "pkg/events/secret_args.go secretPatterns",
+		"internal/confdir/duration.go spelled", "internal/confdir/oncall_line.go", "internal/confdir/people_oncall.go absences",
+		"internal/confdir/window_days.go dayListPart", "internal/confdir/yaml.go bareCron", "pkg/events/secret_args.go secretPatterns",
 		"services/dashboard/edit_form.go CanTry", "services/prober/plugin/mask.go newMasker",
 	},
 	"the errors of other libraries; those of NATS belong in internal/base/natstext": {
-		"pkg/bus/embed/log.go explainHandshake",
-		"internal/access/provider.go verify", "internal/mail/smtp/login.go isNetwork", "pkg/bus/embed/probe.go handshakeError",
-		"internal/base/problem/cause.go", "pkg/confdir/yaml.go parse", "services/api/v1/call.go decode", "services/mailer/channels/failure.go unanswered",
+		"internal/bus/embed/log.go explainHandshake",
+		"internal/access/provider.go verify", "internal/mail/smtp/login.go isNetwork", "internal/bus/embed/probe.go handshakeError",
+		"internal/rules/problem/cause.go", "internal/confdir/yaml.go parse", "services/api/v1/call.go decode", "services/mailer/channels/failure.go unanswered",
 	},
 	"what ssh, Linux and other people's servers say": {
-		"cmd/dmonitor/setup/look.go", "cmd/dmonitor/setup/ssh.go realHost", "pkg/proc/child/stray_killer_linux.go markFromProc",
+		"cmd/dmonitor/setup/look.go", "cmd/dmonitor/setup/ssh.go realHost", "internal/base/child/stray_killer_linux.go markFromProc",
 		"internal/mail/smtp/microsoft.go says", "internal/mail/smtp/token/failure.go refusal", "services/mailer/channels/twilio_login.go onlyMayNotList",
-		"services/prober/plugin/oom.go countOOMKills", "internal/base/machine/machine.go memTotal", "pkg/bus/disk_state.go isFull", "pkg/bus/disk_state.go isReadOnly",
+		"services/prober/plugin/oom.go countOOMKills", "internal/base/machine/machine.go memTotal", "internal/bus/disk_state.go isFull", "internal/bus/disk_state.go isReadOnly",
 	},
 	"the output of a plugin, which has no fields": {
 		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
@@ -32,9 +32,9 @@ var mayRead = map[string][]string{
 		"services/prober/plugin/selftest.go", "internal/rules/firstbeat",
 	},
 	"the fixed marks of a format or a protocol, which only look like English": {
-		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "pkg/bus/backup_file.go", "pkg/bus/door.go mayRequest",
-		"pkg/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
-		"pkg/confdir/group.go cutComplete", "services/statuspage/site/exported.go IsBadge",
+		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "internal/bus/backup_file.go", "internal/bus/door.go mayRequest",
+		"internal/bus/member_reports.go answerMembers", "services/prober/plugin/worker/process.go handle", "services/statuspage/site/site.go IsPage",
+		"internal/confdir/group.go cutComplete", "services/statuspage/site/exported.go IsBadge",
 	},
 	"the demo checks its own mails, as a test would": {"cmd/dmonitor/demo/story.go", "cmd/dmonitor/demo/group.go groupFails"},
 
@@ -44,18 +44,18 @@ var mayRead = map[string][]string{
 	},
 	"a constant that the same process has just written": {
 		"internal/mail/letter/lasted.go downFor", "internal/mail/letter/view.go describeRecovery",
-		"internal/rules/history/report/customers.go ForCustomers", "pkg/bus/embed/options.go guard", "pkg/confdir/problem.go Missing",
+		"internal/rules/history/report/customers.go ForCustomers", "internal/bus/embed/options.go guard", "internal/confdir/problem.go Missing",
 	},
 	"the parts of a mistake, KEY: MESSAGE; REMEDY, to show each in its place": {
 		"cmd/dmonitor/validate/channels.go checkChannels", "cmd/dmonitor/validate/key.go keyProblem", "demo/internal/shell/shell.go Run",
-		"internal/source/lines.go settingIn", "pkg/confdir/inbound_rules.go labelMatch", "services/dashboard/edit_mistakes.go",
+		"internal/source/lines.go settingIn", "internal/confdir/inbound_rules.go labelMatch", "services/dashboard/edit_mistakes.go",
 	},
 	"it only shortens what is printed, or avoids saying something twice": {
-		"cmd/dmonitor/apply_remote.go refusal", "cmd/dmonitor/validate/flaws.go notesOnFlaws", "pkg/confdir/inbound.go inboundKey",
+		"cmd/dmonitor/apply_remote.go refusal", "cmd/dmonitor/validate/flaws.go notesOnFlaws", "internal/confdir/inbound.go inboundKey",
 		"internal/mail/letter/current.go", "internal/mail/letter/view.go instead", "internal/mail/letter/where.go ownPart",
 		"internal/mail/letter/bulletin.go text", "internal/rules/alike/problems.go naming", "internal/rules/alike/problems.go Consequences",
 		"internal/rules/fold/reason.go duration", "internal/rules/oncall/roster/news.go Title", "internal/view/why/fallback.go fallbacks",
-		"pkg/bus/embed/storage.go noteWriteError",
+		"internal/bus/embed/storage.go noteWriteError",
 	},
 	"it chooses between two wordings of a diagnosis, which notifies nobody": {"internal/rules/cause/diagnosis.go"},
 }

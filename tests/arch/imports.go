@@ -12,11 +12,15 @@ type layer struct {
 	may []string
 }
 
-// floors are the folders of internal, from the lowest floor to the highest. Each may import pkg and the floors below its own. Folders on
-// the same floor don't import each other.
+// floors are the shared folders, from the lowest floor to the highest. Each may import the floors below its own. Folders on the same floor
+// don't import each other.
 var floors = [][]string{
+	{"pkg/events"},
 	{"internal/base"},
 	{"internal/rules"},
+	{"internal/confdir", "internal/key"},
+	{"internal/bus"},
+	{"internal/proc"},
 	{"internal/store"},
 	{"internal/access", "internal/acme", "internal/source"},
 	{"internal/view"},
@@ -26,7 +30,7 @@ var floors = [][]string{
 
 // onFloor returns the layer of a folder in floors, or of a package in such a folder that may import more.
 func onFloor(dir string, more ...string) layer {
-	may := append([]string{"pkg", "internal/shape", "internal/faketime"}, more...)
+	may := append([]string{"internal/shape", "internal/faketime"}, more...)
 	for _, floor := range floors {
 		for _, folder := range floor {
 			if below(dir, folder) {
@@ -41,26 +45,18 @@ func onFloor(dir string, more ...string) layer {
 // house is searched from the top: the first entry that matches a file's folder counts. "services/" stands for each single
 // service: a service may import itself, but no other one.
 var house = []layer{
-	{"pkg/events", nil},
-	{"pkg/port", nil},
-	{"pkg/testkit", []string{"pkg/port"}},
-	{"pkg/ticker", nil},
-	{"pkg/key", []string{"pkg/events"}},
-	{"pkg/bus", []string{"pkg/events", "pkg/key", "pkg/testkit", "pkg/ticker", "internal/base/natstext", "internal/base/owner", "internal/base/pause", "internal/base/problem", "internal/base/progress", "internal/base/remarkcode", "internal/base/rights", "internal/base/sleep"}},
-	{"pkg/oncall", []string{"pkg/events", "internal/base"}},
-	{"pkg/beat", []string{"pkg/events"}},
-	{"pkg/confdir", []string{"pkg/events", "internal/base", "pkg/beat", "pkg/oncall", "plugins/webcheck"}},
-	{"pkg/proc", []string{
-		"pkg/events", "pkg/key", "pkg/bus", "pkg/confdir", "pkg/testkit", "pkg/ticker",
-		"internal/base/owner", "internal/base/problem", "internal/base/proxy", "internal/base/resolvers", "internal/base/sleep",
-	}},
+	{"pkg/events", nil}, // No other package has a place in pkg.
 
 	{everywhere, nil},
-	{everyTest, nil},
-	onFloor("internal/base/named"), // It opens secrets, with pkg/confdir, pkg/key and pkg/proc.
-	{"internal/base", []string{"pkg/events"}},
-	onFloor("internal/rules/guard", "internal/source"), // Its tests compile folders. The package itself is pure, and so can't.
-	onFloor("internal/rules"),
+	{everyTest, []string{"internal/base/port"}},
+	onFloor("internal/base"),
+	// The tests of rules read and compile folders. The packages themselves are pure, and so can't.
+	onFloor("internal/rules/guard", "internal/confdir", "internal/key", "internal/source"),
+	onFloor("internal/rules", "internal/confdir", "internal/key"),
+	onFloor("internal/confdir", "plugins/webcheck"), // It reads a web check as the plugin will.
+	onFloor("internal/key"),
+	onFloor("internal/bus"),
+	onFloor("internal/proc"),
 	onFloor("internal/store"),
 	onFloor("internal/access"),
 	onFloor("internal/acme"),
@@ -70,8 +66,8 @@ var house = []layer{
 	onFloor("internal/mail"),
 	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
 	onFloor("internal/desk"),
-	{"internal/shape", []string{"pkg/testkit"}}, // It is for the tests of every floor.
-	{"internal/faketime", []string{"pkg/bus"}},  // Likewise.
+	{"internal/shape", nil},                         // It is for the tests of every floor.
+	{"internal/faketime", []string{"internal/bus"}}, // Likewise.
 
 	{"services/", []string{"pkg", "internal", "plugins/frames"}},
 	{"plugins", nil},
@@ -83,7 +79,7 @@ var house = []layer{
 	{"tests", []string{"pkg", "internal", "services", "plugins", "demo", "cmd"}},
 }
 
-// everywhere is the one package that all layers may import. It would be in the standard library if package time had it.
+// everywhere is the one package that all layers may import, even pkg/events below it. It would be in the standard library if package time had it.
 const everywhere = "internal/base/moment"
 
 // everyTest is the one folder that the tests of all layers may import.
@@ -150,12 +146,12 @@ func eventsStandardOnly(t *Tree) []Finding {
 func serverOnlyInEmbed(t *Tree) []Finding {
 	var found []Finding
 	for _, f := range t.Files {
-		if f.Test || below(f.Dir, "tests") || f.Dir == "pkg/bus/embed" {
+		if f.Test || below(f.Dir, "tests") || f.Dir == "internal/bus/embed" {
 			continue
 		}
 		for _, i := range f.Imports {
 			if strings.HasPrefix(i.Path, "github.com/nats-io/nats-server") {
-				found = append(found, Finding{f.at(i.Line), "imports the NATS server: go through pkg/bus/embed"})
+				found = append(found, Finding{f.at(i.Line), "imports the NATS server: go through internal/bus/embed"})
 			}
 		}
 	}
@@ -164,8 +160,8 @@ func serverOnlyInEmbed(t *Tree) []Finding {
 
 // testHelpers are packages that only tests may import. They may import each other.
 var testHelpers = []string{
-	"pkg/testkit", "internal/shape", "internal/faketime", "internal/faketime/memnet", "pkg/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
-	"internal/desk/desktest", "services/mailer/channels/slacktest", "internal/base/problem/problemtest", everyTest, everyTest + "/testcert",
+	"internal/testrun/testkit", "internal/shape", "internal/faketime", "internal/faketime/memnet", "internal/bus/bustest", "internal/mail/smtp/smtptest", "internal/rules/oncall/phone/twiliotest",
+	"internal/desk/desktest", "services/mailer/channels/slacktest", "internal/rules/problem/problemtest", everyTest, everyTest + "/testcert",
 	everyTest + "/testkube",
 }
 

@@ -16,7 +16,7 @@ var helpers = map[string]string{
 func writtenOnce(t *Tree) []Finding {
 	var found []Finding
 	for _, f := range t.Files {
-		if below(f.Dir, "tests/arch") || f.Dir == "pkg/testkit" {
+		if below(f.Dir, "tests/arch") || f.Dir == "internal/testrun/testkit" {
 			continue
 		}
 		for _, d := range f.AST.Decls {

@@ -16,7 +16,7 @@ func problemsFromTable(t *Tree) []Finding {
 		}
 		ast.PreorderStack(f.AST, nil, func(n ast.Node, parents []ast.Node) bool {
 			if bypassesTable(n, parents) {
-				found = append(found, Finding{f.at(f.line(n.Pos())), "write problem.New(problem.CODE, events.Problem{…}), with a row in internal/base/problem"})
+				found = append(found, Finding{f.at(f.line(n.Pos())), "write problem.New(problem.CODE, events.Problem{…}), with a row in internal/rules/problem"})
 			}
 			return true
 		})

@@ -11,20 +11,10 @@ import (
 // purePackages only make decisions: state, input and now go in, new state and decisions come out. A path that ends in /... stands for
 // all packages below it, apart from testHelpers.
 var purePackages = []string{
-	"pkg/beat",
-	"pkg/oncall",
 	"internal/base/moment",
 	"internal/base/natstext",
-	"internal/base/pause",
 	"internal/base/phrase",
-	"internal/base/problem",
-	"internal/base/remarkcode",
-	"internal/base/rights",
-	"internal/base/rotatext",
 	"internal/base/sent",
-	"internal/base/setting",
-	"internal/base/trait",
-	"internal/base/words",
 	"internal/mail/letter",
 	"internal/rules/...",
 	"internal/view/board",

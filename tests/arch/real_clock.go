@@ -30,7 +30,7 @@ var onRealClock = map[string]int{
 func loneBuses(t *Tree) []Finding {
 	funcs := map[string][]*ast.FuncDecl{}
 	for _, f := range t.Files {
-		if below(f.Dir, "pkg/bus") || below(f.Dir, "internal/faketime") {
+		if below(f.Dir, "internal/bus") || below(f.Dir, "internal/faketime") {
 			continue
 		}
 		for _, d := range f.AST.Decls {

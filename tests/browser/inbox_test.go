@@ -14,7 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/dmonitor/dmonitor/demo/inbox"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 // The demo's inbox shows the HTML of a mail in its whole height. That HTML runs no script, and loads nothing.

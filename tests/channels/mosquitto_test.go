@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 )
 

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 	api "github.com/dmonitor/dmonitor/tests/apiclient"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )

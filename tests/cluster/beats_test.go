@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/demo/inbox"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

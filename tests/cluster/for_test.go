@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/demo/host"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/child"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
-	"github.com/dmonitor/dmonitor/pkg/key"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 // check is the only check in demo/etc whose host goes down and up again.

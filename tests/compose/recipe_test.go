@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

@@ -77,7 +77,7 @@ func TestVersionsOfAHistory(t *testing.T) {
 	after := func(step string) string {
 		t.Helper()
 		cmd := exec.Command("sh", "-ec", `
-			base() { echo "const baseVersion = \"$1\"" >pkg/proc/version.go; }
+			base() { echo "const baseVersion = \"$1\"" >internal/proc/version.go; }
 			commit() { git add .; GIT_COMMITTER_DATE=2026-11-22T$1:00Z git -c user.name=x -c user.email=x@localhost commit -qm x --allow-empty; }
 			`+step+"; packaging/version", "-", script)
 		cmd.Dir = dir
@@ -90,10 +90,10 @@ func TestVersionsOfAHistory(t *testing.T) {
 	}
 	last := "0.0.0~git20261231.fffffff"
 	for _, c := range []struct{ step, want string }{
-		{`mkdir -p packaging pkg/proc; cp "$1" packaging; base 1.0.0`, "1.0.0~dev"},
+		{`mkdir -p packaging internal/proc; cp "$1" packaging; base 1.0.0`, "1.0.0~dev"},
 		{"git init -q -b main; commit 09:00", "1.0.0~git20261122090000.COMMIT"},
 		{"git tag v0.4.0; commit 09:01", "1.0.0~git20261122090100.COMMIT"},
-		{"echo >>pkg/proc/version.go", "1.0.0~git20261122090100.COMMIT.dirty"},
+		{"echo >>internal/proc/version.go", "1.0.0~git20261122090100.COMMIT.dirty"},
 		{"commit 10:00; git tag v1.0.0-rc.1", "1.0.0~rc.1"},
 		{"commit 11:00; git tag v1.0.0", "1.0.0"},
 		{"commit 12:00", "1.0.0+1.COMMIT"},

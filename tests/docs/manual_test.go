@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
 )
 
 // files returns the text of the project's files whose paths match.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 // The chart refuses a variable that isn't in its list, so a new one must be added there. This test needs no Helm.

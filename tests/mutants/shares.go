@@ -19,7 +19,7 @@ var pureShares = []share{
 	{"quiet", 25, oneOf("services/mailer/quiet")},
 	{"outbox", 45, oneOf("services/mailer/outbox")},
 	{"around the core", 50, oneOf(
-		"pkg/beat", "services/scheduler/plan", "services/arbiter/findings", "services/arbiter/trouble",
+		"internal/rules/beat", "services/scheduler/plan", "services/arbiter/findings", "services/arbiter/trouble",
 		"services/mailer/batch", "services/mailer/digest", "services/mailer/told", "internal/mail/letter",
 		"internal/rules/customer", "internal/rules/history/report", "internal/rules/history/summary",
 		"internal/view/board", "internal/view/graph", "internal/view/why", "services/statuspage/site",

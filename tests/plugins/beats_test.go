@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/view"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 // built is the folder with the programs that this process has built; empty if no test needed any.

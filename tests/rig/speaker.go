@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // Speaker sends lines of the NATS protocol to a node, and reads its answers in order. So when an answer has arrived, all

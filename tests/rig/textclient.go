@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // TextClient is a plain client that knows just enough of the NATS text protocol to subscribe, like a tool in any language. With

@@ -21,7 +21,7 @@ import (
 	"sync/atomic"
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 

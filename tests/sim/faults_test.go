@@ -24,7 +24,7 @@ type oldFault struct {
 type change struct{ file, text, by string }
 
 // oncallDir leads from package outbox to package oncall.
-const oncallDir = "../../../pkg/oncall/"
+const oncallDir = "../../../internal/rules/oncall/"
 
 var oldFaults = []oldFault{
 	{"a record joins a message without a claim", `promise 10: .* is doubled`, []change{{

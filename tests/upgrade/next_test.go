@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -122,7 +122,7 @@ func buildNext(dir string) (string, error) {
 			return "", err
 		}
 	}
-	return binary, testkit.Build(binary, tree, "./cmd/dmonitor", "-ldflags=-X github.com/dmonitor/dmonitor/pkg/proc.version="+nextVersion)
+	return binary, testkit.Build(binary, tree, "./cmd/dmonitor", "-ldflags=-X github.com/dmonitor/dmonitor/internal/proc.version="+nextVersion)
 }
 
 // copyTree copies the files that git knows of, and new ones that it doesn't ignore, from the working tree.

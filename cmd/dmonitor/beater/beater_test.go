@@ -22,7 +22,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 const secret = "/ping/s3cretkey/backup"

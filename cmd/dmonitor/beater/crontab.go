@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 // mostInCrontab bounds the addresses in one line, because cron cuts a command after 1,000 bytes.

@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/demo/host"
 	"github.com/dmonitor/dmonitor/demo/shop"
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 // beatEvery is how often the shop's job reports. Its check expects every third of these.

@@ -17,9 +17,9 @@ import (
 	"github.com/dmonitor/dmonitor/demo/host"
 	"github.com/dmonitor/dmonitor/demo/inbox"
 	"github.com/dmonitor/dmonitor/demo/shop"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/key"
-	"github.com/dmonitor/dmonitor/pkg/port"
+	"github.com/dmonitor/dmonitor/internal/base/port"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // The configuration. The interval is short, so that the story is short, too.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/demo/inbox"
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
 // A Position is the place of an event in the outage log. The zero value is before the first event. The sequence alone would not do,

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 // jobsHost has the heartbeat checks. The other tools don't know on which host a job runs.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 const someUUID = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"

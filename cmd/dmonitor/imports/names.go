@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/latin"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

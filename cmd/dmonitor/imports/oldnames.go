@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/history"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

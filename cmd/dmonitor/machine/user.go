@@ -14,8 +14,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 // packageUser is the user that the package creates for the service.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
-	"github.com/dmonitor/dmonitor/internal/base/setting"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 )
 
 const heartbeatByName = "{{secret.heartbeat}}"

@@ -18,8 +18,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/packaging"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // programs returns the packages; without any, this program.

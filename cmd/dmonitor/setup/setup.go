@@ -22,8 +22,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/release"
-	"github.com/dmonitor/dmonitor/internal/base/setting"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

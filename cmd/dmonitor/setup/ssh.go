@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 )
 
 //go:embed scripts

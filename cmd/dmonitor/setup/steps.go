@@ -12,8 +12,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // A Failure is a step that didn't work. No step after it was begun.

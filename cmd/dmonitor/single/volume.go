@@ -5,7 +5,7 @@ import (
 	"syscall"
 
 	"github.com/dmonitor/dmonitor/internal/base/machine"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 )
 
 // goesWithContainer reports whether root is a container's file system, and a folder is part of it instead of a volume.

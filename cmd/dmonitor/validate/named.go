@@ -4,11 +4,11 @@ import (
 	"errors"
 	"maps"
 
-	"github.com/dmonitor/dmonitor/internal/base/named"
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/base/folder"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/proc/named"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/services/mailer"
 )
 

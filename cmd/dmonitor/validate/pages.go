@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
-	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/internal/source"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
-	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/runner"

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc"
 )
 
 // shortSecret is the length below which a secret may be an ordinary word or number in a plugin's output.

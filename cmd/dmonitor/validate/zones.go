@@ -4,7 +4,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 )
 
 // notesOnZones lists the lines of rotas, and the people in them, that lack a time zone which other lines have, and other doubts

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 )
 
 // Only the very proof counts, and only with its own token.

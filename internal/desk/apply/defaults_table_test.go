@@ -6,9 +6,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/dmonitor/dmonitor/internal/base/setting"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 )
 
 // An empty file gives what the table of settings says: the default of each row, or the value of its variable.
@@ -29,11 +29,11 @@ func TestEmptyFileFollowsTheTable(t *testing.T) {
 			return strings.Join(s.Words(&read.Checks[0]), ", ")
 		}
 		if got := gives(); got != s.Default && (got != "" || !slices.Contains(meansZero, s.Default)) {
-			t.Errorf("%s: an empty file gives %q, but its Default is %q: set it in Defaults.definition in pkg/confdir/snapshot.go", s.Key, got, s.Default)
+			t.Errorf("%s: an empty file gives %q, but its Default is %q: set it in Defaults.definition in internal/confdir/snapshot.go", s.Key, got, s.Default)
 		}
 		applies := func(value string) bool { return value != s.Default && gives(proc.Prefix+s.Variable+"="+value) == value }
 		if s.Variable != "" && !slices.ContainsFunc(examples, applies) {
-			t.Errorf("%s: %s%s sets it to none of %q: see Variable in internal/base/setting/setting.go", s.Key, proc.Prefix, s.Variable, examples)
+			t.Errorf("%s: %s%s sets it to none of %q: see Variable in internal/rules/setting/setting.go", s.Key, proc.Prefix, s.Variable, examples)
 		}
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 func writeAll(t *testing.T, dir string, f texts) {

@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/store/files"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 )
 
 // tree is files in memory, by path. Git keeps no modes, so each file has the one that a node wants for its kind.

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/beat"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 	"github.com/dmonitor/dmonitor/plugins"
 )
 

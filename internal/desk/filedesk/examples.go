@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 )
 
 //go:embed all:examples

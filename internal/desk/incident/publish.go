@@ -5,9 +5,9 @@ import (
 	"errors"
 	"maps"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // Publish adds what has happened to the records of the pages, and puts them into f. Every node tries that, and the first one counts.

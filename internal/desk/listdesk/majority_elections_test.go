@@ -5,8 +5,8 @@ package listdesk
 import (
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/bustest"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 func TestWithoutMajority(t *testing.T) {

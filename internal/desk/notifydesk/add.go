@@ -11,11 +11,11 @@ import (
 	"testing/fstest"
 
 	"github.com/dmonitor/dmonitor/internal/access"
-	"github.com/dmonitor/dmonitor/internal/base/named"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc/named"
 	"github.com/dmonitor/dmonitor/internal/rules/destination"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/dmonitor/dmonitor/pkg/bus/folder"
-	"github.com/dmonitor/dmonitor/pkg/confdir"
+	"github.com/dmonitor/dmonitor/internal/base/folder"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 )
 
 func writable(name string) bool { return unix.Access(name, unix.W_OK) == nil }

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // A drill is of the kind "test", so a program that knows tests won't take it for an outage. Its state tells it from other tests.

@@ -4,7 +4,7 @@ import (
 	"html/template"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

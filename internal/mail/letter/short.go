@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Limits of a short message.

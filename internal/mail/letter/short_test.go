@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // group returns outages of all hosts of @api, whose recipient is in Berlin.

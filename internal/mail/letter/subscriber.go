@@ -3,7 +3,7 @@ package letter
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

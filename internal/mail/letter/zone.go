@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // For returns the options of a letter whose text has its times in a recipient's zone. Without it they are in UTC, as programs get them.

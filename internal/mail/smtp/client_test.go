@@ -13,7 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 var hello = Message{From: "<dmonitor@example.com>", To: "<ops@example.com>", Data: []byte("Subject: x\r\n\r\n.dots\r\n")}

@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // MaxAnswer limits what is stored of a mail server's reply, in bytes.

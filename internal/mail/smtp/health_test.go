@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 // TestHealth: which problems are reported after which results. A step is "WHEN WHAT", where WHAT is a mail that was sent ("ok

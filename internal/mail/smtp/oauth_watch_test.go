@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem/problemtest"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/rules/problem/problemtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -1,7 +1,7 @@
 // Package alike finds the reports about dmonitor itself that have one cause, so that people read each cause once. The web page and
 // dmonitor status both use it.
 //
-// The table in internal/base/problem says which problems have one cause. In doubt they stay apart, which only costs a line. No report is
+// The table in internal/rules/problem says which problems have one cause. In doubt they stay apart, which only costs a line. No report is
 // dropped: each is named or counted in its group.
 package alike
 

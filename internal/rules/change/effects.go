@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // pair is two configurations. Its methods say what an edit of one file means, in sentences for people.

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	news "github.com/dmonitor/dmonitor/internal/rules/oncall/edits"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/effects"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // yearsAhead is how far an edit of a rota is searched for its first effect.

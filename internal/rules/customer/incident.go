@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 )
 
 // Incident is a problem that customers are told about.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 )
 
 // story is an incident in a Record.

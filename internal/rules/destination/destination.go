@@ -13,8 +13,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 )
 
 // How full RECORDS may be, in percent. The warning ends lower than it begins, so that it doesn't come and go.

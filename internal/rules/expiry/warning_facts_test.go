@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/problem"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 )
 
 // The text counts the days, but the problem stays the same one until the token is replaced.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,7 +26,7 @@ func TestAwaitedKnowsTodaysWords(t *testing.T) {
 	}
 }
 
-// The outputs are those of TestVerdicts in pkg/beat.
+// The outputs are those of TestVerdicts in internal/rules/beat.
 func TestAwaited(t *testing.T) {
 	for output, want := range map[string]bool{
 		"first due 03:00 UTC; no run since the check was added yesterday 12:00 UTC":     true,

@@ -1,8 +1,8 @@
 package guard
 
 import (
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // lostOperators returns the damage of losing the last operator who can be reached.

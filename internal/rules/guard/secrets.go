@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/pingsecret"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
-	"github.com/dmonitor/dmonitor/pkg/beat"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/rules/retention"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 func TestTheManualHasEveryAge(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 func TestWhatIsStored(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/key"
 )
 
 func TestNobodyIsWarnedOfCredentialsThatEndedWithTheirFile(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/sent"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -3,7 +3,7 @@ package board
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

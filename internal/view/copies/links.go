@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/bus/embed"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/bus/embed"
 )
 
 // Links says which running nodes can't reach each other. Nodes forward no messages. So if the line between fra and tokyo fails, each

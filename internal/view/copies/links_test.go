@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/pkg/bus"
+	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
 // answering returns reports from a cluster of a, b and c. "ab" stands for a, which reaches b. Older members have only their lists.

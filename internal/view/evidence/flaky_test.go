@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/internal/view/evidence"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 func TestTheAnswerNamesRepeatedFailures(t *testing.T) {

@@ -3,9 +3,9 @@ package evidence
 import (
 	"context"
 
-	"github.com/dmonitor/dmonitor/internal/base/pause"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/internal/view/why"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 )
 
 // earlier reads the outages of a series that began before those that were read.

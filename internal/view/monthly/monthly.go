@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
-	"github.com/dmonitor/dmonitor/pkg/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

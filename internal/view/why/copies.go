@@ -3,8 +3,8 @@ package why
 import (
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

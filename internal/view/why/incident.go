@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // incident is the subject of an answer: an outage, a dismissed round, or a down vote without a known round. If nothing happened, it has

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // The gates of an alert that is a warning. A delivery doesn't say which warnings its message had. But each message has all that are new

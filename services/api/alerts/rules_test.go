@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
-	"github.com/dmonitor/dmonitor/pkg/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

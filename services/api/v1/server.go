@@ -15,11 +15,11 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/desk/listdesk"
-	"github.com/dmonitor/dmonitor/pkg/bus"
-	"github.com/dmonitor/dmonitor/pkg/key"
+	"github.com/dmonitor/dmonitor/internal/key"
 )
 
 // Prefix is the start of all addresses.

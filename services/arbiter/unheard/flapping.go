@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/pause"
-	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
-	"github.com/dmonitor/dmonitor/internal/base/setting"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	clusterkey "github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	clusterkey "github.com/dmonitor/dmonitor/pkg/key"
 )
 
 // Limits of a request.

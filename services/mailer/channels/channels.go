@@ -12,8 +12,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

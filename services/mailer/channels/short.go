@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 )
 
 // IsShort reports whether an included channel is a push service or a chat, whose messages about outages are short.

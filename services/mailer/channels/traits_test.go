@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 )
 
 func TestEachChannelHasItsTraits(t *testing.T) {
@@ -12,7 +12,7 @@ func TestEachChannelHasItsTraits(t *testing.T) {
 	rows := trait.Channels(func(trait.Set) bool { return true })
 	for _, channel := range Names() {
 		if !slices.Contains(rows, channel) {
-			t.Errorf("%s has no row in internal/base/trait/trait.go", channel)
+			t.Errorf("%s has no row in internal/rules/oncall/trait/trait.go", channel)
 		}
 		if services()[channel].whole != trait.Of(channel).Machine {
 			t.Errorf("%s: machines, and only they, get the whole notification", channel)
@@ -20,7 +20,7 @@ func TestEachChannelHasItsTraits(t *testing.T) {
 	}
 	for _, row := range rows {
 		if !slices.Contains(Names(), row) {
-			t.Errorf("internal/base/trait/trait.go has a row for %s, which is no channel", row)
+			t.Errorf("internal/rules/oncall/trait/trait.go has a row for %s, which is no channel", row)
 		}
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 )
 
 // A mistake in a setting that a message can do without must not stop a pager that has worked.

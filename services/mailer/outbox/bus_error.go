@@ -1,6 +1,6 @@
 package outbox
 
-import "github.com/dmonitor/dmonitor/internal/base/problem"
+import "github.com/dmonitor/dmonitor/internal/rules/problem"
 
 // busError is why a call to the bus has failed. It is zero if the call is done.
 type busError struct {

@@ -19,7 +19,7 @@
 //	clock.go    puts the times of other clocks, and of this one before it was set, on this mailer's clock
 //
 // Escalations, hand-overs, reminders and fallbacks all follow from a check's outages, its rows, the configuration and the time. So nothing is
-// stored while people wait. The outbox sees only addresses: pkg/oncall turns people and their steps into those.
+// stored while people wait. The outbox sees only addresses: internal/rules/oncall turns people and their steps into those.
 //
 // Logs forget, and copies lag. So a missing row proves nothing, and unless an event is fresh, a mailer asks the leaders before it queues a
 // notice. Which mailer goes first is in news.go.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/internal/base/child"
 )
 
 // beBombed runs the plugins of TestForkBomb; see TestMain.

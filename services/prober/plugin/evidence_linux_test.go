@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/services/prober/retry"
 )

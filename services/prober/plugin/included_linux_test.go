@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // folders returns a configuration's plugin folder, one with links to the included plugins, and a later one.

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/dmonitor/dmonitor/internal/base/child"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
 	"github.com/dmonitor/dmonitor/services/prober/retry"
 )
 

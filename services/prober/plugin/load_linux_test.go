@@ -6,7 +6,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
 
 func TestLoadIsComputed(t *testing.T) {

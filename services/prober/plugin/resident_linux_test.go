@@ -17,10 +17,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/child"
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // included builds the program with the included plugins, once for all tests. No plugin may start meanwhile, or the compiler could be

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/internal/base/child"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 	"github.com/dmonitor/dmonitor/services/prober/plugin/worker"
 )

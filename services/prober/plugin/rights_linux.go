@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/internal/base/child"
 )
 
 // rightsBlocker returns what removes setuid bits and file capabilities from programs that this process starts; empty if

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/internal/base/child"
 )
 
 // fastPath reports whether the kernel has process descriptors that can be polled (Linux 5.3, or a sandbox that has them).

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/proc/child"
+	"github.com/dmonitor/dmonitor/internal/base/child"
 )
 
 // runPortable runs a command with os/exec. It costs a goroutine and a wake-up per pipe more than runFast. And it learns only

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // long is a timeout for which no test waits. patient is how long a test waits for something that must happen.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
 )
 
 // leavers are scripts that start a process in its own session, and write its process id to the file %[1]s.

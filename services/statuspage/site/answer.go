@@ -3,8 +3,8 @@ package site
 import (
 	"io"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 )
 
 // maxEntries limits the feeds.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 )
 
 // apiSome returns the components that have one of some IDs.

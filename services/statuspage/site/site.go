@@ -6,7 +6,7 @@
 //   - The pages load nothing from elsewhere, on any web server: their policy is part of them. The logo is no file of its own, so it can't be
 //     opened as a document that runs scripts.
 //   - What people wrote is text in every format, and so are a page's own words. On the pages, https addresses in updates are links.
-//   - All other words come from internal/base/words.
+//   - All other words come from internal/rules/words.
 //   - The headline, the page's badge, the status in JSON and the subtitle of the feeds follow Page.State alone.
 //   - Every file that says something about the state has its time.
 package site

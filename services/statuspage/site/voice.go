@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/words"
+	"github.com/dmonitor/dmonitor/internal/rules/words"
 )
 
 // voice gives the template the texts of a page. They may be the page's own, so whatever it returns as HTML is escaped.

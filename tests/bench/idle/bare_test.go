@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/internal/testrun/testcert"
-	"github.com/dmonitor/dmonitor/pkg/testkit"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/tests/bench/floor"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )

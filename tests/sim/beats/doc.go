@@ -1,4 +1,4 @@
-// Package beats runs the real decisions about a heartbeat check on three simulated nodes: the book of each node (pkg/beat), its arbiter
+// Package beats runs the real decisions about a heartbeat check on three simulated nodes: the book of each node (internal/rules/beat), its arbiter
 // (services/arbiter/round), and what that reports to the operators (services/arbiter/trouble). A seed decides what happens.
 //
 // Nodes are killed, lose what they haven't synced, freeze, lose their network, and are cut off from the others while the job still reaches

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/setting"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 )
 
 // Client is what smtp_oauth says.

@@ -3,8 +3,8 @@ package effects
 import (
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Address returns where somebody is notified of a change of her turns. If a rota names her phone, that is her first quiet step, as for

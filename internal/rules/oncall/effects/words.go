@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/rotatext"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // mostLines is how many effects or warnings are listed; the others are counted.

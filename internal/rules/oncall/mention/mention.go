@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // IsTarget reports whether a text has the form of a target.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 )
 
 // Twilio accepts an SMS at once, and learns later what the carrier has done with it. The SMS counts as sent meanwhile. Its delivery has

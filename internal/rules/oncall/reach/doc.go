@@ -1,4 +1,4 @@
-// Package reach answers what only our own services and views ask about whom an outage reaches. It builds on pkg/oncall, and is pure.
+// Package reach answers what only our own services and views ask about whom an outage reaches. It builds on internal/rules/oncall, and is pure.
 //
 // # Missed calls
 //
@@ -10,5 +10,5 @@
 // steps. A person with only mail or push messages ends it, because dmonitor can't tell whether she has read them.
 //
 // If nobody is left, the search begins again after 15 minutes. An outage gets three such rounds, and a problem of dmonitor itself gets one.
-// "Remind me" gives back no round that has begun. The search is in pkg/oncall, and the rounds are in again.go.
+// "Remind me" gives back no round that has begun. The search is in internal/rules/oncall, and the rounds are in again.go.
 package reach

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/setting"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // NetFormat is the first format with the safety net.

@@ -3,8 +3,8 @@ package reach
 import (
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // Reader returns who reads what goes to an address: the name of the person whose step it is. If it is the step of nobody or of several

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 func TestOnlyAStepOfHerOwnHasHerName(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/trait"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/pkg/oncall"
 )
 
 // DigestHour is when digests of warnings are sent, on working days.

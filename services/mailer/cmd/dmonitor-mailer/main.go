@@ -2,7 +2,7 @@
 package main
 
 import (
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/services/mailer"
 )
 

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"os"
 
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/services/prober"
 )
 

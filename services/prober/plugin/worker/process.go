@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dmonitor/dmonitor/pkg/ticker"
+	"github.com/dmonitor/dmonitor/internal/base/ticker"
 	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 

@@ -3,7 +3,7 @@
 package main
 
 import (
-	"github.com/dmonitor/dmonitor/pkg/proc"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/services/scheduler"
 )
 
