@@ -53,7 +53,7 @@ func (c backupCmd) Run(a *app) error {
 	}
 	var info bus.BackupInfo
 	err = replaceBackup(a.ctx, c.Out, ring, func(w io.Writer) (err error) {
-		info, err = bus.WriteBackup(a.ctx, b, w, bus.Secrecy{Ring: ring, Censor: censor})
+		info, err = b.WriteBackup(a.ctx, w, bus.Secrecy{Ring: ring, Censor: censor})
 		return err
 	})
 	if err != nil {

@@ -63,11 +63,11 @@ func (f fromFlag) read(a *app, content bool, use func(context.Context, storedFil
 		return err
 	}
 	if f.From != "" {
-		return readBackup(ctx, f.From, e.Logger(a.stderr).Level(zerolog.WarnLevel), func(raw bus.Raw) error {
-			if s.Inventory, err = backup.Inventory(ctx, raw); err != nil {
+		return readBackup(ctx, f.From, e.Logger(a.stderr).Level(zerolog.WarnLevel), func(b *bus.Bus) error {
+			if s.Inventory, err = backup.Inventory(ctx, b); err != nil {
 				return err
 			}
-			s.versions = store.NewVersions(raw)
+			s.versions = store.NewVersions(b)
 			return use(ctx, s)
 		})
 	}
@@ -79,7 +79,7 @@ func (f fromFlag) read(a *app, content bool, use func(context.Context, storedFil
 	if s.Inventory, err = source.ReadInventory(ctx, b); err != nil {
 		return hintError{fmt.Errorf("%w: %w", errBusGone, err), "start more than half of the nodes in nodes.txt, or read a backup: --from FILE"}
 	}
-	s.versions = store.NewVersions(bus.RawOf(b))
+	s.versions = store.NewVersions(b)
 	return use(ctx, s)
 }
 
@@ -91,7 +91,7 @@ func keyForSources(e *proc.Env) (*key.Ring, error) {
 	return e.LoadKey()
 }
 
-func readBackup(ctx context.Context, name string, log zerolog.Logger, use func(bus.Raw) error) error {
+func readBackup(ctx context.Context, name string, log zerolog.Logger, use func(*bus.Bus) error) error {
 	f, err := os.Open(name)
 	if err != nil {
 		return fmt.Errorf("read the backup: %w", err)

@@ -72,7 +72,7 @@ func (a *app) connectAs(kind events.CredentialKind) (*bus.Bus, proc.Env, error) 
 		return b, e, nil
 	}
 	warned := a.clockAhead != 0 // Some commands connect twice.
-	a.clockAhead = bus.RawOf(b).ClockAhead(a.ctx)
+	a.clockAhead = b.ClockAhead(a.ctx)
 	if a.clockAhead != 0 && !warned {
 		fmt.Fprintln(a.stderr, "warning: "+clockWarning(a.clockAhead))
 	}

@@ -28,7 +28,7 @@ func (a *app) askClocks(e proc.Env, also func(context.Context, *bus.Bus)) access
 	var ahead time.Duration
 	var sure, answered bool
 	_ = a.askAs(events.CredentialNode, func(ctx context.Context, b *bus.Bus) error { // No revocation keeps a node out.
-		ahead, sure, answered = bus.RawOf(b).CompareClock(ctx)
+		ahead, sure, answered = b.CompareClock(ctx)
 		also(ctx, b)
 		return nil
 	})

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -22,7 +21,7 @@ func (c repairCmd) Run(a *app) error {
 		return err
 	}
 	defer closeBus(b)
-	if err := bus.Repair(a.ctx, b, c.Node); err != nil {
+	if err := b.Repair(a.ctx, c.Node); err != nil {
 		return err
 	}
 	fmt.Fprintf(a.stdout, "node %s starts again, and gets the history from the other nodes; "+

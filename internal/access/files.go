@@ -12,7 +12,7 @@ import (
 
 // recall begins with the configuration that the node had when it stopped, so that edits since then count, too.
 func (g *Guard) recall() {
-	known := bus.RawOf(g.o.Bus).TakeRemembered()
+	known := g.o.Bus.TakeRemembered()
 	if known == nil { // A client of the bus may share a member's data folder.
 		known, _ = bus.RememberedIn(g.o.Data) // The bus logs if it is damaged.
 	}

@@ -88,7 +88,7 @@ func New(o Options) *Guard {
 		logins:   Limits{atOnce: loginsAtOnce, every: loginEvery},
 	}
 	g.recall()
-	bus.RawOf(o.Bus).KnowRemovals(g.ledger.removedSince)
+	o.Bus.KnowRemovals(g.ledger.removedSince)
 	return g
 }
 

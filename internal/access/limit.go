@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -60,7 +59,7 @@ func (l *Limits) Allow(key string, now time.Time) bool {
 
 // withinShare refuses a person whose next entries in the audit would push out those of others.
 func (g *Guard) withinShare(p Person) error {
-	if err := bus.RawOf(g.o.Bus).WithinShare(context.Background(), events.StreamAudit, p.Name); err != nil {
+	if err := g.o.Bus.WithinShare(context.Background(), events.StreamAudit, p.Name); err != nil {
 		return refusal.New(refusal.TooOften, "You have made "+err.Error()+".")
 	}
 	return nil

@@ -19,21 +19,21 @@ const uncountedWait = 500 * time.Millisecond
 
 // AskAll is Ask for a question that each listener answers once. It ends when all have answered, and after two seconds at the latest.
 // It doesn't wait for nodes that are down.
-func (r Raw) AskAll(ctx context.Context, subject string, question []byte) iter.Seq[[]byte] {
+func (b *Bus) AskAll(ctx context.Context, subject string, question []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		ctx, stop := context.WithTimeout(ctx, reportWait)
 		answered := make(chan struct{}, maxHealth)
 		counted := make(chan struct{})
 		go func() {
 			defer close(counted)
-			r.b.awaitListeners(ctx, subject, answered)
+			b.awaitListeners(ctx, subject, answered)
 			stop()
 		}()
 		defer func() {
 			stop()
 			<-counted
 		}()
-		for data := range r.Ask(ctx, subject, question) {
+		for data := range b.Ask(ctx, subject, question) {
 			if !yield(data) {
 				return
 			}

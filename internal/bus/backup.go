@@ -32,7 +32,7 @@ var ErrNeedsKey = errors.New("a backup needs the cluster key or a node's credent
 
 // WriteBackup writes everything that the running cluster has stored: each stream that the server has on disk, also those that this
 // version doesn't know, and the statistics that only the arbiters have so far.
-func WriteBackup(ctx context.Context, b *Bus, w io.Writer, secrecy Secrecy) (BackupInfo, error) {
+func (b *Bus) WriteBackup(ctx context.Context, w io.Writer, secrecy Secrecy) (BackupInfo, error) {
 	info := BackupInfo{Time: time.Now().UTC()}
 	if b.kind != "" && b.kind != events.CredentialNode {
 		return info, ErrNeedsKey

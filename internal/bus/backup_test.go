@@ -26,7 +26,7 @@ import (
 func backupOf(t *testing.T, b *bus.Bus) []byte {
 	t.Helper()
 	var file bytes.Buffer
-	_, err := bus.WriteBackup(within(t), b, &file, bus.Secrecy{})
+	_, err := b.WriteBackup(within(t), &file, bus.Secrecy{})
 	must(t, err)
 	return file.Bytes()
 }
@@ -90,13 +90,13 @@ func TestRestore(t *testing.T) {
 		}
 	}
 	var excused []string
-	must(t, bus.RawOf(again).Entries(within(t), events.StreamRecords, events.RecordSubject(events.RecordHeard, "*"), 0, time.Time{}, func(e bus.Entry) {
+	must(t, again.Entries(within(t), events.StreamRecords, events.RecordSubject(events.RecordHeard, "*"), 0, time.Time{}, func(e bus.Entry) {
 		excused = append(excused, e.Subject)
 	}))
 	if want := events.RecordSubject(events.RecordHeard, open.Outage); !slices.Equal(excused, []string{want}) {
 		t.Errorf("these outages can't become unheard: %v; want %s", excused, want)
 	}
-	if e, err := bus.RawOf(again).Newest(within(t), events.StreamRecords, events.RecordSubject("rotas", "known")); string(e.Data) != "restored" {
+	if e, err := again.Newest(within(t), events.StreamRecords, events.RecordSubject("rotas", "known")); string(e.Data) != "restored" {
 		t.Errorf("mailers would take the nodes' newer rotas for an edit: %q, %v", e.Data, err)
 	}
 	next := opened(check("next.example.com"), "n0")

@@ -11,7 +11,7 @@ const mostNews = 10_000
 // countEvery is how often a patient reader counts the messages. For that the server loads the oldest part of the log from its disk.
 const countEvery = 10 * time.Minute
 
-// A Bookmark is how far a reader has read the messages that match a pattern. Set the exported fields, and pass it to Raw.Follow. A
+// A Bookmark is how far a reader has read the messages that match a pattern. Set the exported fields, and pass it to Bus.Follow. A
 // copy of a bookmark is independent of it.
 type Bookmark struct {
 	Stream, Pattern string
@@ -35,7 +35,7 @@ func (m *Bookmark) Rewind() { m.set = time.Time{} }
 // If what the reader knows may differ from the log, Follow calls whole instead: the first two times, after a long gap, if the message
 // at the bookmark is gone, and if the number of messages before it has changed. whole reads what the reader needs of the log, and
 // returns the sequence and time of the newest message that it has seen.
-func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry, err error)) ([]Entry, error) {
+func (b *Bus) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry, err error)) ([]Entry, error) {
 	if !m.used { // Most commands read only once, and shall not wait for the count.
 		m.used = true
 		_, err := whole()
@@ -43,20 +43,20 @@ func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry
 	}
 	now := time.Now()
 	if !m.set.IsZero() && now.Sub(m.asked) < min(m.Patience, countEvery) {
-		news, follows, err := r.after(ctx, m)
+		news, follows, err := b.after(ctx, m)
 		if err != nil || follows {
 			m.pass(news)
 			return news, err
 		}
 		m.Rewind()
 	}
-	_, total, countErr := r.b.first(ctx, m.Stream, directReq{Next: m.Pattern, Seq: 1})
+	_, total, countErr := b.first(ctx, m.Stream, directReq{Next: m.Pattern, Seq: 1})
 	m.asked = now
 	if countErr == nil && !m.set.IsZero() && total <= m.counted+mostNews {
 		if total == 0 && m.seq == 0 {
 			return nil, nil
 		}
-		news, follows, err := r.after(ctx, m)
+		news, follows, err := b.after(ctx, m)
 		if err != nil {
 			return nil, err
 		}
@@ -74,8 +74,8 @@ func (r Raw) Follow(ctx context.Context, m *Bookmark, whole func() (newest Entry
 }
 
 // after returns the messages after a bookmark, and reports whether the log still has the message at the bookmark.
-func (r Raw) after(ctx context.Context, m *Bookmark) (news []Entry, follows bool, err error) {
-	err = r.b.readOn(ctx, m.Stream, directReq{Next: m.Pattern, Seq: max(m.seq, 1)}, func(s stored) error {
+func (b *Bus) after(ctx context.Context, m *Bookmark) (news []Entry, follows bool, err error) {
+	err = b.readOn(ctx, m.Stream, directReq{Next: m.Pattern, Seq: max(m.seq, 1)}, func(s stored) error {
 		news = append(news, s.entry())
 		return nil
 	})

@@ -38,12 +38,12 @@ func (f *followed) must(err error) {
 
 func (f *followed) add(texts ...string) {
 	for _, text := range texts {
-		f.must(bus.RawOf(f.b).Store(f.t.Context(), events.SubjectSilences+text, []byte(text)))
+		f.must(f.b.Store(f.t.Context(), events.SubjectSilences+text, []byte(text)))
 	}
 }
 
 func (f *followed) remove(seq uint64) {
-	f.must(bus.RawOf(f.b).Delete(f.t.Context(), f.mark.Stream, seq))
+	f.must(f.b.Delete(f.t.Context(), f.mark.Stream, seq))
 }
 
 // replace makes the log anew, and empty.
@@ -57,10 +57,9 @@ func (f *followed) replace() {
 
 // read returns the new messages, or "whole" and all of them.
 func (f *followed) read() (got []string) {
-	raw := bus.RawOf(f.b)
-	news, err := raw.Follow(f.t.Context(), &f.mark, func() (newest bus.Entry, err error) {
+	news, err := f.b.Follow(f.t.Context(), &f.mark, func() (newest bus.Entry, err error) {
 		got = []string{"whole"}
-		err = raw.Entries(f.t.Context(), f.mark.Stream, f.mark.Pattern, 0, time.Time{}, func(e bus.Entry) {
+		err = f.b.Entries(f.t.Context(), f.mark.Stream, f.mark.Pattern, 0, time.Time{}, func(e bus.Entry) {
 			newest, got = e, append(got, string(e.Data))
 		})
 		return newest, err
@@ -182,7 +181,7 @@ func TestRecentMessagesAreNotFetchedAgain(t *testing.T) {
 			read()
 			c.change(f)
 			fetched := f.fetchedBy(read)
-			f.must(bus.RawOf(f.b).Entries(t.Context(), f.mark.Stream, ">", 0, time.Time{}, func(e bus.Entry) { want = append(want, e.Subject) }))
+			f.must(f.b.Entries(t.Context(), f.mark.Stream, ">", 0, time.Time{}, func(e bus.Entry) { want = append(want, e.Subject) }))
 			if !slices.Equal(got, want) || fetched > c.most {
 				t.Errorf("fetched %d, and got %v\nwant %v", fetched, got, want)
 			}

@@ -65,7 +65,7 @@ type repaired struct {
 
 // Repair makes a member whose copies have diverged, or have lost their beginning, set them aside, start again, and get new ones from the others. It returns when the
 // member has begun. The member refuses if its copies are intact or a member is down, so Repair can't destroy a history.
-func Repair(ctx context.Context, b *Bus, node string) error {
+func (b *Bus) Repair(ctx context.Context, node string) error {
 	ctx, stop := context.WithTimeout(ctx, askWait+reportWait)
 	defer stop()
 	for msg, err := range b.ask(ctx, events.SubjectMembers, []byte(askRepair+node)) {

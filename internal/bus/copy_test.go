@@ -126,7 +126,7 @@ func TestTheConfigurationIsNotFetchedFromTheLeader(t *testing.T) {
 	member := bustest.New(t, 1).Bus(0)
 	must(t, member.PutContribution(within(t), contribution("n0", "www.example.com")))
 	asked := requestsDuring(t, member, events.JetStreamAPI+"STREAM.MSG.GET.KV_CONFIG", func() {
-		if all, err := bus.RawOf(member).Sources(within(t)); err != nil || len(all) != 1 {
+		if all, err := member.Sources(within(t)); err != nil || len(all) != 1 {
 			t.Errorf("%d sources (%v), want 1", len(all), err)
 		}
 	})

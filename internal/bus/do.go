@@ -78,13 +78,13 @@ func (b *Bus) Do(ctx context.Context, o events.Order, answer func(events.Result)
 // mayRemark returns ErrShare if a person has written too much. Her orders of the same moment share one request to the leader.
 func (b *Bus) mayRemark(person string) error {
 	_, err, _ := b.polls.Do("share of "+person, func() (any, error) {
-		return nil, RawOf(b).WithinShare(b.closing, events.StreamRemarks, person)
+		return nil, b.WithinShare(b.closing, events.StreamRemarks, person)
 	})
 	return err
 }
 
 func (b *Bus) removeSilence(ctx context.Context, o events.Order, now time.Time) (Done, error) {
-	s, err := SilenceByID(ctx, b, o.Silence)
+	s, err := b.SilenceByID(ctx, o.Silence)
 	if err == nil && !s.Active(now) && !s.Planned(now) {
 		err = ErrNotFound
 	}
@@ -101,7 +101,7 @@ func (b *Bus) removeSilence(ctx context.Context, o events.Order, now time.Time) 
 
 // SilenceByID returns the latest version of a silence, or ErrNotFound. It asks the leader, because a copy may lack a silence that was
 // stored a moment ago. Operators can't call it.
-func SilenceByID(ctx context.Context, b *Bus, id string) (events.Silence, error) {
+func (b *Bus) SilenceByID(ctx context.Context, id string) (events.Silence, error) {
 	if o := (events.Order{By: "anybody", Kind: events.OrderLift, Silence: id}); o.Validate() != nil { // It could be a wildcard.
 		return events.Silence{}, ErrNotFound
 	}
@@ -128,12 +128,12 @@ func (b *Bus) runNow(ctx context.Context, c events.Check, nodes []string, answer
 	if !ok {
 		return fmt.Errorf("try %s: %w", c, ErrNotFound)
 	}
-	return RunNow(ctx, b, def.Run, nodes, answer)
+	return b.RunNow(ctx, def.Run, nodes, answer)
 }
 
 // RunNow makes nodes run a check, and calls answer with each result. It returns when all nodes have answered, or two seconds after the
 // check's timeout. It reads no log, so it needs no majority.
-func RunNow(ctx context.Context, b *Bus, run events.Run, nodes []string, answer func(events.Result)) error {
+func (b *Bus) RunNow(ctx context.Context, run events.Run, nodes []string, answer func(events.Result)) error {
 	c, id := run.Check, "try-"+rand.Text()
 	answers := make(chan events.Result, events.MaxVotes)
 	var subs []*Subscription

@@ -76,7 +76,7 @@ func (m *member) mayRequest(ctx context.Context, caller door.Caller, subject str
 	switch strings.TrimSuffix(subject, caller.Name) {
 	case events.SubjectDo:
 		if o, err := events.Decode[events.Order](subject, data); err == nil {
-			return grant.MayOrder(o, func(id string) (events.Silence, error) { return SilenceByID(ctx, m.Bus, id) })
+			return grant.MayOrder(o, func(id string) (events.Silence, error) { return m.Bus.SilenceByID(ctx, id) })
 		}
 	case events.SubjectTrial:
 		var t events.Trial

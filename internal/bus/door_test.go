@@ -55,7 +55,7 @@ func TestTheDoorChecksRequestsThatAnotherNodeAnswers(t *testing.T) {
 		_, err := ann.AcceptLists(within(t), events.Acceptance{}, nodes)
 		return rights.IsDenied(err)
 	})
-	if err := bus.Repair(within(t), ann, c.Name(1)); err == nil || !strings.Contains(err.Error(), "ann has the role viewer") {
+	if err := ann.Repair(within(t), c.Name(1)); err == nil || !strings.Contains(err.Error(), "ann has the role viewer") {
 		t.Errorf("a viewer's repair: %v", err)
 	}
 
@@ -65,7 +65,7 @@ func TestTheDoorChecksRequestsThatAnotherNodeAnswers(t *testing.T) {
 			ctx, stop := context.WithTimeout(t.Context(), time.Second)
 			defer stop()
 			reports := 0
-			for data := range bus.RawOf(b).Ask(ctx, events.SubjectMembers, nil) {
+			for data := range b.Ask(ctx, events.SubjectMembers, nil) {
 				reports += strings.Count(string(data), `"listed"`)
 			}
 			return reports == want

@@ -45,7 +45,7 @@ func (b *Bus) Forget(ctx context.Context, node string) (Forgotten, error) {
 	if b.kind == events.CredentialOperator {
 		return b.askForget(ctx, node)
 	}
-	counted, err := RawOf(b).forgetKnown(ctx, node)
+	counted, err := b.forgetKnown(ctx, node)
 	if err != nil {
 		return Forgotten{}, fmt.Errorf("forget the site of %s: %w", node, err)
 	}
@@ -53,7 +53,7 @@ func (b *Bus) Forget(ctx context.Context, node string) (Forgotten, error) {
 	if err != nil {
 		return Forgotten{}, err
 	}
-	dropped, err := RawOf(b).drop(ctx, node, (*events.Contribution).OfNode)
+	dropped, err := b.drop(ctx, node, (*events.Contribution).OfNode)
 	switch {
 	case errors.Is(err, ErrNotFound) && missed:
 		return Forgotten{Missed: true}, nil

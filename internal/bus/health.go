@@ -32,14 +32,14 @@ func (b *Bus) AnswerHealth(health func() events.Health) (*Subscription, error) {
 	})
 }
 
-// AskHealth returns the health of all processes that answer (see Raw.AskAll), sorted by node. A node with several processes
+// AskHealth returns the health of all processes that answer (see AskAll), sorted by node. A node with several processes
 // has several answers. Invalid answers are left out.
 func (b *Bus) AskHealth(ctx context.Context) ([]events.Health, error) {
 	if !b.nc.IsConnected() {
 		return nil, fmt.Errorf("ask for the health of the nodes: %w", ErrNotConnected)
 	}
 	var all []events.Health
-	for data := range RawOf(b).AskAll(ctx, events.SubjectHealth, nil) {
+	for data := range b.AskAll(ctx, events.SubjectHealth, nil) {
 		var h events.Health
 		if json.Unmarshal(data, &h) == nil && h.Validate() == nil {
 			all = append(all, h)

@@ -12,8 +12,8 @@ import (
 )
 
 // ChangeKnown stores what change makes of the known nodes, unless they stay the same. It needs a majority, and may call change again.
-func (r Raw) ChangeKnown(ctx context.Context, change func([]events.KnownNode) []events.KnownNode) error {
-	return r.changeKept(ctx, func(kept *events.Contribution) bool {
+func (b *Bus) ChangeKnown(ctx context.Context, change func([]events.KnownNode) []events.KnownNode) error {
+	return b.changeKept(ctx, func(kept *events.Contribution) bool {
 		before := kept.Known
 		kept.Known = change(slices.Clone(before))
 		return !slices.Equal(kept.Known, before)
@@ -21,10 +21,10 @@ func (r Raw) ChangeKnown(ctx context.Context, change func([]events.KnownNode) []
 }
 
 // changeKept updates the contribution events.RevokedName. Change reports whether there is something to store.
-func (r Raw) changeKept(ctx context.Context, change func(*events.Contribution) bool) error {
+func (b *Bus) changeKept(ctx context.Context, change func(*events.Contribution) bool) error {
 	for {
 		kept := events.Contribution{Node: events.RevokedName}
-		last, err := r.b.lastFromLeader(ctx, kvStream+events.BucketConfig, rootMessage(events.RevokedName, nil).Subject)
+		last, err := b.lastFromLeader(ctx, kvStream+events.BucketConfig, rootMessage(events.RevokedName, nil).Subject)
 		if err == nil && !last.deleted() {
 			kept, err = events.Decode[events.Contribution](events.RevokedName, last.data)
 		}
@@ -37,7 +37,7 @@ func (r Raw) changeKept(ctx context.Context, change func(*events.Contribution) b
 		kept.Time = time.Now()
 		data, err := events.Encode(&kept)
 		if err == nil {
-			_, err = r.b.store(ctx, rootMessage(events.RevokedName, data), jetstream.WithExpectLastSequencePerSubject(last.seq))
+			_, err = b.store(ctx, rootMessage(events.RevokedName, data), jetstream.WithExpectLastSequencePerSubject(last.seq))
 		}
 		if !errors.Is(err, ErrConflict) {
 			return err
@@ -46,8 +46,8 @@ func (r Raw) changeKept(ctx context.Context, change func(*events.Contribution) b
 }
 
 // forgetKnown takes a node out of the known ones, and reports whether it was among them.
-func (r Raw) forgetKnown(ctx context.Context, node string) (was bool, err error) {
-	err = r.ChangeKnown(ctx, func(all []events.KnownNode) []events.KnownNode {
+func (b *Bus) forgetKnown(ctx context.Context, node string) (was bool, err error) {
+	err = b.ChangeKnown(ctx, func(all []events.KnownNode) []events.KnownNode {
 		rest := slices.DeleteFunc(all, func(n events.KnownNode) bool { return n.Node == node })
 		was = was || len(rest) < len(all)
 		return rest

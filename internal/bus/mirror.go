@@ -30,7 +30,7 @@ func (m *mirror[T]) read(ctx context.Context, b *Bus, r reading[T]) ([]T, error)
 		next = *last
 	}
 	var more []stored
-	news, err := RawOf(b).Follow(ctx, &next.mark, func() (newest Entry, err error) {
+	news, err := b.Follow(ctx, &next.mark, func() (newest Entry, err error) {
 		next.all = nil
 		err = r.whole(func(s stored) error {
 			more, newest = append(more, s), s.entry()

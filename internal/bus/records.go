@@ -30,7 +30,7 @@ func (b *Bus) PutWaiting(ctx context.Context, w events.Waiting) error {
 
 // ReplaceWaiting stores the record of a notice if its last record has this sequence (0: there is none), and returns the new sequence.
 // ErrConflict means that another mailer was first. It uses no message id, because a duplicate would count as success.
-func ReplaceWaiting(ctx context.Context, b *Bus, w events.Waiting, last uint64) (uint64, error) {
+func (b *Bus) ReplaceWaiting(ctx context.Context, w events.Waiting, last uint64) (uint64, error) {
 	seq, err := b.replaceRecord(ctx, &w, last)
 	if err != nil {
 		return 0, fmt.Errorf("replace the record of notification %s to %s: %w", w.Notice.ID, w.Notice.Recipient, err)
@@ -88,16 +88,16 @@ func (b *Bus) WaitingNotice(ctx context.Context, notice string) (WaitingRecord, 
 
 // DeleteRecord deletes the record with this sequence, if it still exists. If the record was replaced, the new one stays.
 func (b *Bus) DeleteRecord(ctx context.Context, seq uint64) error {
-	if err := RawOf(b).Delete(ctx, events.StreamRecords, seq); err != nil {
+	if err := b.Delete(ctx, events.StreamRecords, seq); err != nil {
 		return fmt.Errorf("delete a record: %w", err)
 	}
 	return nil
 }
 
 // Delete deletes the message with this sequence from a stream, if it still exists.
-func (r Raw) Delete(ctx context.Context, stream string, seq uint64) error {
+func (b *Bus) Delete(ctx context.Context, stream string, seq uint64) error {
 	message := map[string]any{"seq": seq, "no_erase": true}
-	if err := r.b.callInLine(ctx, r.b.lines.of(stream, deletes), callWait, r.b.api()+"STREAM.MSG.DELETE."+stream, message, nil); !isGone(err) {
+	if err := b.callInLine(ctx, b.lines.of(stream, deletes), callWait, b.api()+"STREAM.MSG.DELETE."+stream, message, nil); !isGone(err) {
 		return err
 	}
 	return nil

@@ -83,7 +83,7 @@ func RestoreBackup(ctx context.Context, file io.ReadSeeker, data string, ring *k
 
 // ReadBackup calls read with a bus that has the configuration and the records of a backup, as they are without its Key. It reads them
 // into a temporary folder.
-func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, read func(Raw) error) (BackupInfo, error) {
+func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, read func(*Bus) error) (BackupInfo, error) {
 	info, err := CheckBackup(ctx, file)
 	if err != nil {
 		return info, err
@@ -97,7 +97,7 @@ func ReadBackup(ctx context.Context, file io.ReadSeeker, log zerolog.Logger, rea
 		if err := restoreFrames(ctx, b, file, unpacking{only: []string{kvStream + events.BucketConfig, events.StreamRecords}}); err != nil {
 			return err
 		}
-		return read(RawOf(b))
+		return read(b)
 	})
 }
 
@@ -228,7 +228,7 @@ func putRestoredHour(ctx context.Context, b *Bus, data []byte) error {
 
 // RestoredHours returns the statistics that the arbiters had in memory when the backup was made from which this cluster was restored.
 // There are none from some days after the restore on.
-func RestoredHours(ctx context.Context, b *Bus) (map[time.Time][]events.Summary, error) {
+func (b *Bus) RestoredHours(ctx context.Context) (map[time.Time][]events.Summary, error) {
 	if _, err := b.findStream(ctx, markerBucket); err != nil { // Until it exists, the records may be half carried over.
 		return nil, err
 	}

@@ -17,8 +17,8 @@ func TestRestoreDropsStaleMailings(t *testing.T) {
 	b := bustest.New(t, 1).Bus(0)
 	mailing := events.RecordSubject("mailing", "shop")
 	other := events.RecordSubject("page", "shop")
-	must(t, bus.RawOf(b).Store(within(t), mailing, []byte("half")))
-	must(t, bus.RawOf(b).Store(within(t), other, []byte("said")))
+	must(t, b.Store(within(t), mailing, []byte("half")))
+	must(t, b.Store(within(t), other, []byte("said")))
 	file := backupOf(t, b)
 	for age, want := range map[time.Duration][]string{
 		6*time.Hour - 5*time.Minute: {mailing, other},
@@ -30,7 +30,7 @@ func TestRestoreDropsStaleMailings(t *testing.T) {
 		_, err = restoreInto(t, aged, data)
 		must(t, err)
 		var got []string
-		restored := bus.RawOf(bustest.On(t, data).Bus(0))
+		restored := bustest.On(t, data).Bus(0)
 		must(t, restored.Entries(within(t), events.StreamRecords, events.RecordSubject("*", "shop"), 0, time.Time{}, func(e bus.Entry) {
 			got = append(got, e.Subject)
 		}))

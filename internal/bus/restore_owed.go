@@ -71,7 +71,7 @@ func excuseOpen(ctx context.Context, b *Bus) error {
 		if o.Event != events.Opened || o.Format == 0 { // A backup that has no formats may have no stream for records either.
 			continue
 		}
-		if err := RawOf(b).Store(ctx, events.RecordSubject(events.RecordHeard, o.Outage.Outage), []byte("restored")); err != nil {
+		if err := b.Store(ctx, events.RecordSubject(events.RecordHeard, o.Outage.Outage), []byte("restored")); err != nil {
 			return fmt.Errorf("store that the outage of %s is from before the restore: %w", o.Check, err)
 		}
 	}
@@ -89,7 +89,7 @@ func forgetRotas(ctx context.Context, b *Bus) error {
 		return nil
 	}
 	if err == nil {
-		err = RawOf(b).Store(ctx, events.RecordSubject(recordRotas, "known"), []byte("restored"))
+		err = b.Store(ctx, events.RecordSubject(recordRotas, "known"), []byte("restored"))
 	}
 	if err != nil {
 		return fmt.Errorf("store that the rotas are from before the restore: %w", err)

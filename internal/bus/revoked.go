@@ -49,6 +49,6 @@ func (b *Bus) hasLeft(l events.Logins, cred key.Credential) bool {
 
 // KnowRemovals gives a member a function that reports whether a person's file was removed since a time. Her credentials then stay ended
 // when somebody else gets a file of that name. The function must not block.
-func (r Raw) KnowRemovals(removedSince func(name string, since time.Time) bool) {
-	r.b.removedSince.Store(&removedSince)
+func (b *Bus) KnowRemovals(removedSince func(name string, since time.Time) bool) {
+	b.removedSince.Store(&removedSince)
 }

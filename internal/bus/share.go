@@ -38,18 +38,18 @@ func mostShare(room uint64) uint64 { return room / 16 }
 
 // WithinShare returns ErrShare if a person may add nothing to the audit, or to the silences and acknowledgements, until her old entries
 // have expired. The stream itself is counted, so neither a restart nor another node gives her more. In doubt it returns nil.
-func (r Raw) WithinShare(ctx context.Context, stream, person string) error {
+func (b *Bus) WithinShare(ctx context.Context, stream, person string) error {
 	ctx, stop := context.WithTimeout(ctx, shareWait)
 	defer stop()
 	var info jetstream.StreamInfo
-	if s, err := r.b.findStream(ctx, stream); err == nil {
+	if s, err := b.findStream(ctx, stream); err == nil {
 		info = *s.CachedInfo()
 	}
 	room := uint64(max(info.Config.MaxBytes, 0))
 	if !crowded(info.State.Bytes, room) {
 		return nil
 	}
-	known, _ := r.b.shares.LoadOrStore(stream, &shares{turn: make(chan struct{}, 1), bytes: map[string]uint64{}})
+	known, _ := b.shares.LoadOrStore(stream, &shares{turn: make(chan struct{}, 1), bytes: map[string]uint64{}})
 	s, _ := known.(*shares)
 	select {
 	case s.turn <- struct{}{}:
@@ -58,7 +58,7 @@ func (r Raw) WithinShare(ctx context.Context, stream, person string) error {
 		return nil
 	}
 	if last := s.keep(info.State.FirstSeq, info.State.LastSeq); last < info.State.LastSeq {
-		_ = r.Entries(ctx, stream, ">", last, time.Time{}, s.add) // If the time runs out, the next call goes on from there.
+		_ = b.Entries(ctx, stream, ">", last, time.Time{}, s.add) // If the time runs out, the next call goes on from there.
 	}
 	if s.bytes[person] <= mostShare(room) {
 		return nil

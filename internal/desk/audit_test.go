@@ -147,7 +147,7 @@ func TestARemovedEntryStaysAway(t *testing.T) {
 		openAndDie(t, b, time.Now().Add(-time.Second))
 		desktest.Complete(t, b, incidents)
 		desktest.Want(t, b, store.AuditIncident, openedSlow)
-		must(t, bus.RawOf(b).Delete(t.Context(), events.StreamAudit, 1))
+		must(t, b.Delete(t.Context(), events.StreamAudit, 1))
 		desktest.Complete(t, b, incidents)
 		desktest.Want(t, b, store.AuditIncident)
 

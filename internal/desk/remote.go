@@ -37,7 +37,7 @@ func (r Remote[Q, A]) Ask(ctx context.Context, b *bus.Bus, operator string, requ
 	if err != nil {
 		return result, r.ErrNoDesk
 	}
-	for answer := range bus.RawOf(b).Ask(ctx, r.Prefix+operator, data) {
+	for answer := range b.Ask(ctx, r.Prefix+operator, data) {
 		return r.decode(answer)
 	}
 	return result, r.ErrNoDesk

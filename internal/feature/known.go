@@ -22,11 +22,11 @@ func Known(ctx context.Context, b *bus.Bus) ([]events.KnownNode, error) {
 	if err != nil {
 		return nil, err
 	}
-	probers, err := store.NewProbers(bus.RawOf(b)).All(ctx)
+	probers, err := store.NewProbers(b).All(ctx)
 	if err != nil {
 		return nil, err
 	}
-	sources, err := bus.RawOf(b).Sources(ctx)
+	sources, err := b.Sources(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -125,7 +125,7 @@ func (w *Watch) look(ctx context.Context) (calm bool) {
 			return false
 		}
 	}
-	err = store.NewProbers(bus.RawOf(w.bus)).Change(ctx, s.probers)
+	err = store.NewProbers(w.bus).Change(ctx, s.probers)
 	return calm && err == nil
 }
 

@@ -223,7 +223,7 @@ func (p *Process) runOnce(ctx context.Context, builders []Builder, super *superv
 		}
 		parts = append(parts, part)
 	}
-	bus.RawOf(p.Bus).TakeRemembered() // If no part has taken that copy of the configuration, it must not stay in memory.
+	p.Bus.TakeRemembered() // If no part has taken that copy of the configuration, it must not stay in memory.
 	for _, s := range p.shared {
 		parts = append(parts, Part{Name: s.name, Run: s.runner.Run})
 	}

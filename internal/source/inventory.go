@@ -30,7 +30,7 @@ func ReadInventory(ctx context.Context, b *bus.Bus) (Inventory, error) {
 	if err != nil {
 		return nil, err
 	}
-	histories, err := store.NewVersions(bus.RawOf(b)).AtHand(ctx)
+	histories, err := store.NewVersions(b).AtHand(ctx)
 	return InventoryOf(published, histories), err
 }
 

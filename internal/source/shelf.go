@@ -18,11 +18,11 @@ type Shelf struct {
 }
 
 // NewShelf returns the sources on a bus.
-func NewShelf(b *bus.Bus) Shelf { return Shelf{b, store.NewVersions(bus.RawOf(b))} }
+func NewShelf(b *bus.Bus) Shelf { return Shelf{b, store.NewVersions(b)} }
 
 // Sources returns all contributions. It is never behind, so it needs a majority.
 func (s Shelf) Sources(ctx context.Context) ([]events.Contribution, error) {
-	return bus.RawOf(s.bus).Sources(ctx)
+	return s.bus.Sources(ctx)
 }
 
 // SetAside publishes a contribution as an old source, with its files, and returns its name. After an error, call it again.
@@ -97,7 +97,7 @@ func (s Shelf) Drop(ctx context.Context, c events.Contribution, announce func(co
 			err = announce(ctx)
 		}
 		if err == nil {
-			_, err = bus.RawOf(s.bus).Drop(ctx, c.Node)
+			_, err = s.bus.Drop(ctx, c.Node)
 		}
 		return err
 	})

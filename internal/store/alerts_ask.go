@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -39,7 +38,7 @@ func (in *Intake) Ask(ctx context.Context, q alert.Question) (alert.Known, error
 	defer giveUp.Stop()
 	var answers []alert.Known
 	arbiters := 0
-	for reply := range bus.RawOf(in.bus).Ask(ctx, events.SubjectAlerts, data) {
+	for reply := range in.bus.Ask(ctx, events.SubjectAlerts, data) {
 		r, err := decode[AlertReceipt](reply)
 		if err != nil {
 			continue

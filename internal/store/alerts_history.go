@@ -45,7 +45,7 @@ func PruneAlerts(ctx context.Context, b *bus.Bus, shares map[string]alert.Share,
 		return 0, full, err
 	}
 	for _, m := range excess { // One by one: the end of an outage must not go before its beginning.
-		if err := bus.RawOf(b).Delete(ctx, m.Stream, m.Seq); err != nil {
+		if err := b.Delete(ctx, m.Stream, m.Seq); err != nil {
 			return removed, full, err
 		}
 		removed++
@@ -75,7 +75,7 @@ func readAbout[T any, P interface {
 }](ctx context.Context, b *bus.Bus, stream, pattern string, but map[string]bool, add func(P, alert.Message),
 ) error {
 	const overhead = 40 // bytes that a stream needs for a message besides its subject and data
-	return bus.RawOf(b).Entries(ctx, stream, pattern, 0, time.Time{}, func(e bus.Entry) {
+	return b.Entries(ctx, stream, pattern, 0, time.Time{}, func(e bus.Entry) {
 		if !bytes.Contains(e.Data, []byte(events.AlertMark)) {
 			return
 		}

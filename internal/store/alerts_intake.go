@@ -153,7 +153,7 @@ func (in *Intake) sendPart(ctx context.Context, b AlertBatch, behind map[string]
 	ctx, stop := context.WithTimeout(ctx, AlertWait)
 	defer stop()
 	nodes := map[string]bool{}
-	for answer := range bus.RawOf(in.bus).Ask(ctx, events.SubjectAlerts, data.Bytes()) {
+	for answer := range in.bus.Ask(ctx, events.SubjectAlerts, data.Bytes()) {
 		r, err := decode[AlertReceipt](answer)
 		if err != nil {
 			continue

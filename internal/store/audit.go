@@ -114,11 +114,10 @@ type auditMessage struct {
 // Audit is who changed what, for a year.
 type Audit struct {
 	bus *bus.Bus
-	raw bus.Raw
 }
 
 // NewAudit returns the audit on a bus.
-func NewAudit(b *bus.Bus) Audit { return Audit{b, bus.RawOf(b)} }
+func NewAudit(b *bus.Bus) Audit { return Audit{b} }
 
 // Record makes one attempt to store an entry. An entry that is stored twice with one id is listed once. Without a time, it is from now.
 func (a Audit) Record(ctx context.Context, e AuditEntry) error {
@@ -127,7 +126,7 @@ func (a Audit) Record(ctx context.Context, e AuditEntry) error {
 	}
 	data, err := json.Marshal(auditMessage{Entries: []AuditEntry{e.Tidied()}})
 	if err == nil {
-		err = a.raw.Store(ctx, events.SubjectAuditActions, data)
+		err = a.bus.Store(ctx, events.SubjectAuditActions, data)
 	}
 	if err != nil {
 		return fmt.Errorf("write to the audit: %w", err)
@@ -215,7 +214,7 @@ func (a Audit) List(ctx context.Context, f AuditFilter) ([]AuditEntry, error) {
 // recorded passes on the entries in the audit's own stream.
 func (a Audit) recorded(ctx context.Context, since time.Time, keep func(AuditEntry)) error {
 	named := map[string]time.Time{}
-	return a.raw.Entries(ctx, events.StreamAudit, events.AllAudit, 0, since, func(m bus.Entry) {
+	return a.bus.Entries(ctx, events.StreamAudit, events.AllAudit, 0, since, func(m bus.Entry) {
 		var message auditMessage
 		if json.Unmarshal(m.Data, &message) != nil {
 			return

@@ -14,7 +14,7 @@ import (
 // Actions calls handle for the entries that Record has stored since a time, the oldest first. It fails rather than leave out the newest
 // ones, so it needs a majority.
 func (a Audit) Actions(ctx context.Context, since time.Time, handle func(AuditEntry)) error {
-	newest, err := a.raw.Newest(ctx, events.StreamAudit, events.SubjectAuditActions)
+	newest, err := a.bus.Newest(ctx, events.StreamAudit, events.SubjectAuditActions)
 	if err != nil {
 		return fmt.Errorf("read the audit: %w", err)
 	}
@@ -22,7 +22,7 @@ func (a Audit) Actions(ctx context.Context, since time.Time, handle func(AuditEn
 		return nil
 	}
 	var last uint64
-	err = a.raw.Entries(ctx, events.StreamAudit, events.SubjectAuditActions, 0, since, func(m bus.Entry) {
+	err = a.bus.Entries(ctx, events.StreamAudit, events.SubjectAuditActions, 0, since, func(m bus.Entry) {
 		last = m.Seq
 		var message auditMessage
 		if json.Unmarshal(m.Data, &message) != nil {

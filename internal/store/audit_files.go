@@ -23,7 +23,7 @@ type FileAudit struct{ trails [2]trail }
 
 // trail records the edits of some kinds of files, on a subject of its own.
 type trail struct {
-	raw     bus.Raw
+	bus     *bus.Bus
 	subject string
 	editsOf func(before, after events.Catalog, since, now time.Time) []edit
 	stateOf func(events.Catalog) string
@@ -41,7 +41,7 @@ type trail struct {
 // NewFileAudit returns a recorder. known is the configuration that this node had when it stopped, so that edits since then are
 // recorded, too. Without one, the files that are older than now count as the beginning, not as edits.
 func NewFileAudit(b *bus.Bus, known []events.Contribution, now time.Time) *FileAudit {
-	f := trail{raw: bus.RawOf(b), before: events.Merge(known), began: now}
+	f := trail{bus: b, before: events.Merge(known), began: now}
 	for _, c := range known {
 		if c.Time.After(f.since) {
 			f.since = c.Time
@@ -113,7 +113,7 @@ func (f *trail) write(ctx context.Context, edits []edit, state string, at time.T
 		}
 		data, err := json.Marshal(editsMessage(missing, state, at))
 		if err == nil {
-			err = f.raw.Append(ctx, f.subject, data, f.last, 0)
+			err = f.bus.Append(ctx, f.subject, data, f.last, 0)
 		}
 		if !errors.Is(err, bus.ErrConflict) {
 			return err
@@ -138,7 +138,7 @@ func (f *trail) missing(edits []edit) (all []edit) {
 
 // read learns what was recorded since the last call.
 func (f *trail) read(ctx context.Context) error {
-	return f.raw.Entries(ctx, events.StreamAudit, f.subject, f.last, time.Time{}, func(stored bus.Entry) {
+	return f.bus.Entries(ctx, events.StreamAudit, f.subject, f.last, time.Time{}, func(stored bus.Entry) {
 		var m auditMessage
 		f.last = stored.Seq
 		if json.Unmarshal(stored.Data, &m) != nil {

@@ -131,7 +131,7 @@ func TestFingerprintsOfFormat3(t *testing.T) {
 		see(t, everyKind("k"), NewFileAudit(b, filesOf(nil), time.Now()))
 		see(t, everyKind("k", editAll), NewFileAudit(b, everyKind("k"), time.Now()))
 		var got []string
-		err := bus.RawOf(b).Entries(t.Context(), events.StreamAudit, events.SubjectAuditFiles, 0, time.Time{}, func(e bus.Entry) {
+		err := b.Entries(t.Context(), events.StreamAudit, events.SubjectAuditFiles, 0, time.Time{}, func(e bus.Entry) {
 			var m auditMessage
 			if json.Unmarshal(e.Data, &m) == nil {
 				got = append(append(got, m.State), m.Sums...)

@@ -14,7 +14,7 @@ import (
 // silences passes on an entry for each silence, and one for each removal, which is a later version that ends earlier.
 func (a Audit) silences(ctx context.Context, keep func(AuditEntry)) error {
 	ends := map[string]time.Time{}
-	return a.raw.Entries(ctx, events.StreamRemarks, events.AllSilences, 0, time.Time{}, func(m bus.Entry) {
+	return a.bus.Entries(ctx, events.StreamRemarks, events.AllSilences, 0, time.Time{}, func(m bus.Entry) {
 		s, err := events.Decode[events.Silence](m.Subject, m.Data)
 		if err != nil {
 			return
@@ -39,7 +39,7 @@ func (a Audit) silences(ctx context.Context, keep func(AuditEntry)) error {
 // acknowledgements passes on an entry for each acknowledgement, and for each that was undone.
 func (a Audit) acknowledgements(ctx context.Context, since time.Time, keep func(AuditEntry)) error {
 	pass := func(kind events.RemarkKind, action string) error {
-		return a.raw.Entries(ctx, events.StreamRemarks, events.SubjectRemarks+string(kind)+".>", 0, since, func(m bus.Entry) {
+		return a.bus.Entries(ctx, events.StreamRemarks, events.SubjectRemarks+string(kind)+".>", 0, since, func(m bus.Entry) {
 			if r, err := events.Decode[events.Remark](m.Subject, m.Data); err == nil {
 				e := AuditEntry{ID: r.ID, Time: r.Time, Kind: AuditAck, By: r.By, Action: action, Target: r.Check.String(), Detail: r.Reason}
 				switch {

@@ -14,10 +14,10 @@ import (
 
 // Beats is how nodes share beats. Telling and asking are plain messages, which need no majority. The stream is the history, and what a
 // backup has.
-type Beats struct{ raw bus.Raw }
+type Beats struct{ bus *bus.Bus }
 
 // NewBeats returns the beats on a bus.
-func NewBeats(b *bus.Bus) Beats { return Beats{bus.RawOf(b)} }
+func NewBeats(b *bus.Bus) Beats { return Beats{b} }
 
 // added is the kind in the subject of a note that has no beat: it says when the check was added.
 const added = "added"
@@ -30,7 +30,7 @@ func (s Beats) Put(ctx context.Context, n beat.Note) error {
 	}
 	data, err := json.Marshal(n)
 	if err == nil {
-		err = s.raw.Store(ctx, events.BeatSubject(kind, n.Check), data)
+		err = s.bus.Store(ctx, events.BeatSubject(kind, n.Check), data)
 	}
 	if err != nil {
 		return fmt.Errorf("store a beat of %s: %w", n.Check, err)
@@ -44,7 +44,7 @@ func (s Beats) History(ctx context.Context, c events.Check, handle func(beat.Not
 	if c != (events.Check{}) {
 		pattern = events.BeatSubject("*", c)
 	}
-	return s.raw.Read(ctx, events.StreamBeats, pattern, func(data []byte) {
+	return s.bus.Read(ctx, events.StreamBeats, pattern, func(data []byte) {
 		if n, err := decode[beat.Note](data); err == nil { // A newer version may have other kinds.
 			handle(n)
 		}
@@ -76,7 +76,7 @@ func (s Beats) Tell(node string, n beat.Note) error {
 	if err != nil {
 		return err
 	}
-	return s.raw.Send(events.SubjectBeatsTell, data)
+	return s.bus.Send(events.SubjectBeatsTell, data)
 }
 
 // Exchange sends the other nodes what this one knows, and returns their answers. It waits until the awaited nodes have answered, or ctx
@@ -88,13 +88,13 @@ func (s Beats) Exchange(ctx context.Context, own beat.Answer, awaited []string) 
 		return nil
 	}
 	data, _ := json.Marshal(own) // All of its fields can be encoded.
-	return collectBeats(s.raw.Ask(ctx, events.SubjectBeatsTell, data), own.Check, awaited)
+	return collectBeats(s.bus.Ask(ctx, events.SubjectBeatsTell, data), own.Check, awaited)
 }
 
 // Ask returns what the nodes know about a check. It waits until the awaited nodes have answered, or all that are up.
 func (s Beats) Ask(ctx context.Context, c events.Check, awaited []string) []beat.Answer {
 	data, _ := json.Marshal(c) // two strings
-	return collectBeats(s.raw.AskAll(ctx, events.SubjectBeatsAsk, data), c, awaited)
+	return collectBeats(s.bus.AskAll(ctx, events.SubjectBeatsAsk, data), c, awaited)
 }
 
 func collectBeats(answers iter.Seq[[]byte], c events.Check, awaited []string) (all []beat.Answer) {
@@ -122,7 +122,7 @@ func (s Beats) Serve(node string, told func(beat.Note), answer func(events.Check
 		}
 		return reply(data)
 	}
-	tell, err := s.raw.Handle(events.SubjectBeatsTell, func(data []byte, reply func([]byte) error) error {
+	tell, err := s.bus.Handle(events.SubjectBeatsTell, func(data []byte, reply func([]byte) error) error {
 		a, err := decode[beat.Answer](data)
 		if err != nil || a.Node == node {
 			return err
@@ -133,7 +133,7 @@ func (s Beats) Serve(node string, told func(beat.Note), answer func(events.Check
 	if err != nil {
 		return nil, err
 	}
-	ask, err := s.raw.Handle(events.SubjectBeatsAsk, func(data []byte, reply func([]byte) error) error {
+	ask, err := s.bus.Handle(events.SubjectBeatsAsk, func(data []byte, reply func([]byte) error) error {
 		c, err := decode[events.Check](data)
 		if err != nil {
 			return err

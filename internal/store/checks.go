@@ -51,7 +51,7 @@ func RoomForChecks() int { return checkKind.share.bytes }
 
 // Checks has one record for each check. It is never behind, so even reading needs a majority. Case doesn't count in the name of a host.
 type Checks struct {
-	raw   bus.Raw
+	bus   *bus.Bus
 	audit Audit
 
 	mu     sync.Mutex
@@ -60,11 +60,11 @@ type Checks struct {
 }
 
 // NewChecks returns the stored checks on a bus.
-func NewChecks(b *bus.Bus) *Checks { return &Checks{raw: bus.RawOf(b), audit: NewAudit(b)} }
+func NewChecks(b *bus.Bus) *Checks { return &Checks{bus: b, audit: NewAudit(b)} }
 
 // record returns the record of a check. Its writers say themselves what has failed, with notStored.
 func (s *Checks) record(name events.Check) Record[Check] {
-	r := checkKind.at(s.raw, name.Test+"."+strings.ToLower(name.Host))
+	r := checkKind.at(s.bus, name.Test+"."+strings.ToLower(name.Host))
 	r.reading = "read the stored check " + name.String()
 	return r
 }
@@ -89,7 +89,7 @@ func (c Check) named(name events.Check) Check {
 // All returns all records, sorted, also those of deleted checks. Callers share the list.
 func (s *Checks) All(ctx context.Context) ([]Check, error) {
 	fail := func(err error) ([]Check, error) { return nil, fmt.Errorf("read the stored checks: %w", err) }
-	newest, err := s.raw.Newest(ctx, events.StreamRecords, allChecks)
+	newest, err := s.bus.Newest(ctx, events.StreamRecords, allChecks)
 	if err != nil {
 		return fail(err)
 	}
@@ -99,7 +99,7 @@ func (s *Checks) All(ctx context.Context) ([]Check, error) {
 	if known {
 		return all, nil
 	}
-	entries, err := s.raw.LastOfEach(ctx, events.StreamRecords, allChecks, newest.Seq)
+	entries, err := s.bus.LastOfEach(ctx, events.StreamRecords, allChecks, newest.Seq)
 	if err != nil {
 		return fail(err)
 	}

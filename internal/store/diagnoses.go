@@ -22,11 +22,10 @@ const diagnosesAtOnce = 16
 // Diagnoses has what the arbiters found out after an outage's first event, and where single nodes' paths break.
 type Diagnoses struct {
 	bus *bus.Bus
-	raw bus.Raw
 }
 
 // NewDiagnoses returns the store on a bus.
-func NewDiagnoses(b *bus.Bus) Diagnoses { return Diagnoses{b, bus.RawOf(b)} }
+func NewDiagnoses(b *bus.Bus) Diagnoses { return Diagnoses{b} }
 
 // keptDiagnosis is a diagnosis, and the life that its writer gives it.
 type keptDiagnosis struct {
@@ -41,7 +40,7 @@ func diagnosisName(c events.Check, outage string) string {
 }
 
 func (s Diagnoses) record(c events.Check, outage string) Record[keptDiagnosis] {
-	return diagnosisKind.at(s.raw, diagnosisName(c, outage)).about("where " + c.String() + " breaks")
+	return diagnosisKind.at(s.bus, diagnosisName(c, outage)).about("where " + c.String() + " breaks")
 }
 
 // Get returns the diagnosis of an outage, and its sequence, which is 0 if there is none. It reads the nearest copy, so it works for operators
@@ -114,7 +113,7 @@ func (s Diagnoses) Refresh(ctx context.Context, all []*events.Outage) error {
 // After calls handle for each readable diagnosis that was stored after a sequence or, if that is 0, since a time. It returns the sequence
 // from which to go on, also with an error. It needs no majority.
 func (s Diagnoses) After(ctx context.Context, seq uint64, since time.Time, handle func(d cause.Diagnosis, seq uint64)) (uint64, error) {
-	last, err := diagnosisKind.each(ctx, s.raw, selection{after: seq, since: since}, func(stored Stored[keptDiagnosis]) {
+	last, err := diagnosisKind.each(ctx, s.bus, selection{after: seq, since: since}, func(stored Stored[keptDiagnosis]) {
 		if d := validPart(stored); d.Check != (events.Check{}) {
 			handle(d, stored.Seq)
 		}
@@ -149,12 +148,12 @@ func (s Diagnoses) prune(ctx context.Context, records, bytes int) error {
 		size int
 	}
 	byOpen := map[bool][]record{}
-	err = s.raw.Entries(ctx, events.StreamRecords, diagnosisKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
+	err = s.bus.Entries(ctx, events.StreamRecords, diagnosisKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
 		open := isOpen[e.Subject]
 		byOpen[open], bytes = append(byOpen[open], record{e.Seq, len(e.Data)}), bytes-len(e.Data)
 	})
 	for all := slices.Concat(byOpen[false], byOpen[true]); err == nil && len(all) > 0 && (len(all) > records || bytes < 0); all = all[1:] {
-		err = s.raw.Delete(ctx, events.StreamRecords, all[0].seq)
+		err = s.bus.Delete(ctx, events.StreamRecords, all[0].seq)
 		bytes += all[0].size
 	}
 	if err != nil {

@@ -52,7 +52,7 @@ func TestOperatorsReadDiagnosesWithinTheirShare(t *testing.T) {
 		t.Fatal(err)
 	}
 	operator, s := open(bus.Options{URL: member.ClientURL(), Node: "ann", Kind: events.CredentialOperator}), NewDiagnoses(member)
-	if err := s.raw.Store(t.Context(), formatKind.subject("fra"), []byte("4")); err != nil {
+	if err := s.bus.Store(t.Context(), formatKind.subject("fra"), []byte("4")); err != nil {
 		t.Fatal(err)
 	}
 	for i := range 5 {
@@ -71,7 +71,7 @@ func TestOperatorsReadDiagnosesWithinTheirShare(t *testing.T) {
 			}
 		}
 	}
-	if e, err := s.raw.Newest(t.Context(), events.StreamRecords, formatKind.subject("fra")); e.Seq == 0 {
+	if e, err := s.bus.Newest(t.Context(), events.StreamRecords, formatKind.subject("fra")); e.Seq == 0 {
 		t.Errorf("another kind of record is gone: %v", err)
 	}
 }
@@ -109,7 +109,7 @@ func TestReadersAgreeAboutABadDiagnosis(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := NewDiagnoses(faketime.Member(t).Bus(0))
 		for outage, data := range map[string]string{"a": "{", "b": `{"host":"www.example.com","test":"https","outage":"b","where":{}}`} {
-			if err := s.raw.Store(t.Context(), diagnosisKind.subject(diagnosisName(diagnosed, outage)), []byte(data)); err != nil {
+			if err := s.bus.Store(t.Context(), diagnosisKind.subject(diagnosisName(diagnosed, outage)), []byte(data)); err != nil {
 				t.Fatal(err)
 			}
 			o := &events.Outage{Event: events.Opened, Check: diagnosed, Outage: outage, Where: &events.Where{Text: "Refuted."}}

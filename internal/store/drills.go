@@ -11,13 +11,13 @@ import (
 )
 
 // Drills has each person's latest drill, and her latest answer.
-type Drills struct{ raw bus.Raw }
+type Drills struct{ bus *bus.Bus }
 
 // NewDrills returns the drills on a bus.
-func NewDrills(b *bus.Bus) Drills { return Drills{bus.RawOf(b)} }
+func NewDrills(b *bus.Bus) Drills { return Drills{b} }
 
 func (s Drills) of(person string) Record[drill.Record] {
-	return drillKind.at(s.raw, person).about("the drill of " + person)
+	return drillKind.at(s.bus, person).about("the drill of " + person)
 }
 
 // Newest returns the record of a person. It needs a majority.
@@ -35,7 +35,7 @@ func (s Drills) Nearest(ctx context.Context, person string) (drill.Record, error
 // All is Nearest for everybody who has a record, by name.
 func (s Drills) All(ctx context.Context) (map[string]drill.Record, error) {
 	all := map[string]drill.Record{}
-	_, err := drillKind.each(ctx, s.raw, selection{}, func(r Stored[drill.Record]) { all[r.Name] = r.Value })
+	_, err := drillKind.each(ctx, s.bus, selection{}, func(r Stored[drill.Record]) { all[r.Name] = r.Value })
 	return all, doing("read the drills", err)
 }
 
@@ -59,7 +59,7 @@ func (s Drills) Change(ctx context.Context, person string, change func(drill.Rec
 func (s Drills) prune(ctx context.Context, most int) error {
 	var idle []bus.Entry
 	total := 0
-	err := s.raw.Entries(ctx, events.StreamRecords, drillKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
+	err := s.bus.Entries(ctx, events.StreamRecords, drillKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
 		total += len(e.Data)
 		if r, err := drillKind.encoding.decode(e.Data); err != nil || !r.Busy() {
 			idle = append(idle, e)
@@ -69,7 +69,7 @@ func (s Drills) prune(ctx context.Context, most int) error {
 		if err != nil || total <= most {
 			break
 		}
-		err = s.raw.Delete(ctx, events.StreamRecords, e.Seq)
+		err = s.bus.Delete(ctx, events.StreamRecords, e.Seq)
 		total -= len(e.Data)
 	}
 	return err
@@ -77,7 +77,7 @@ func (s Drills) prune(ctx context.Context, most int) error {
 
 // Listen calls offered with each record that a node tries to store. The stream may refuse it.
 func (s Drills) Listen(offered func(drill.Record)) (*bus.Subscription, error) {
-	return s.raw.Handle(drillKind.subject("*"), func(data []byte, _ func([]byte) error) error {
+	return s.bus.Handle(drillKind.subject("*"), func(data []byte, _ func([]byte) error) error {
 		if r, err := drillKind.encoding.decode(data); err == nil {
 			offered(r)
 		}

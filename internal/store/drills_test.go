@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -23,7 +22,7 @@ func TestTheRecordOfADrillStaysAsItIs(t *testing.T) {
 		)
 		b := faketime.Member(t).Bus(0)
 		for person, data := range map[string]string{"ann": sample, "bob": "damaged"} {
-			if err := bus.RawOf(b).Store(t.Context(), events.RecordSubject("drill", person), []byte(data)); err != nil {
+			if err := b.Store(t.Context(), events.RecordSubject("drill", person), []byte(data)); err != nil {
 				t.Fatal(err)
 			}
 		}

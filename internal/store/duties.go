@@ -20,7 +20,7 @@ type Duties struct {
 
 // NewDuties returns the swaps and absences on a bus.
 func NewDuties(b *bus.Bus) Duties {
-	return Duties{dutyKind.at(bus.RawOf(b), "book").about("the swaps and absences"), NewAudit(b)}
+	return Duties{dutyKind.at(b, "book").about("the swaps and absences"), NewAudit(b)}
 }
 
 // Tidy copies the changes in a book that came from Get to the audit, and removes what is no longer needed. Several nodes may do that at once.

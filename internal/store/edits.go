@@ -22,7 +22,7 @@ var editsKind = kind[edits.Record]{
 
 // Edits returns the record of the rotas as people know them.
 func Edits(b *bus.Bus) Record[edits.Record] {
-	return editsKind.at(bus.RawOf(b), "known").about("which rotas people know")
+	return editsKind.at(b, "known").about("which rotas people know")
 }
 
 // atMost returns an encoding that refuses a value of more than so many bytes.

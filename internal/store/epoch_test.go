@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
@@ -56,7 +55,7 @@ func TestARemarkFromAClockThatWasBehindHidesNoOther(t *testing.T) {
 				return backdate(attempt, b.JetStream(), events.StreamRemarks, c.log...) == nil
 			})
 			if c.removed > 0 {
-				if err := bus.RawOf(b).Delete(ctx, events.StreamRemarks, c.removed); err != nil {
+				if err := b.Delete(ctx, events.StreamRemarks, c.removed); err != nil {
 					t.Fatal(err)
 				}
 			}

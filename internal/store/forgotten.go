@@ -14,7 +14,7 @@ func Forgotten(ctx context.Context, b *bus.Bus, nodes []string) map[string]time.
 	all := map[string]time.Time{}
 	for _, node := range nodes {
 		gone := events.ProposeTroubleFilter(events.TroubleKey{Kind: events.TroubleNode, Node: node})
-		if last, err := bus.RawOf(b).Newest(ctx, events.StreamTroubles, gone); err == nil && last.Seq > 0 {
+		if last, err := b.Newest(ctx, events.StreamTroubles, gone); err == nil && last.Seq > 0 {
 			if t, err := events.Decode[events.Trouble](last.Subject, last.Data); err == nil && t.Retired {
 				all[node] = t.Time
 			}
@@ -29,5 +29,5 @@ func Forgotten(ctx context.Context, b *bus.Bus, nodes []string) map[string]time.
 
 // LastOfSource returns the message that has last published or deleted a source. A deletion has no data. It needs a majority.
 func LastOfSource(ctx context.Context, b *bus.Bus, name string) (bus.Entry, error) {
-	return bus.RawOf(b).Newest(ctx, "KV_"+events.BucketConfig, "$KV."+events.BucketConfig+"."+events.ConfigKey(name))
+	return b.Newest(ctx, "KV_"+events.BucketConfig, "$KV."+events.BucketConfig+"."+events.ConfigKey(name))
 }

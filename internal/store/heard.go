@@ -13,21 +13,21 @@ import (
 // HeardOutages has a record for each open outage that has reached somebody, and follows the logs that say so. Each reading goes on where the last
 // one has ended, and needs no majority. It is not safe for concurrent use.
 type HeardOutages struct {
-	raw    bus.Raw
+	bus    *bus.Bus
 	places map[string]uint64 // the sequence of each record, by outage
 	read   map[string]uint64 // the last sequence that was read, by stream
 }
 
 // NewHeardOutages returns the store on a bus.
 func NewHeardOutages(b *bus.Bus) *HeardOutages {
-	return &HeardOutages{raw: bus.RawOf(b), places: map[string]uint64{}, read: map[string]uint64{}}
+	return &HeardOutages{bus: b, places: map[string]uint64{}, read: map[string]uint64{}}
 }
 
 // Rewind makes the next readings begin at the start of the logs. After a lost majority, a log may use a sequence a second time.
 func (s *HeardOutages) Rewind() { clear(s.read) }
 
 func (s *HeardOutages) follow(ctx context.Context, stream, pattern string, handle func(bus.Entry)) error {
-	err := s.raw.Entries(ctx, stream, pattern, s.read[stream], time.Time{}, func(e bus.Entry) {
+	err := s.bus.Entries(ctx, stream, pattern, s.read[stream], time.Time{}, func(e bus.Entry) {
 		s.read[stream] = e.Seq
 		handle(e)
 	})
@@ -39,7 +39,7 @@ func (s *HeardOutages) follow(ctx context.Context, stream, pattern string, handl
 
 // Records calls handle with the outage of each new record.
 func (s *HeardOutages) Records(ctx context.Context, handle func(outage string)) error {
-	last, err := heardKind.each(ctx, s.raw, selection{after: s.read[events.StreamRecords]}, func(heard Stored[string]) {
+	last, err := heardKind.each(ctx, s.bus, selection{after: s.read[events.StreamRecords]}, func(heard Stored[string]) {
 		s.places[heard.Name] = heard.Seq
 		handle(heard.Name)
 	})
@@ -71,7 +71,7 @@ func (s *HeardOutages) Remarks(ctx context.Context, remarked func(*events.Remark
 
 // Put makes one attempt to store that an outage is heard. Another node may have done that already.
 func (s *HeardOutages) Put(ctx context.Context, outage string) error {
-	return heardKind.at(s.raw, outage).about("that the outage "+outage+" is heard").putFirst(ctx, "heard")
+	return heardKind.at(s.bus, outage).about("that the outage "+outage+" is heard").putFirst(ctx, "heard")
 }
 
 // Delete deletes the record of an outage, if Records has read it.
@@ -80,7 +80,7 @@ func (s *HeardOutages) Delete(ctx context.Context, outage string) error {
 	if !known {
 		return nil
 	}
-	if err := s.raw.Delete(ctx, events.StreamRecords, seq); err != nil {
+	if err := s.bus.Delete(ctx, events.StreamRecords, seq); err != nil {
 		return fmt.Errorf("delete the record that the outage %s is heard: %w", outage, err)
 	}
 	delete(s.places, outage)

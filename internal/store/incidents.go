@@ -13,7 +13,7 @@ import (
 
 // Incidents has what status pages store: a record of what each page has said, and one for each update of a person.
 type Incidents struct {
-	raw     bus.Raw
+	bus     *bus.Bus
 	updates *atomic.Pointer[readUpdates]
 }
 
@@ -27,21 +27,21 @@ type readUpdates struct {
 func NewIncidents(b *bus.Bus) Incidents {
 	updates := &atomic.Pointer[readUpdates]{}
 	updates.Store(&readUpdates{mark: bus.Bookmark{Stream: events.StreamRecords, Pattern: updateKind.subject("*")}})
-	return Incidents{bus.RawOf(b), updates}
+	return Incidents{b, updates}
 }
 
 // PutUpdate stores an update, or its correction, and notifies the nodes.
 func (s Incidents) PutUpdate(ctx context.Context, u customer.Update) error {
-	if err := updateKind.at(s.raw, u.Incident+"-"+u.ID).about("the update").overwrite(ctx, u); err != nil {
+	if err := updateKind.at(s.bus, u.Incident+"-"+u.ID).about("the update").overwrite(ctx, u); err != nil {
 		return err
 	}
-	_ = s.raw.Send(events.SubjectUpdated, nil) // Nodes that miss it read the update a little later.
+	_ = s.bus.Send(events.SubjectUpdated, nil) // Nodes that miss it read the update a little later.
 	return nil
 }
 
 // Departures returns the departures that format 3 has stored. It needs no majority.
 func (s Incidents) Departures(ctx context.Context) ([]customer.Departure, error) {
-	return departureKind.values(ctx, s.raw, selection{})
+	return departureKind.values(ctx, s.bus, selection{})
 }
 
 // Updates returns all updates. It needs no majority.
@@ -54,9 +54,9 @@ func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
 		}
 	}
 	// A correction removes the record that it replaces, so all are read again.
-	news, err := s.raw.Follow(ctx, &read.mark, func() (newest bus.Entry, err error) {
+	news, err := s.bus.Follow(ctx, &read.mark, func() (newest bus.Entry, err error) {
 		read.all = nil
-		err = s.raw.Entries(ctx, read.mark.Stream, read.mark.Pattern, 0, time.Time{}, func(e bus.Entry) { newest = e; add(e) })
+		err = s.bus.Entries(ctx, read.mark.Stream, read.mark.Pattern, 0, time.Time{}, func(e bus.Entry) { newest = e; add(e) })
 		return newest, err
 	})
 	if err != nil {
@@ -71,10 +71,10 @@ func (s Incidents) Updates(ctx context.Context) ([]customer.Update, error) {
 
 // Maintenance returns the maintenance that format 3 has stored. It needs no majority.
 func (s Incidents) Maintenance(ctx context.Context) ([]customer.Planned, error) {
-	return maintenanceKind.values(ctx, s.raw, selection{})
+	return maintenanceKind.values(ctx, s.bus, selection{})
 }
 
 // Follow calls updated whenever a node has stored an update or the record of a page.
 func (s Incidents) Follow(updated func()) (*bus.Subscription, error) {
-	return s.raw.Handle(events.SubjectUpdated, func([]byte, func([]byte) error) error { updated(); return nil })
+	return s.bus.Handle(events.SubjectUpdated, func([]byte, func([]byte) error) error { updated(); return nil })
 }

@@ -24,7 +24,7 @@ func TestEstimatedSizesAreThoseOfUsualRecords(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		ctx, b := t.Context(), faketime.Member(t).Bus(0)
 		used := func() int {
-			bytes, _, err := bus.RawOf(b).Size(ctx, events.StreamRecords)
+			bytes, _, err := b.Size(ctx, events.StreamRecords)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -53,7 +53,7 @@ func TestEstimatedSizesAreThoseOfUsualRecords(t *testing.T) {
 type sample func(context.Context, *bus.Bus) error
 
 func sampleOf[T any](k kind[T], name string, value T) sample {
-	return func(ctx context.Context, b *bus.Bus) error { return k.at(bus.RawOf(b), name).Put(ctx, value, 0) }
+	return func(ctx context.Context, b *bus.Bus) error { return k.at(b, name).Put(ctx, value, 0) }
 }
 
 func sampleFinding(f events.Finding) sample {
@@ -320,5 +320,5 @@ func (u usual) restored(ctx context.Context, b *bus.Bus) error {
 	if err != nil {
 		return err
 	}
-	return bus.RawOf(b).Store(ctx, events.RecordSubject("restored", "2026-03-04T05-part0"), data)
+	return b.Store(ctx, events.RecordSubject("restored", "2026-03-04T05-part0"), data)
 }

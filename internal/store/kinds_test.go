@@ -193,9 +193,8 @@ func TestSharesLeaveRoomForWaitingNotifications(t *testing.T) {
 		if _, err := b.JetStream().UpdateStream(ctx, records); err != nil {
 			t.Fatal(err)
 		}
-		raw := bus.RawOf(b)
 		for _, r := range others {
-			if err := raw.Store(ctx, events.RecordSubject(r.name, "all"), make([]byte, r.share.bytes/scale)); err != nil {
+			if err := b.Store(ctx, events.RecordSubject(r.name, "all"), make([]byte, r.share.bytes/scale)); err != nil {
 				t.Fatalf("fill the share of %s: %v", r.name, err)
 			}
 		}

@@ -20,11 +20,11 @@ type OutageNews struct{ mark bus.Bookmark }
 // Rewind makes the next Read begin again.
 func (n *OutageNews) Rewind() { n.mark.Rewind() }
 
-// Read returns the events since the last call, oldest first. Whenever these may not be all that has changed (see bus.Raw.Follow), it
+// Read returns the events since the last call, oldest first. Whenever these may not be all that has changed (see bus.Bus.Follow), it
 // returns the last event of each check instead; otherwise last is nil. It needs no majority.
 func (n *OutageNews) Read(ctx context.Context, b *bus.Bus) (last map[events.Check]bus.Committed, news []bus.Committed, err error) {
 	n.mark.Stream, n.mark.Pattern, n.mark.Patience = events.StreamOutages, events.AllPropose, expiredFor
-	entries, err := bus.RawOf(b).Follow(ctx, &n.mark, func() (newest bus.Entry, err error) {
+	entries, err := b.Follow(ctx, &n.mark, func() (newest bus.Entry, err error) {
 		last, err = b.LastOutages(ctx)
 		for _, c := range last {
 			if c.Seq > newest.Seq {

@@ -22,7 +22,7 @@ type StoredPage struct {
 
 // Pages returns the records that were stored after a sequence, the oldest first. It needs no majority.
 func (s Incidents) Pages(ctx context.Context, after uint64) (all []StoredPage, err error) {
-	_, err = pageKind.each(ctx, s.raw, selection{after: after}, func(p Stored[customer.Record]) {
+	_, err = pageKind.each(ctx, s.bus, selection{after: after}, func(p Stored[customer.Record]) {
 		all = append(all, StoredPage{p.Name, &p.Value, p.Seq})
 	})
 	return all, err
@@ -30,7 +30,7 @@ func (s Incidents) Pages(ctx context.Context, after uint64) (all []StoredPage, e
 
 // Page returns the newest record of a page; without a Record if there is none. It needs a majority.
 func (s Incidents) Page(ctx context.Context, name string) (StoredPage, error) {
-	r, seq, err := pageKind.at(s.raw, name).Get(ctx)
+	r, seq, err := pageKind.at(s.bus, name).Get(ctx)
 	if err != nil || seq == 0 {
 		return StoredPage{Name: name}, err
 	}
@@ -57,10 +57,10 @@ func (s Incidents) CatchUpSummaries(ctx context.Context) error {
 func (s Incidents) catchUp(ctx context.Context, stream, pattern string) error {
 	const again = 50 * time.Millisecond
 	for {
-		newest, err := s.raw.Newest(ctx, stream, pattern)
+		newest, err := s.bus.Newest(ctx, stream, pattern)
 		has := newest.Seq == 0
 		if err == nil && !has {
-			err = s.raw.Entries(ctx, stream, pattern, newest.Seq-1, time.Time{}, func(bus.Entry) { has = true })
+			err = s.bus.Entries(ctx, stream, pattern, newest.Seq-1, time.Time{}, func(bus.Entry) { has = true })
 		}
 		if err != nil || has {
 			return err
@@ -73,10 +73,10 @@ func (s Incidents) catchUp(ctx context.Context, stream, pattern string) error {
 
 // PutPage replaces the record that has the sequence p.Seq, and notifies the nodes. It returns bus.ErrConflict if another node was first.
 func (s Incidents) PutPage(ctx context.Context, p StoredPage) (seq uint64, err error) {
-	seq, err = pageKind.at(s.raw, p.Name).about("the record of the status page "+p.Name).swap(ctx, *p.Record, p.Seq)
+	seq, err = pageKind.at(s.bus, p.Name).about("the record of the status page "+p.Name).swap(ctx, *p.Record, p.Seq)
 	if err != nil {
 		return 0, err
 	}
-	_ = s.raw.Send(events.SubjectUpdated, nil) // Nodes that miss it read the record a little later.
+	_ = s.bus.Send(events.SubjectUpdated, nil) // Nodes that miss it read the record a little later.
 	return seq, nil
 }

@@ -17,7 +17,7 @@ func TestCatchUpWaitsForEachLog(t *testing.T) {
 	anyOf := func(pattern string) func(context.Context, *bus.Bus) error {
 		subject := strings.NewReplacer(">", "x", "*", "x").Replace(pattern)
 		return func(ctx context.Context, b *bus.Bus) error {
-			return bus.RawOf(b).Append(ctx, subject, []byte("{}"), 0, 0)
+			return b.Append(ctx, subject, []byte("{}"), 0, 0)
 		}
 	}
 	for stream, write := range map[string]func(context.Context, *bus.Bus) error{

@@ -12,12 +12,12 @@ import (
 
 // PhoneAnswers carries out what people answer in a call, or by SMS. An answer is about a bundle of outages.
 type PhoneAnswers struct {
-	raw     bus.Raw
+	bus     *bus.Bus
 	bundles bus.Bundles
 }
 
 // NewPhoneAnswers returns the answers on a bus.
-func NewPhoneAnswers(b *bus.Bus) PhoneAnswers { return PhoneAnswers{bus.RawOf(b), b.Bundles()} }
+func NewPhoneAnswers(b *bus.Bus) PhoneAnswers { return PhoneAnswers{b, b.Bundles()} }
 
 // Acknowledge acknowledges the first n outages of a call, and returns how many of them are open, and how many of those are acknowledged.
 // The answer counts as given when the call was dialed. So to repeat it changes nothing after somebody has undone the acknowledgement.
@@ -61,6 +61,6 @@ func (s PhoneAnswers) Answer(ctx context.Context, bundle events.Bundle, a bus.An
 // BundlesSince returns the names of the bundles that were stored since a time.
 func (s PhoneAnswers) BundlesSince(ctx context.Context, since time.Time) (names []string, err error) {
 	prefix := events.RecordSubject(events.RecordBundle, "")
-	err = s.raw.Entries(ctx, events.StreamRecords, prefix+"*", 0, since, func(e bus.Entry) { names = append(names, strings.TrimPrefix(e.Subject, prefix)) })
+	err = s.bus.Entries(ctx, events.StreamRecords, prefix+"*", 0, since, func(e bus.Entry) { names = append(names, strings.TrimPrefix(e.Subject, prefix)) })
 	return names, err
 }

@@ -40,7 +40,7 @@ var (
 // writeSamples stores a record of each kind that this package writes; two where the life depends on the content.
 func writeSamples(t *testing.T, b *bus.Bus) {
 	t.Helper()
-	ctx, versions := t.Context(), NewVersions(bus.RawOf(b))
+	ctx, versions := t.Context(), NewVersions(b)
 	only := func(_ any, err error) error { return err }
 	rota := func(name string) shifts.Plan { return shifts.Plan{Rota: events.Rota{Name: name}} }
 	woken, message := newWakings(nil), alert.Message{Seq: 1, Stored: sampleTime}
@@ -79,7 +79,7 @@ func writeSamples(t *testing.T, b *bus.Bus) {
 		only(versions.Put(ctx, History{Source: "fra", Versions: []Version{{Number: 1, By: "<ann>"}}})),
 		only(versions.Put(ctx, History{Source: "gone"})),
 		versions.putPieces(ctx, map[string][]byte{"p1": []byte("plain.<files>")}),
-		NewProbers(bus.RawOf(b)).Change(ctx, func([]string) []string { return []string{"office"} }),
+		NewProbers(b).Change(ctx, func([]string) []string { return []string{"office"} }),
 	)
 	if err != nil {
 		t.Fatal(err)
@@ -115,7 +115,7 @@ func TestStoredRecordsStayAsTheyAre(t *testing.T) {
 		}
 		writeSamples(t, b)
 		var got strings.Builder
-		err = bus.RawOf(b).Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
+		err = b.Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
 			m, err := stream.GetMsg(t.Context(), e.Seq)
 			if err != nil {
 				t.Error(err)
@@ -134,12 +134,11 @@ func TestStoredRecordsStayAsTheyAre(t *testing.T) {
 func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		ctx, b := t.Context(), faketime.Member(t).Bus(0)
-		raw := bus.RawOf(b)
 		writeSamples(t, b)
 		subjects := []string{events.RecordSubject("departure", "d1"), events.RecordSubject(events.RecordMaintenance, "m1"), events.RecordSubject("finding", "f1")}
-		err := raw.Entries(ctx, events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) { subjects = append(subjects, e.Subject) })
+		err := b.Entries(ctx, events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) { subjects = append(subjects, e.Subject) })
 		for _, subject := range subjects {
-			err = errors.Join(err, raw.Store(ctx, subject, []byte("damaged")))
+			err = errors.Join(err, b.Store(ctx, subject, []byte("damaged")))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -176,7 +175,7 @@ func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 		note("the expiry")(Expiry(b).Get(ctx))
 		note("the first steps")(NewWelcome(b).Stage(ctx))
 		note("all formats")(NewFormats(b).All(ctx))
-		note("the remote probers")(NewProbers(raw).All(ctx))
+		note("the remote probers")(NewProbers(b).All(ctx))
 		note("heard outages")(NewHeardOutages(b).Records(ctx, func(outage string) { note("a heard outage")(outage) }))
 		note("a diagnosis")(NewDiagnoses(b).Get(ctx, sampleCheck, "o1"))
 		note("all diagnoses")(NewDiagnoses(b).After(ctx, 0, time.Time{}, func(cause.Diagnosis, uint64) { t.Error("a diagnosis was read") }))
@@ -186,9 +185,9 @@ func TestUnreadableRecordsMeanWhatTheyMeant(t *testing.T) {
 		note("all pruned")(NewShifts(b).Pruned(ctx))
 		since, err := NewSpentLog(b).Read(ctx, time.Time{}, func(Spent) { t.Error("a session was read") })
 		note("all spent")(since.IsZero(), err)
-		_, err = NewVersions(raw).Get(ctx, "fra")
+		_, err = NewVersions(b).Get(ctx, "fra")
 		note("a source")(err)
-		note("all sources")(NewVersions(raw).All(ctx))
+		note("all sources")(NewVersions(b).All(ctx))
 		note("the counted time")(NewSweeper(b, zerolog.Nop()).count(ctx, sampleTime.Add(time.Hour), 0))
 		pinned(t, "testdata/unreadable.txt", got.String())
 	})

@@ -11,8 +11,8 @@ import (
 type Probers struct{ record Record[[]string] }
 
 // NewProbers returns those on a bus, or in a backup.
-func NewProbers(raw bus.Raw) Probers {
-	return Probers{probersKind.at(raw, "all").about("the names of the remote probers")}
+func NewProbers(b *bus.Bus) Probers {
+	return Probers{probersKind.at(b, "all").about("the names of the remote probers")}
 }
 
 // All returns the names. It needs no majority.

@@ -36,7 +36,7 @@ type Pruned struct {
 
 // Pruned returns what is left of the alerts that were removed lately. It needs no majority.
 func (s Shifts) Pruned(ctx context.Context) ([]Pruned, error) {
-	all, err := prunedKind.values(ctx, s.raw, selection{})
+	all, err := prunedKind.values(ctx, s.bus, selection{})
 	return all, doing(readingShifts, err)
 }
 
@@ -141,7 +141,7 @@ func (s Shifts) keepPruned(ctx context.Context, w *wakings, messages []alert.Mes
 // putPruned stores a record, unless it is there already. kept is false if the stream is full.
 func (s Shifts) putPruned(ctx context.Context, p Pruned) (kept bool, err error) {
 	name, _ := p.packed()
-	err = prunedKind.at(s.raw, name).putFirst(ctx, p)
+	err = prunedKind.at(s.bus, name).putFirst(ctx, p)
 	if IsFull(err) {
 		return false, nil
 	}
@@ -162,7 +162,7 @@ func IsFull(err error) bool {
 func (s Shifts) tidyPruned(ctx context.Context, before time.Time) (map[string]int, error) {
 	sizes := map[string]int{}
 	var old []uint64
-	err := s.raw.Entries(ctx, events.StreamRecords, prunedKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
+	err := s.bus.Entries(ctx, events.StreamRecords, prunedKind.subject("*"), 0, time.Time{}, func(e bus.Entry) {
 		if e.Time.Before(before) {
 			old = append(old, e.Seq)
 		} else {
@@ -170,7 +170,7 @@ func (s Shifts) tidyPruned(ctx context.Context, before time.Time) (map[string]in
 		}
 	})
 	for i := 0; err == nil && i < len(old); i++ {
-		err = s.raw.Delete(ctx, events.StreamRecords, old[i])
+		err = s.bus.Delete(ctx, events.StreamRecords, old[i])
 	}
 	return sizes, err
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
@@ -65,7 +64,7 @@ func TestAlertsArePrunedWhateverBecomesOfTheReport(t *testing.T) {
 				if i := slices.Index(c.want, thisMonth); i >= 0 {
 					c.want[i] = events.MonthOf(now)
 				}
-				s.must(bus.RawOf(s.b).Store(ctx, shiftsKind.subject(shiftsName("ops")), []byte("damaged")))
+				s.must(s.b.Store(ctx, shiftsKind.subject(shiftsName("ops")), []byte("damaged")))
 				s.must(s.b.PutDelivery(ctx, events.Delivery{
 					Notice: "n1", Outcome: events.Sent, Outage: "o1", Event: events.Opened, Recipient: "ann@example.com", Time: now, By: "a",
 					Check:  events.Check{Host: "db", Test: "disk" + events.AlertMark + "0123456789ab"},

@@ -15,7 +15,7 @@ import (
 // Record is the place of one record in the stream RECORDS, whether or not something is stored there. The row of its kind says how the record
 // is encoded, how long it stays, and what it means if it can't be read.
 type Record[T any] struct {
-	raw  bus.Raw
+	bus  *bus.Bus
 	kind kind[T]
 	name string
 
@@ -32,8 +32,8 @@ type Stored[T any] struct {
 }
 
 // at returns the record of this kind that has a name.
-func (k kind[T]) at(raw bus.Raw, name string) Record[T] {
-	return Record[T]{raw: raw, kind: k, name: name}
+func (k kind[T]) at(b *bus.Bus, name string) Record[T] {
+	return Record[T]{bus: b, kind: k, name: name}
 }
 
 // about returns the record with the words by which its errors name it.
@@ -47,7 +47,7 @@ func (r Record[T]) subject() string { return r.kind.subject(r.name) }
 
 // Newest reads the record from the stream's leader. So it is never behind, and needs a majority.
 func (r Record[T]) Newest(ctx context.Context) (Stored[T], error) {
-	return r.decoded(r.raw.Newest(ctx, events.StreamRecords, r.subject()))
+	return r.decoded(r.bus.Newest(ctx, events.StreamRecords, r.subject()))
 }
 
 // Get is Newest for a caller that wants only the value, and the sequence for Put.
@@ -59,7 +59,7 @@ func (r Record[T]) Get(ctx context.Context) (T, uint64, error) {
 // nearest reads the record from any copy of the stream. So it may be behind, and needs no majority.
 func (r Record[T]) nearest(ctx context.Context) (Stored[T], error) {
 	var last bus.Entry
-	err := r.raw.Entries(ctx, events.StreamRecords, r.subject(), 0, time.Time{}, func(e bus.Entry) { last = e })
+	err := r.bus.Entries(ctx, events.StreamRecords, r.subject(), 0, time.Time{}, func(e bus.Entry) { last = e })
 	return r.decoded(last, err)
 }
 
@@ -85,7 +85,7 @@ func (r Record[T]) Put(ctx context.Context, value T, last uint64) error {
 func (r Record[T]) swap(ctx context.Context, value T, last uint64) (seq uint64, err error) {
 	data, err := r.kind.encoding.encode(value)
 	if err == nil {
-		seq, err = r.raw.Swap(ctx, r.subject(), data, last, r.kind.life(value))
+		seq, err = r.bus.Swap(ctx, r.subject(), data, last, r.kind.life(value))
 	}
 	return seq, doing(r.storing, err)
 }
@@ -105,7 +105,7 @@ func (r Record[T]) overwrite(ctx context.Context, value T) error {
 	}
 	data, err := r.kind.encoding.encode(value)
 	if err == nil {
-		err = r.raw.Store(ctx, r.subject(), data)
+		err = r.bus.Store(ctx, r.subject(), data)
 	}
 	return doing(r.storing, err)
 }
@@ -146,7 +146,7 @@ func MayBeStored(err error) bool {
 
 // Listen calls changed whenever a node tries to replace the record. The stream may refuse that.
 func (r Record[T]) Listen(changed func()) (*bus.Subscription, error) {
-	return r.raw.Handle(r.subject(), func([]byte, func([]byte) error) error {
+	return r.bus.Handle(r.subject(), func([]byte, func([]byte) error) error {
 		changed()
 		return nil
 	})
@@ -191,10 +191,10 @@ type selection struct {
 
 // each calls handle for the selected records, the oldest first. It returns the last message that it has met, readable or not, so that the
 // caller can go on from there. A record that is an error doesn't hide the others. It needs no majority.
-func (k kind[T]) each(ctx context.Context, raw bus.Raw, which selection, handle func(Stored[T])) (last bus.Entry, err error) {
+func (k kind[T]) each(ctx context.Context, b *bus.Bus, which selection, handle func(Stored[T])) (last bus.Entry, err error) {
 	var damage error
 	last.Seq = which.after
-	err = raw.Entries(ctx, events.StreamRecords, k.subject(cmp.Or(which.name, "*")), which.after, which.since, func(e bus.Entry) {
+	err = b.Entries(ctx, events.StreamRecords, k.subject(cmp.Or(which.name, "*")), which.after, which.since, func(e bus.Entry) {
 		last = e
 		s, listed, err := k.read(e)
 		if err != nil {
@@ -211,7 +211,7 @@ func (k kind[T]) each(ctx context.Context, raw bus.Raw, which selection, handle 
 }
 
 // values returns the values of the records that each passes on.
-func (k kind[T]) values(ctx context.Context, raw bus.Raw, which selection) (all []T, err error) {
-	_, err = k.each(ctx, raw, which, func(s Stored[T]) { all = append(all, s.Value) })
+func (k kind[T]) values(ctx context.Context, b *bus.Bus, which selection) (all []T, err error) {
+	_, err = k.each(ctx, b, which, func(s Stored[T]) { all = append(all, s.Value) })
 	return all, err
 }

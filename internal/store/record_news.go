@@ -48,7 +48,7 @@ func (n *RecordNews[T]) Read(ctx context.Context, since time.Time, handle func(S
 	if state.LastSeq < n.after { // The stream was replaced, as by a restore.
 		n.after = 0
 	}
-	last, err := n.kind.each(ctx, bus.RawOf(n.bus), selection{name: ">", after: n.after, since: since}, handle)
+	last, err := n.kind.each(ctx, n.bus, selection{name: ">", after: n.after, since: since}, handle)
 	n.after = last.Seq
 	return err
 }

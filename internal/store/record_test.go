@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -62,7 +61,7 @@ func TestUpdateLeavesARecordThatCantBeMadeAgain(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		ctx, b := t.Context(), faketime.Member(t).Bus(0)
 		duties := NewDuties(b)
-		if err := bus.RawOf(b).Store(ctx, duties.subject(), []byte("damaged")); err != nil {
+		if err := b.Store(ctx, duties.subject(), []byte("damaged")); err != nil {
 			t.Fatal(err)
 		}
 		err := duties.Update(ctx, func(old roster.Book) (roster.Book, bool, error) { return old, true, nil })

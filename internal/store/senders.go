@@ -63,7 +63,7 @@ type Reception struct {
 
 // AskReceptions returns the answers of the nodes that are up.
 func AskReceptions(ctx context.Context, b *bus.Bus) (all []Reception) {
-	for data := range bus.RawOf(b).AskAll(ctx, events.SubjectInboundAsk, nil) {
+	for data := range b.AskAll(ctx, events.SubjectInboundAsk, nil) {
 		var r Reception
 		if json.Unmarshal(data, &r) == nil {
 			all = append(all, r)
@@ -87,7 +87,7 @@ func LastAccepted(ctx context.Context, b *bus.Bus) map[string]time.Time {
 
 // ServeReception answers AskReceptions.
 func ServeReception(b *bus.Bus, answer func() Reception) (*bus.Subscription, error) {
-	return bus.RawOf(b).Handle(events.SubjectInboundAsk, func(_ []byte, reply func([]byte) error) error {
+	return b.Handle(events.SubjectInboundAsk, func(_ []byte, reply func([]byte) error) error {
 		data, err := json.Marshal(answer())
 		if err != nil || reply == nil {
 			return err

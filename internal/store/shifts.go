@@ -18,10 +18,10 @@ import (
 const readingShifts = "read who was on call"
 
 // Shifts has who was on call: a record for each rota, and the reports about months that are over.
-type Shifts struct{ raw bus.Raw }
+type Shifts struct{ bus *bus.Bus }
 
 // NewShifts returns the shifts on a bus.
-func NewShifts(b *bus.Bus) Shifts { return Shifts{bus.RawOf(b)} }
+func NewShifts(b *bus.Bus) Shifts { return Shifts{b} }
 
 // shiftsName is a hash, because not each name of a rota is a token.
 func shiftsName(rota string) string {
@@ -31,7 +31,7 @@ func shiftsName(rota string) string {
 
 // Records returns the records of all rotas, also of removed ones. It needs no majority.
 func (s Shifts) Records(ctx context.Context) ([]shifts.Record, error) {
-	all, err := shiftsKind.values(ctx, s.raw, selection{})
+	all, err := shiftsKind.values(ctx, s.bus, selection{})
 	return all, doing(readingShifts, err)
 }
 
@@ -53,7 +53,7 @@ func (s Shifts) Follow(ctx context.Context, plans map[string]shifts.Plan, now ti
 }
 
 func (s Shifts) follow(ctx context.Context, name string, p shifts.Plan, now time.Time) error {
-	record := shiftsKind.at(s.raw, shiftsName(name))
+	record := shiftsKind.at(s.bus, shiftsName(name))
 	old, seq, err := record.Get(ctx)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (s Shifts) follow(ctx context.Context, name string, p shifts.Plan, now time
 
 // Month returns the final report about a month; nil if none is stored. It needs no majority.
 func (s Shifts) Month(ctx context.Context, month string) (*shifts.Report, error) {
-	all, err := servedKind.values(ctx, s.raw, selection{name: month})
+	all, err := servedKind.values(ctx, s.bus, selection{name: month})
 	err = doing(readingShifts, err)
 	if len(all) == 0 {
 		return nil, err
@@ -77,5 +77,5 @@ func (s Shifts) Month(ctx context.Context, month string) (*shifts.Report, error)
 
 // PutMonth stores the final report about a month for good, unless there is one.
 func (s Shifts) PutMonth(ctx context.Context, r shifts.Report) error {
-	return servedKind.at(s.raw, r.Month).about("who was on call in "+r.Month).putFirst(ctx, r)
+	return servedKind.at(s.bus, r.Month).about("who was on call in "+r.Month).putFirst(ctx, r)
 }

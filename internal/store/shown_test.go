@@ -3,7 +3,6 @@ package store
 import (
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 )
 
@@ -11,7 +10,7 @@ import (
 func TestShownIsPinned(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b := faketime.Member(t).Bus(0)
-		if err := bus.RawOf(b).Store(t.Context(), "dmonitor.records.shown.all", []byte("o1-acknowledged-1")); err != nil {
+		if err := b.Store(t.Context(), "dmonitor.records.shown.all", []byte("o1-acknowledged-1")); err != nil {
 			t.Fatal(err)
 		}
 		if got, _, err := Shown(b).Get(t.Context()); got != "o1-acknowledged-1" || err != nil {

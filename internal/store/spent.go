@@ -52,20 +52,20 @@ type keptSpent struct {
 }
 
 // SpentLog is how nodes share what is spent. Telling needs no majority; the stream is for nodes that were away, and for the backup.
-type SpentLog struct{ raw bus.Raw }
+type SpentLog struct{ bus *bus.Bus }
 
 // NewSpentLog returns the log on a bus.
-func NewSpentLog(b *bus.Bus) SpentLog { return SpentLog{bus.RawOf(b)} }
+func NewSpentLog(b *bus.Bus) SpentLog { return SpentLog{b} }
 
 // Put makes one attempt to store it. It returns bus.ErrConflict if it is stored already.
 func (l SpentLog) Put(ctx context.Context, s Spent, now time.Time) error {
 	life := max(s.Until.Sub(now), 0) + time.Hour // clocks differ
-	return spentKind.at(l.raw, s.ID).Put(ctx, keptSpent{s, life}, 0)
+	return spentKind.at(l.bus, s.ID).Put(ctx, keptSpent{s, life}, 0)
 }
 
 // Read calls handle for all that was stored since a time, and returns the time from which to read on.
 func (l SpentLog) Read(ctx context.Context, since time.Time, handle func(Spent)) (time.Time, error) {
-	last, err := spentKind.each(ctx, l.raw, selection{since: since}, func(s Stored[keptSpent]) { handle(s.Value.Spent) })
+	last, err := spentKind.each(ctx, l.bus, selection{since: since}, func(s Stored[keptSpent]) { handle(s.Value.Spent) })
 	if last.Seq > 0 {
 		since = last.Time.Add(-time.Minute) // The next leader's clock may be behind.
 	}
@@ -78,12 +78,12 @@ func (l SpentLog) Tell(s Spent) error {
 	if err != nil {
 		return err
 	}
-	return l.raw.Send(events.SubjectSpentTell, data)
+	return l.bus.Send(events.SubjectSpentTell, data)
 }
 
 // Listen calls handle for what nodes tell.
 func (l SpentLog) Listen(handle func(Spent)) (*bus.Subscription, error) {
-	return l.raw.Handle(events.SubjectSpentTell, func(data []byte, _ func([]byte) error) error {
+	return l.bus.Handle(events.SubjectSpentTell, func(data []byte, _ func([]byte) error) error {
 		s, err := decode[Spent](data)
 		if err == nil {
 			handle(s)

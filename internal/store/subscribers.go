@@ -18,7 +18,7 @@ import (
 //
 // It remembers what it has read, so keep one. It is safe for concurrent use. Its methods need a majority unless their comment says otherwise.
 type Subscribers struct {
-	raw  bus.Raw
+	bus  *bus.Bus
 	ring key.Source
 	copy listRecords
 	room int // bytes
@@ -26,7 +26,7 @@ type Subscribers struct {
 
 // NewSubscribers returns the lists on a bus.
 func NewSubscribers(b *bus.Bus, ring key.Source) *Subscribers {
-	return &Subscribers{raw: bus.RawOf(b), ring: ring, room: subscribersKind.share.bytes}
+	return &Subscribers{bus: b, ring: ring, room: subscribersKind.share.bytes}
 }
 
 // List returns the list of a page; an empty one if it has none. Nobody may change it. The error wraps ErrListKey if it can't be decrypted.
@@ -36,7 +36,7 @@ func (s *Subscribers) List(ctx context.Context, page string) (subscriber.List, e
 }
 
 func (s *Subscribers) open(ctx context.Context, page string) (l openList, err error) {
-	if err = s.copy.catchUp(ctx, s.raw); err == nil {
+	if err = s.copy.catchUp(ctx, s.bus); err == nil {
 		l, err = s.copy.open(page, s.ring())
 	}
 	return l, doing("read the subscribers of "+page, err)
@@ -79,7 +79,7 @@ func (s *Subscribers) put(ctx context.Context, page string, l openList, edits su
 		name := partName(page, n)
 		data, err := sealPart(l.secret, name, l.parts[n].Value.With(byPart[n]))
 		if err == nil {
-			err = subscribersKind.at(s.raw, name).Put(ctx, data, l.parts[n].Seq)
+			err = subscribersKind.at(s.bus, name).Put(ctx, data, l.parts[n].Seq)
 		}
 		if err != nil {
 			return stored, err
@@ -137,7 +137,7 @@ func (s *Subscribers) Clear(ctx context.Context, page string) error {
 		return err
 	}
 	for n := range subscriber.Parts { // A node would not notice a record that is deleted.
-		if err := subscribersKind.at(s.raw, partName(page, n)).overwrite(ctx, nil); err != nil {
+		if err := subscribersKind.at(s.bus, partName(page, n)).overwrite(ctx, nil); err != nil {
 			return fmt.Errorf("delete the subscribers of %s: %w", page, err)
 		}
 	}
@@ -149,10 +149,10 @@ func (s *Subscribers) Clear(ctx context.Context, page string) error {
 
 // Mailing returns the record that says how far the mails of a page have come.
 func (s *Subscribers) Mailing(page string) Record[subscriber.Mailing] {
-	return mailingKind.at(s.raw, page).about("how far the mails of the status page " + page + " have come")
+	return mailingKind.at(s.bus, page).about("how far the mails of the status page " + page + " have come")
 }
 
 // Listen calls changed whenever a node tries to change the list of a page. The stream may refuse that. It needs no majority.
 func (s *Subscribers) Listen(page string, changed func()) (*bus.Subscription, error) {
-	return subscribersKind.at(s.raw, page+".*").Listen(changed)
+	return subscribersKind.at(s.bus, page+".*").Listen(changed)
 }

@@ -40,10 +40,10 @@ type openList struct {
 }
 
 // catchUp reads what is new, until it has all that the stream's leader had at the call.
-func (c *listRecords) catchUp(ctx context.Context, raw bus.Raw) error {
+func (c *listRecords) catchUp(ctx context.Context, b *bus.Bus) error {
 	const again = 20 * time.Millisecond
 	before := c.position()
-	newest, err := raw.Newest(ctx, events.StreamRecords, subscribersKind.subject(allListRecords))
+	newest, err := b.Newest(ctx, events.StreamRecords, subscribersKind.subject(allListRecords))
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (c *listRecords) catchUp(ctx context.Context, raw bus.Raw) error {
 		}
 		var found []Stored[[]byte]
 		which := selection{name: allListRecords, after: c.position()}
-		if _, err := subscribersKind.each(ctx, raw, which, func(r Stored[[]byte]) { found = append(found, r) }); err != nil {
+		if _, err := subscribersKind.each(ctx, b, which, func(r Stored[[]byte]) { found = append(found, r) }); err != nil {
 			return err
 		}
 		c.keep(found)

@@ -26,13 +26,13 @@ var partEncoding = packedJSON(marshal[subscriber.List])
 func (s *Subscribers) newSecret(ctx context.Context, page string, last uint64) error {
 	var secret subscriber.Secret
 	_, _ = rand.Read(secret[:]) // It never fails.
-	return doing("make the list of subscribers of "+page, putSecret(ctx, s.raw, s.ring(), page+secretSuffix, secret, last))
+	return doing("make the list of subscribers of "+page, putSecret(ctx, s.bus, s.ring(), page+secretSuffix, secret, last))
 }
 
-func putSecret(ctx context.Context, raw bus.Raw, ring *key.Ring, name string, secret subscriber.Secret, last uint64) error {
+func putSecret(ctx context.Context, b *bus.Bus, ring *key.Ring, name string, secret subscriber.Secret, last uint64) error {
 	sealed, err := ring.Seal(secret[:], subscribersKind.subject(name))
 	if err == nil {
-		err = subscribersKind.at(raw, name).Put(ctx, []byte(sealed), last)
+		err = subscribersKind.at(b, name).Put(ctx, []byte(sealed), last)
 	}
 	if errors.Is(err, bus.ErrConflict) {
 		return nil
@@ -75,14 +75,14 @@ func openPart(secret subscriber.Secret, r Stored[[]byte]) (subscriber.List, erro
 	return partEncoding.decode(plain)
 }
 
-func listSecrets(ctx context.Context, raw bus.Raw) (all []Stored[[]byte], err error) {
-	_, err = subscribersKind.each(ctx, raw, selection{name: "*" + secretSuffix}, func(r Stored[[]byte]) { all = append(all, r) })
+func listSecrets(ctx context.Context, b *bus.Bus) (all []Stored[[]byte], err error) {
+	_, err = subscribersKind.each(ctx, b, selection{name: "*" + secretSuffix}, func(r Stored[[]byte]) { all = append(all, r) })
 	return all, doing("read the keys of the subscribers", err)
 }
 
 // ListKeys returns the fingerprint of the cluster key that each list needs, by the name of its page. It needs no majority and no key.
-func ListKeys(ctx context.Context, raw bus.Raw) (map[string]string, error) {
-	secrets, err := listSecrets(ctx, raw)
+func ListKeys(ctx context.Context, b *bus.Bus) (map[string]string, error) {
+	secrets, err := listSecrets(ctx, b)
 	keys := map[string]string{}
 	for _, r := range secrets {
 		keys[strings.TrimSuffix(r.Name, secretSuffix)] = key.SealedBy(string(r.Value))
@@ -91,12 +91,12 @@ func ListKeys(ctx context.Context, raw bus.Raw) (map[string]string, error) {
 }
 
 // ResealListKeys makes all lists need only the key in use. It passes over those that the ring can't open.
-func ResealListKeys(ctx context.Context, raw bus.Raw, ring *key.Ring) error {
-	secrets, err := listSecrets(ctx, raw)
+func ResealListKeys(ctx context.Context, b *bus.Bus, ring *key.Ring) error {
+	secrets, err := listSecrets(ctx, b)
 	for _, r := range secrets {
 		secret, lost := openSecret(ring, r)
 		if lost == nil && key.SealedBy(string(r.Value)) != KeyID(ring) {
-			err = errors.Join(err, doing("encrypt "+r.Name+" again", putSecret(ctx, raw, ring, r.Name, secret, r.Seq)))
+			err = errors.Join(err, doing("encrypt "+r.Name+" again", putSecret(ctx, b, ring, r.Name, secret, r.Seq)))
 		}
 	}
 	return err

@@ -53,7 +53,7 @@ func TestNodesChangeAListAtOnce(t *testing.T) {
 		reader := listsWith(t, b, k)
 		addCustomers(t, reader, "blog", 0, 2)
 		wantSubscribers(t, reader, "shop", 300)
-		err := bus.RawOf(b).Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
+		err := b.Entries(t.Context(), events.StreamRecords, events.AllRecords, 0, time.Time{}, func(e bus.Entry) {
 			if _, err := partEncoding.decode(e.Data); err == nil || bytes.Contains(e.Data, []byte("customer")) {
 				t.Errorf("%s is not encrypted", e.Subject)
 			}
@@ -74,7 +74,7 @@ func TestAListNeedsItsKey(t *testing.T) {
 		if err := s.Ask(ctx, "shop", "ann@example.com", sampleTime); !errors.Is(err, ErrListKey) {
 			t.Errorf("with another key: %v", err)
 		}
-		if err := ResealListKeys(ctx, bus.RawOf(b), bustest.NewRing(t, next, old)); err != nil {
+		if err := ResealListKeys(ctx, b, bustest.NewRing(t, next, old)); err != nil {
 			t.Fatal(err)
 		}
 		wantSubscribers(t, s, "shop", 3)

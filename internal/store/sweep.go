@@ -71,7 +71,7 @@ func (s *Sweeper) Sweep(ctx context.Context, now time.Time, ran time.Duration) e
 }
 
 func countedTime(b *bus.Bus) Record[time.Time] {
-	return countedKind.at(bus.RawOf(b), "time").about("the counted time")
+	return countedKind.at(b, "time").about("the counted time")
 }
 
 // count advances the counted time, and returns it.
@@ -141,7 +141,7 @@ func (s *Sweeper) remove(ctx context.Context, stream jetstream.Stream, l retenti
 		}
 	}
 	for _, seq := range r.Single {
-		if err := bus.RawOf(s.bus).Delete(ctx, l.Stream, seq); err != nil {
+		if err := s.bus.Delete(ctx, l.Stream, seq); err != nil {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ func (s *Sweeper) removeMisdatedSilences(ctx context.Context, now time.Time, tru
 		if !retention.MayBeMisdated(silence, now) {
 			continue
 		}
-		stored, err := bus.RawOf(s.bus).Newest(ctx, events.StreamRemarks, silence.Subject())
+		stored, err := s.bus.Newest(ctx, events.StreamRemarks, silence.Subject())
 		if err != nil {
 			return fmt.Errorf("read the silence %s: %w", silence.ID, err)
 		}

@@ -37,7 +37,7 @@ func (s swept) must(err error) {
 
 func (s swept) put(name, subject, fields string) {
 	s.t.Helper()
-	s.must(bus.RawOf(s.b).Store(s.t.Context(), subject, fmt.Appendf(nil, `{"name":%q,%s}`, name, fields)))
+	s.must(s.b.Store(s.t.Context(), subject, fmt.Appendf(nil, `{"name":%q,%s}`, name, fields)))
 	time.Sleep(time.Millisecond) // The sweeper goes by the times of the entries.
 }
 
@@ -62,7 +62,7 @@ func (s swept) trouble(node string, e events.TroubleEvent) {
 
 func (s swept) names(stream string) (all []string) {
 	s.t.Helper()
-	s.must(bus.RawOf(s.b).Read(s.t.Context(), stream, ">", func(data []byte) {
+	s.must(s.b.Read(s.t.Context(), stream, ">", func(data []byte) {
 		if rest, ok := strings.CutPrefix(string(data), `{"name":"`); ok {
 			all = append(all, rest[:strings.Index(rest, `"`)])
 		}
@@ -128,7 +128,7 @@ func TestSweeperKeepsAnOutageThatHasEndedLately(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s, c := newSwept(t), events.Check{Host: "web", Test: "ssh"}
 		s.outage("web", events.Opened)
-		delivered, err := bus.RawOf(s.b).Newest(t.Context(), events.StreamDeliveries, events.AllDeliveries)
+		delivered, err := s.b.Newest(t.Context(), events.StreamDeliveries, events.AllDeliveries)
 		s.must(err)
 		s.outage("web", events.Closed)
 		s.put("again", events.ProposeSubject(events.Opened, c), `"outage":"again","host":"web","test":"ssh","event":"opened"`)

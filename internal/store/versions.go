@@ -21,13 +21,13 @@ var ErrFull = fmt.Errorf("the stored files of all sources would take more than %
 
 // Versions has the files of each source, with their earlier versions. A version is first stored as pieces, and counts when its history
 // refers to them. Each source has one writer at a time: its node, or whoever applies a folder.
-type Versions struct{ raw bus.Raw }
+type Versions struct{ bus *bus.Bus }
 
 // NewVersions returns the stored files on a bus, or in a backup.
-func NewVersions(raw bus.Raw) Versions { return Versions{raw} }
+func NewVersions(b *bus.Bus) Versions { return Versions{b} }
 
 func (s Versions) record(source string) Record[History] {
-	return historyKind.at(s.raw, source).about("the versions of " + source)
+	return historyKind.at(s.bus, source).about("the versions of " + source)
 }
 
 // Get returns the history of a source, perhaps without versions. It is never behind, so it needs a majority.
@@ -42,7 +42,7 @@ func (s Versions) Get(ctx context.Context, source string) (History, error) {
 
 // All returns the histories that have versions, sorted. It is never behind, so it needs a majority.
 func (s Versions) All(ctx context.Context) ([]History, error) {
-	newest, err := s.raw.Newest(ctx, events.StreamRecords, allHistories)
+	newest, err := s.bus.Newest(ctx, events.StreamRecords, allHistories)
 	if err != nil {
 		return nil, fmt.Errorf("read the versions of the files: %w", err)
 	}
@@ -53,7 +53,7 @@ func (s Versions) All(ctx context.Context) ([]History, error) {
 func (s Versions) AtHand(ctx context.Context) ([]History, error) { return s.since(ctx, 0) }
 
 func (s Versions) since(ctx context.Context, newest uint64) (all []History, err error) {
-	entries, err := s.raw.LastOfEach(ctx, events.StreamRecords, allHistories, newest)
+	entries, err := s.bus.LastOfEach(ctx, events.StreamRecords, allHistories, newest)
 	for i := 0; err == nil && i < len(entries); i++ {
 		var stored Stored[History]
 		stored, _, err = historyKind.read(entries[i])

@@ -29,7 +29,7 @@ const (
 // ErrLost means that stored files can't be read, and that a retry won't help.
 var ErrLost = errors.New("its files can't be read")
 
-func (s Versions) piece(id string) Record[[]byte] { return pieceKind.at(s.raw, id) }
+func (s Versions) piece(id string) Record[[]byte] { return pieceKind.at(s.bus, id) }
 
 // KeyID returns the fingerprint of the key in use, "" if there is none.
 func KeyID(ring *key.Ring) string {
@@ -182,7 +182,7 @@ func (s Versions) removePiece(ctx context.Context, id string) error {
 // Tidy removes the versions that are too old, and the pieces that no version needs. It reads all pieces.
 func (s Versions) Tidy(ctx context.Context, now time.Time) error {
 	var old []Stored[[]byte]
-	_, err := pieceKind.each(ctx, s.raw, selection{}, func(piece Stored[[]byte]) {
+	_, err := pieceKind.each(ctx, s.bus, selection{}, func(piece Stored[[]byte]) {
 		if len(piece.Value) > 0 && now.Sub(piece.Time) > orphanAge {
 			piece.Value = nil // All pieces together are too large to hold.
 			old = append(old, piece)

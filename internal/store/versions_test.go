@@ -10,7 +10,6 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/key"
@@ -30,7 +29,7 @@ type archive struct {
 }
 
 func newArchive(t *testing.T, keys ...string) *archive {
-	a := &archive{T: t, Versions: NewVersions(bus.RawOf(faketime.Member(t).Bus(0))), folder: fstest.MapFS{}, now: time.Now()}
+	a := &archive{T: t, Versions: NewVersions(faketime.Member(t).Bus(0)), folder: fstest.MapFS{}, now: time.Now()}
 	if len(keys) > 0 {
 		a.ring = bustest.NewRing(t, keys...)
 	}
@@ -76,7 +75,7 @@ func (a *archive) file(source string, version int, name string) files.File {
 
 // pieces returns the pieces that the bus has.
 func (a *archive) pieces() (all [][]byte) {
-	a.must(a.raw.Read(a.Context(), events.StreamRecords, pieceKind.subject("*"), func(data []byte) {
+	a.must(a.bus.Read(a.Context(), events.StreamRecords, pieceKind.subject("*"), func(data []byte) {
 		if len(data) > 0 {
 			all = append(all, data)
 		}

@@ -21,7 +21,7 @@ type Welcome struct{ record Record[string] }
 
 // NewWelcome returns the record on a bus.
 func NewWelcome(b *bus.Bus) Welcome {
-	return Welcome{welcomeKind.at(bus.RawOf(b), "all").about("how far the first steps are")}
+	return Welcome{welcomeKind.at(b, "all").about("how far the first steps are")}
 }
 
 // Stage reads the nearest copy, so it needs no majority.

@@ -62,8 +62,8 @@ func ReadStatus(ctx context.Context, b *bus.Bus, ring *key.Ring, most int, now f
 	s.addDiagnoses(ctx, b)
 	s.recipients, s.ring = channelRecipients(f.Contributions, f.Catalog), ring
 	if ring.Changing() {
-		s.histories, _ = store.NewVersions(bus.RawOf(b)).AtHand(ctx) // The rest of the status is still useful.
-		s.lists.byPage, s.lists.err = store.ListKeys(ctx, bus.RawOf(b))
+		s.histories, _ = store.NewVersions(b).AtHand(ctx) // The rest of the status is still useful.
+		s.lists.byPage, s.lists.err = store.ListKeys(ctx, b)
 	}
 	s.CheckItself(now())
 	return s, nil

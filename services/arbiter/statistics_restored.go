@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -18,9 +17,9 @@ const restoredAgain = 2 * time.Second
 // adoptRestored adds the statistics that the log didn't have yet when the backup was made from which this cluster was restored. do runs
 // a function in the goroutine that judges.
 func (s *statistics) adoptRestored(ctx context.Context, do func(context.Context, func()) error) {
-	hours, err := bus.RestoredHours(ctx, s.bus)
+	hours, err := s.bus.RestoredHours(ctx)
 	for err != nil && sleep.For(ctx, restoredAgain) {
-		hours, err = bus.RestoredHours(ctx, s.bus)
+		hours, err = s.bus.RestoredHours(ctx)
 	}
 	// The newest comes first, so that no day is added up without it.
 	for _, from := range slices.Backward(slices.SortedFunc(maps.Keys(hours), time.Time.Compare)) {

@@ -92,7 +92,7 @@ func (d *Dashboard) carryOut(r *http.Request, o events.Order, answer func(events
 
 // mayOrder reports whether an order is within the person's hosts. Otherwise it answers the request.
 func (d *Dashboard) mayOrder(w http.ResponseWriter, r *http.Request, o events.Order) bool {
-	err := d.person(r).MayOrder(o, func(id string) (events.Silence, error) { return bus.SilenceByID(r.Context(), d.bus, id) })
+	err := d.person(r).MayOrder(o, func(id string) (events.Silence, error) { return d.bus.SilenceByID(r.Context(), id) })
 	switch _, isRefusal := refusal.As(err); {
 	case err == nil, isRefusal:
 		return !d.refused(w, r, err)

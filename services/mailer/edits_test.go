@@ -222,7 +222,7 @@ func TestARestoreIsNoEdit(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		e := newEditing(t)
 		e.write(annsMail, e.now)
-		if err := bus.RawOf(e.bus).Store(t.Context(), events.RecordSubject("rotas", "known"), []byte("restored")); err != nil {
+		if err := e.bus.Store(t.Context(), events.RecordSubject("rotas", "known"), []byte("restored")); err != nil {
 			t.Fatal(err)
 		}
 		w := e.start("fra")

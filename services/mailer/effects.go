@@ -98,7 +98,7 @@ func (m *Mailer) store(ctx context.Context, id uint64, a outbox.Store) {
 	m.work(ctx, id, in, func(ctx context.Context, r *outbox.Result) (err error) {
 		switch {
 		case t == nil:
-			r.Seq, err = bus.ReplaceWaiting(ctx, m.bus, a.Waiting, a.Expect)
+			r.Seq, err = m.bus.ReplaceWaiting(ctx, a.Waiting, a.Expect)
 		case !t.Held():
 			err = bus.ErrConflict
 		default:
@@ -142,7 +142,7 @@ func (m *Mailer) probe(ctx context.Context) error {
 func (m *Mailer) runCheck(ctx context.Context, id uint64, a outbox.RunCheck) error {
 	ctx, cancel := context.WithTimeout(ctx, a.Within)
 	defer cancel()
-	return bus.RunNow(ctx, m.bus, a.Run, a.Nodes, func(r events.Result) { m.input(outbox.Voted{ID: id, Node: r.Node, Vote: r.Status.Vote()}) })
+	return m.bus.RunNow(ctx, a.Run, a.Nodes, func(r events.Result) { m.input(outbox.Voted{ID: id, Node: r.Node, Vote: r.Status.Vote()}) })
 }
 
 var levels = map[outbox.Level]zerolog.Level{

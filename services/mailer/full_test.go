@@ -34,7 +34,7 @@ func fillRecords(t *testing.T, b *bus.Bus) {
 	name := 0
 	testkit.Eventually(t, "the stream is full", func() bool {
 		name++
-		err := bus.RawOf(b).Store(t.Context(), events.RecordSubject("test", fmt.Sprint(name)), make([]byte, size))
+		err := b.Store(t.Context(), events.RecordSubject("test", fmt.Sprint(name)), make([]byte, size))
 		if !store.IsFull(err) {
 			return false
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,7 +33,7 @@ func (s *Scheduler) dropFormer(ctx context.Context) error {
 // inheritVersions takes over the stored files of this node's former names, unless another node has published under such a name since.
 func (s *Scheduler) inheritVersions(ctx context.Context) error {
 	for name := range s.o.Bus.Former() {
-		all, err := bus.RawOf(s.o.Bus).Sources(ctx)
+		all, err := s.o.Bus.Sources(ctx)
 		taken := func(c events.Contribution) bool { return c.Node == name && c.Source.Folder != s.o.Identity.Folder }
 		if err == nil && !slices.ContainsFunc(all, taken) {
 			err = s.versions.Rename(ctx, name, s.o.Node)

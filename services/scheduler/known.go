@@ -81,7 +81,7 @@ func (s *Scheduler) addKnown(ctx context.Context, n events.KnownNode) (err error
 		}
 	}
 	former := s.o.Bus.Former()
-	return bus.RawOf(s.o.Bus).ChangeKnown(ctx, func(all []events.KnownNode) []events.KnownNode {
+	return s.o.Bus.ChangeKnown(ctx, func(all []events.KnownNode) []events.KnownNode {
 		if len(all) == 0 {
 			all = slices.Clone(first)
 		}

@@ -84,7 +84,7 @@ func New(o Options) (*Scheduler, error) {
 	}
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
-		versions: store.NewVersions(bus.RawOf(o.Bus)), formats: feature.NewWatch(o.Bus, o.Problems), rotas: make(chan *events.Catalog, 1),
+		versions: store.NewVersions(o.Bus), formats: feature.NewWatch(o.Bus, o.Problems), rotas: make(chan *events.Catalog, 1),
 		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus)}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_scheduler_leader", Help: "1 if this node is the scheduler, which publishes the jobs of all nodes, else 0.",

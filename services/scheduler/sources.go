@@ -207,8 +207,7 @@ func (t *tender) reseal(ctx context.Context) error {
 	if err == nil {
 		err = t.versions.Reseal(ctx, t.ring, t.earlier)
 	}
-	raw := bus.RawOf(t.o.Bus)
-	err = errors.Join(err, store.ResealListKeys(ctx, raw, t.ring), store.RescueListKeys(ctx, raw, t.ring, t.earlier))
+	err = errors.Join(err, store.ResealListKeys(ctx, t.o.Bus, t.ring), store.RescueListKeys(ctx, t.o.Bus, t.ring, t.earlier))
 	if err == nil {
 		t.resealed = time.Now()
 	}

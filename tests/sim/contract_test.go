@@ -199,7 +199,7 @@ func (r *realBus) remove(seq uint64)         { r.must(r.bus.DeleteRecord(r.t.Con
 func (r *realBus) deliver(d events.Delivery) { r.must(r.bus.PutDelivery(r.t.Context(), d)) }
 
 func (r *realBus) replace(w events.Waiting, last uint64) (uint64, bool) {
-	seq, err := bus.ReplaceWaiting(r.t.Context(), r.bus, w, last)
+	seq, err := r.bus.ReplaceWaiting(r.t.Context(), w, last)
 	if !errors.Is(err, bus.ErrConflict) {
 		r.must(err)
 	}

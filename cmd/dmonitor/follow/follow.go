@@ -50,7 +50,7 @@ type Follower struct {
 func (f *Follower) Since(ctx context.Context, since time.Time) (history []bus.Committed, err error) {
 	err = f.onAnyNode(ctx, func(ctx context.Context) (err error) {
 		history = nil
-		if f.Last.Seq, f.Last.Stored, err = bus.RawOf(f.Bus).OutagesEnd(ctx); err != nil {
+		if f.Last.Seq, f.Last.Stored, err = f.Bus.OutagesEnd(ctx); err != nil {
 			return err
 		}
 		return f.Bus.Outages(ctx, since, func(c bus.Committed) error {
@@ -75,7 +75,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		}
 	}
 	f.Bus.OnReconnect(wake)
-	sub, err := bus.RawOf(f.Bus).Handle(events.AllOutages, func([]byte, func([]byte) error) error { wake(); return nil })
+	sub, err := f.Bus.Handle(events.AllOutages, func([]byte, func([]byte) error) error { wake(); return nil })
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (f *Follower) Run(ctx context.Context) error {
 
 func (f *Follower) read(ctx context.Context) error {
 	from := f.Last
-	gone, err := bus.RawOf(f.Bus).OutagesAfter(ctx, from.Seq, from.Stored, func(c bus.Committed) {
+	gone, err := f.Bus.OutagesAfter(ctx, from.Seq, from.Stored, func(c bus.Committed) {
 		f.Show(c)
 		f.Last = PositionOf(c)
 	})

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
@@ -118,7 +117,7 @@ func TestAWriterThatDiesLeavesTheOldOrTheNew(t *testing.T) {
 					s.has(c.want)
 					s.want(Request{Yes: true}, then, map[bool]Outcome{false: Applied, true: Unchanged}[len(then) == len(c.want)])
 					s.has(then)
-					if h, err := store.NewVersions(bus.RawOf(s.Bus)).Get(t.Context(), "git"); err != nil || slices.ContainsFunc(h.Versions, func(v store.Version) bool { return v.Pending }) {
+					if h, err := store.NewVersions(s.Bus).Get(t.Context(), "git"); err != nil || slices.ContainsFunc(h.Versions, func(v store.Version) bool { return v.Pending }) {
 						t.Errorf("a version is still pending: %v", err)
 					}
 				})

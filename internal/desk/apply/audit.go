@@ -114,7 +114,7 @@ func changeOf(b *bus.Bus, name string, v store.Version) desk.Change {
 
 // cameIntoForce reports whether a version that was pending has been published.
 func cameIntoForce(ctx context.Context, b *bus.Bus, name string, v store.Version) (bool, error) {
-	h, err := store.NewVersions(bus.RawOf(b)).Get(ctx, name)
+	h, err := store.NewVersions(b).Get(ctx, name)
 	if err != nil {
 		return false, err
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk/desktest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/source"
@@ -62,7 +61,7 @@ func TestAppliesReachTheAudit(t *testing.T) {
 
 		c, _ := s.inForce()
 		must(t, Drop(t.Context(), s.Bus, c, "eve", time.Now))
-		must(t, store.NewVersions(bus.RawOf(s.Bus)).Copy(t.Context(), "git", "git.old"))
+		must(t, store.NewVersions(s.Bus).Copy(t.Context(), "git", "git.old"))
 		expect("eve dropped git")
 	})
 }

@@ -93,7 +93,7 @@ const (
 func (n Node) Answer(b *bus.Bus) error {
 	answer, err := json.Marshal(n)
 	if err == nil {
-		_, err = bus.RawOf(b).Handle(subjectNode, func(_ []byte, reply func([]byte) error) error {
+		_, err = b.Handle(subjectNode, func(_ []byte, reply func([]byte) error) error {
 			if reply == nil {
 				return nil
 			}
@@ -110,7 +110,7 @@ func (n Node) Answer(b *bus.Bus) error {
 func AskNode(ctx context.Context, b *bus.Bus) (first Node, err error) {
 	for i := 0; i < askTimes && first.Name == "" && ctx.Err() == nil; i++ { // The node may be starting.
 		asking, stop := context.WithTimeout(ctx, askFor)
-		for data := range bus.RawOf(b).Ask(asking, subjectNode, nil) {
+		for data := range b.Ask(asking, subjectNode, nil) {
 			var n Node
 			if json.Unmarshal(data, &n) != nil || events.ValidateNode(n.Name) != nil {
 				continue

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
@@ -65,7 +64,7 @@ func TestNamesOfOthersAreTaken(t *testing.T) {
 		must(t, s.Bus.PutContribution(t.Context(), events.Contribution{Node: "was", Source: events.Source{Kind: events.SourceOld, Name: "fra.old"}, Time: time.Now()}))
 		folder, err := files.NewReader(treeOf(team.folder(t).files), true)
 		must(t, err)
-		versions := store.NewVersions(bus.RawOf(s.Bus))
+		versions := store.NewVersions(s.Bus)
 		_, err = versions.Add(t.Context(), store.History{Source: "gone"}, store.Draft{Version: store.Version{Node: "gone", Time: time.Now()}, Folder: folder}, s.ring())
 		must(t, err)
 		for name, why := range map[string]string{

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 )
@@ -20,7 +19,7 @@ func TestWithoutAMajorityThereIsNoResult(t *testing.T) {
 	s.want(Request{}, hosts("h", 2, ""), Applied)
 	c.Stop(1)
 	c.Stop(2)
-	testkit.Eventually(t, "the node knows that it is alone", func() bool { _, err := bus.RawOf(s.Bus).Sources(t.Context()); return err != nil })
+	testkit.Eventually(t, "the node knows that it is alone", func() bool { _, err := s.Bus.Sources(t.Context()); return err != nil })
 	var both sync.WaitGroup
 	for _, dry := range []bool{false, true} {
 		r := Request{Name: "git", By: "ann", Folder: hosts("h", 3, "").folder(t), DryRun: dry}

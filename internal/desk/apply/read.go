@@ -30,7 +30,7 @@ func (a Applier) reach(ctx context.Context) ([]feature.Node, error) {
 	for {
 		nodes := a.nodes
 		asking, ctx := errgroup.WithContext(ctx)
-		asking.Go(func() error { _, err := bus.RawOf(a.Bus).Sources(waiting); return err })
+		asking.Go(func() error { _, err := a.Bus.Sources(waiting); return err })
 		if nodes == nil {
 			asking.Go(func() (err error) { nodes, err = feature.Nodes(ctx, a.Bus); return err })
 		}
@@ -49,11 +49,11 @@ func (a Applier) read(ctx context.Context, r Request) (s state, err error) {
 	if taken(r.Name, s) != "" { // An invalid name must not become part of a subject.
 		return s, nil
 	}
-	versions := store.NewVersions(bus.RawOf(a.Bus))
+	versions := store.NewVersions(a.Bus)
 	var h store.History
 	var last map[events.Check]bus.Committed
 	var reading errgroup.Group
-	reading.Go(func() (err error) { s.sources, err = bus.RawOf(a.Bus).Sources(ctx); return err })
+	reading.Go(func() (err error) { s.sources, err = a.Bus.Sources(ctx); return err })
 	reading.Go(func() (err error) { h, err = versions.Get(ctx, r.Name); return err })
 	reading.Go(func() (err error) { last, err = a.Bus.LastOutages(ctx); return err })
 	if err := reading.Wait(); err != nil {

@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
@@ -120,7 +119,7 @@ func (s *stage) want(r Request, f texts, outcome Outcome, parts ...string) Resul
 
 func (s *stage) sources() []events.Contribution {
 	s.t.Helper()
-	all, err := bus.RawOf(s.Bus).Sources(s.t.Context())
+	all, err := s.Bus.Sources(s.t.Context())
 	must(s.t, err)
 	return all
 }
@@ -133,7 +132,7 @@ func (s *stage) inForce() (c events.Contribution, stored []files.File) {
 			c = one
 		}
 	}
-	versions := store.NewVersions(bus.RawOf(s.Bus))
+	versions := store.NewVersions(s.Bus)
 	// Get asks once, and waits two seconds. A busy machine can take longer.
 	var h store.History
 	var err error

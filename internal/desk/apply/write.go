@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -15,7 +14,7 @@ import (
 
 // write carries out a plan, and returns the version in force.
 func (a Applier) write(ctx context.Context, p plan, s state) (store.Version, error) {
-	versions, h := store.NewVersions(bus.RawOf(a.Bus)), s.history
+	versions, h := store.NewVersions(a.Bus), s.history
 	if p.Outcome == Applied {
 		folder, err := files.NewReader(p.tree, true) // Without a key, plan has refused all secrets.
 		if err == nil {

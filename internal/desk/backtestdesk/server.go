@@ -144,7 +144,7 @@ func (s Server) run(ctx context.Context, to peer, since Since) (_ *backtest.Repo
 	if err != nil {
 		return nil, err
 	}
-	sources, err := bus.RawOf(s.Bus).Sources(ctx)
+	sources, err := s.Bus.Sources(ctx)
 	if err != nil {
 		return nil, err
 	}

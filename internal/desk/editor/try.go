@@ -94,7 +94,7 @@ func (e *Editor) run(ctx context.Context, d events.Definition, test string) (Tri
 		return t, refusal.Newf(refusal.Unavailable, "no node that runs %s is up", d.Check)
 	}
 	d.Test = test
-	err = bus.RunNow(ctx, e.o.Bus, d.Run, slices.Clone(t.Silent), func(r events.Result) {
+	err = e.o.Bus.RunNow(ctx, d.Run, slices.Clone(t.Silent), func(r events.Result) {
 		r.Check = t.Check
 		t.Results, t.Silent = append(t.Results, r), slices.DeleteFunc(t.Silent, func(n string) bool { return n == r.Node })
 	})

@@ -98,7 +98,7 @@ func TestWhatIsShown(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		ctx := t.Context()
 		b := faketime.Member(t).Bus(0)
-		_, err := bus.RawOf(b).Handle(">", func(data []byte, _ func([]byte) error) error {
+		_, err := b.Handle(">", func(data []byte, _ func([]byte) error) error {
 			if strings.Contains(string(data), "customer.example") {
 				t.Errorf("on the bus: %s", data)
 			}
@@ -149,7 +149,7 @@ func TestLostKey(t *testing.T) {
 		first := bustest.NewRing(t)
 		second := bustest.NewRing(t)
 		filled(t, b, first, 2)
-		must(t, store.RescueListKeys(ctx, bus.RawOf(b), second, first))
+		must(t, store.RescueListKeys(ctx, b, second, first))
 		if n, err := deskWith(b, second).Count(ctx, "shop"); n.Subscribed != 2 {
 			t.Error(n, err)
 		}

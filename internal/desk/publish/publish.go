@@ -73,7 +73,7 @@ func (p *Publisher) Checks() *store.Checks { return p.checks }
 // Run keeps what is published equal to what is stored. It returns nil when ctx ends.
 func (p *Publisher) Run(ctx context.Context) error {
 	// Suppose we publish a check, and another node undoes that at once. FollowCatalog may read only afterwards, and then finds no change.
-	writes, err := bus.RawOf(p.o.Bus).Handle(events.SubjectConfig+events.StoreName, func([]byte, func([]byte) error) error {
+	writes, err := p.o.Bus.Handle(events.SubjectConfig+events.StoreName, func([]byte, func([]byte) error) error {
 		p.Again()
 		return nil
 	})

@@ -9,7 +9,6 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -100,7 +99,7 @@ func TestStoredCheckGetsAuto(t *testing.T) {
 		first, err := store.LastOfSource(t.Context(), b, events.StoreName)
 		must(t, err)
 		for sites, known := range [][]events.KnownNode{1: {{Node: "a", Site: "a"}}, 2: {{Node: "a", Site: "a"}, {Node: "b", Site: "b"}}} {
-			must(t, bus.RawOf(b).ChangeKnown(t.Context(), func([]events.KnownNode) []events.KnownNode { return known }))
+			must(t, b.ChangeKnown(t.Context(), func([]events.KnownNode) []events.KnownNode { return known }))
 			must(t, p.Publish(t.Context()))
 			cat, err := b.Catalog(t.Context())
 			if want := cmp.Or(sites, 2); err != nil || cat.Checks[check].Agree != want {

@@ -136,7 +136,7 @@ func (w *Watcher) lookRegularly(ctx context.Context) {
 func (w *Watcher) noteClients() {
 	since := w.asked
 	w.asked = time.Now()
-	for _, c := range bus.RawOf(w.o.Bus).Clients(since) {
+	for _, c := range w.o.Bus.Clients(since) {
 		w.Used(FromFile(c))
 	}
 }
@@ -170,7 +170,7 @@ func (w *Watcher) look(ctx context.Context) (err error) {
 
 // measureFill returns how full the stream RECORDS is. It needs a majority.
 func (w *Watcher) measureFill(ctx context.Context) (expiry.Fill, error) {
-	used, limit, err := bus.RawOf(w.o.Bus).Size(ctx, events.StreamRecords)
+	used, limit, err := w.o.Bus.Size(ctx, events.StreamRecords)
 	if err != nil {
 		return expiry.Fill{}, fmt.Errorf("ask how full the stream RECORDS is: %w", err)
 	}

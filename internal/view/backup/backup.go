@@ -39,8 +39,8 @@ type Source struct {
 
 // Read reads a backup with the keys of a ring, which may be nil.
 func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.Logger) (c Contents, err error) {
-	info, err := bus.ReadBackup(ctx, file, log, func(raw bus.Raw) error {
-		all, err := Inventory(ctx, raw)
+	info, err := bus.ReadBackup(ctx, file, log, func(b *bus.Bus) error {
+		all, err := Inventory(ctx, b)
 		if err != nil {
 			return err
 		}
@@ -49,17 +49,17 @@ func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.L
 			if row.Dropped() {
 				continue
 			}
-			s, err := readSource(ctx, store.NewVersions(raw), all[i], ring)
+			s, err := readSource(ctx, store.NewVersions(b), all[i], ring)
 			if err != nil {
 				return err
 			}
 			s.Row = row
 			c.Sources = append(c.Sources, s)
 		}
-		if c.Probers, err = store.NewProbers(raw).All(ctx); err != nil {
+		if c.Probers, err = store.NewProbers(b).All(ctx); err != nil {
 			return err
 		}
-		c.Lists, err = store.ListKeys(ctx, raw)
+		c.Lists, err = store.ListKeys(ctx, b)
 		return err
 	})
 	c.Sent = info.Key
@@ -67,12 +67,12 @@ func Read(ctx context.Context, file io.ReadSeeker, ring *key.Ring, log zerolog.L
 }
 
 // Inventory returns the sources in a backup that bus.ReadBackup has opened.
-func Inventory(ctx context.Context, raw bus.Raw) (source.Inventory, error) {
-	published, err := raw.Sources(ctx)
+func Inventory(ctx context.Context, b *bus.Bus) (source.Inventory, error) {
+	published, err := b.Sources(ctx)
 	if err != nil {
 		return nil, err
 	}
-	histories, err := store.NewVersions(raw).AtHand(ctx)
+	histories, err := store.NewVersions(b).AtHand(ctx)
 	return source.InventoryOf(published, histories), err
 }
 

@@ -101,7 +101,7 @@ func testOnlyTheKeyShows(t *testing.T) {
 	censor, err := NewCensor(t.Context(), b)
 	must(t, err)
 	var file bytes.Buffer
-	_, err = bus.WriteBackup(t.Context(), b, &file, bus.Secrecy{Ring: ring, Censor: censor})
+	_, err = b.WriteBackup(t.Context(), &file, bus.Secrecy{Ring: ring, Censor: censor})
 	must(t, err)
 	restore := func(ring *key.Ring) (data string) {
 		data = t.TempDir()

@@ -3,7 +3,6 @@ package pastweeks
 import (
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -20,7 +19,7 @@ func TestRemovedEventsAreNoticed(t *testing.T) {
 				if l.read().Pruned {
 					t.Error("a whole log counts as pruned")
 				}
-				l.must(bus.RawOf(l.bus).Delete(t.Context(), events.StreamOutages, seq))
+				l.must(l.bus.Delete(t.Context(), events.StreamOutages, seq))
 				if !l.read().Pruned {
 					t.Error("the history seems complete")
 				}

@@ -105,7 +105,7 @@ func (s *Server) addSilence(ctx context.Context, c *call) (reply, error) {
 
 func (s *Server) removeSilence(ctx context.Context, c *call) (reply, error) {
 	id := c.PathValue("id")
-	one, err := bus.SilenceByID(ctx, s.o.Bus, id)
+	one, err := s.o.Bus.SilenceByID(ctx, id)
 	if errors.Is(err, bus.ErrNotFound) {
 		return reply{}, fail(http.StatusNotFound, "there is no silence with the id %q", events.Excerpt(id))
 	}

@@ -134,7 +134,7 @@ func TestARestoredAlertIsOpenAndCanExpire(t *testing.T) {
 	n.accept(r, fire("b"))
 	n.awaitIdle()
 	var file bytes.Buffer
-	if _, err := bus.WriteBackup(t.Context(), b, &file, bus.Secrecy{}); err != nil {
+	if _, err := b.WriteBackup(t.Context(), &file, bus.Secrecy{}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := bus.RestoreBackup(t.Context(), bytes.NewReader(file.Bytes()), data, nil, zerolog.Nop()); err != nil {

@@ -12,8 +12,8 @@ import (
 
 // Newest returns the newest message that matches a pattern; one with the sequence 0 if there is none. It asks the stream's leader, so it
 // is never behind, and needs a majority.
-func (r Raw) Newest(ctx context.Context, stream, pattern string) (Entry, error) {
-	m, err := r.b.lastFromLeader(ctx, stream, pattern)
+func (b *Bus) Newest(ctx context.Context, stream, pattern string) (Entry, error) {
+	m, err := b.lastFromLeader(ctx, stream, pattern)
 	if errors.Is(err, ErrNotFound) {
 		return Entry{}, nil
 	}
@@ -21,10 +21,10 @@ func (r Raw) Newest(ctx context.Context, stream, pattern string) (Entry, error) 
 }
 
 // LastOfEach returns the last message of each subject that matches a pattern, from a copy of the stream that has the sequence newest.
-func (r Raw) LastOfEach(ctx context.Context, stream, pattern string, newest uint64) ([]Entry, error) {
+func (b *Bus) LastOfEach(ctx context.Context, stream, pattern string, newest uint64) ([]Entry, error) {
 	for until := time.Now().Add(catchUp); ; {
 		all, seen := map[string]Entry{}, uint64(0)
-		err := r.Entries(ctx, stream, pattern, 0, time.Time{}, func(e Entry) { all[e.Subject], seen = e, max(seen, e.Seq) })
+		err := b.Entries(ctx, stream, pattern, 0, time.Time{}, func(e Entry) { all[e.Subject], seen = e, max(seen, e.Seq) })
 		switch {
 		case err != nil:
 			return nil, err

@@ -9,8 +9,8 @@ import (
 )
 
 // OutagesEnd returns the sequence of the last event of any outage, and when it was stored; zeros if there is none.
-func (r Raw) OutagesEnd(ctx context.Context) (seq uint64, at time.Time, err error) {
-	m, err := r.b.readOne(ctx, events.StreamOutages, directReq{Last: events.AllPropose})
+func (b *Bus) OutagesEnd(ctx context.Context) (seq uint64, at time.Time, err error) {
+	m, err := b.readOne(ctx, events.StreamOutages, directReq{Last: events.AllPropose})
 	if errors.Is(err, ErrNotFound) {
 		err = nil
 	}
@@ -21,9 +21,9 @@ func (r Raw) OutagesEnd(ctx context.Context) (seq uint64, at time.Time, err erro
 //
 // That event may be gone: it has expired, or an older backup was restored, and other events get its sequence and those before it. Then
 // handle gets the events that were stored later.
-func (r Raw) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle func(Committed)) (gone bool, err error) {
+func (b *Bus) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle func(Committed)) (gone bool, err error) {
 	if seq > 0 {
-		m, err := r.b.readOne(ctx, events.StreamOutages, directReq{Seq: seq})
+		m, err := b.readOne(ctx, events.StreamOutages, directReq{Seq: seq})
 		if err != nil && !errors.Is(err, ErrNotFound) {
 			return false, err
 		}
@@ -33,10 +33,10 @@ func (r Raw) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle 
 	if gone {
 		req = directReq{Start: new(at.Add(time.Nanosecond)), Next: events.AllPropose}
 	}
-	return gone, r.b.readDirect(ctx, events.StreamOutages, req, func(m stored) error {
-		c, known, err := outageLog.decode(r.b, m)
+	return gone, b.readDirect(ctx, events.StreamOutages, req, func(m stored) error {
+		c, known, err := outageLog.decode(b, m)
 		if err != nil {
-			return r.b.passOver(m, err)
+			return b.passOver(m, err)
 		}
 		if known {
 			handle(c)

@@ -18,26 +18,26 @@ type Entry struct {
 
 // Entries calls handle for each stored message that matches a pattern, oldest first: those after a sequence or, if that is 0, since a
 // time. It needs no majority.
-func (r Raw) Entries(ctx context.Context, stream, pattern string, after uint64, since time.Time, handle func(Entry)) error {
+func (b *Bus) Entries(ctx context.Context, stream, pattern string, after uint64, since time.Time, handle func(Entry)) error {
 	pass := func(m stored) error { handle(m.entry()); return nil }
 	if after == 0 {
-		return r.b.readSince(ctx, stream, pattern, since, pass)
+		return b.readSince(ctx, stream, pattern, since, pass)
 	}
-	return r.b.readDirect(ctx, stream, directReq{Next: pattern, Seq: after + 1}, pass)
+	return b.readDirect(ctx, stream, directReq{Next: pattern, Seq: after + 1}, pass)
 }
 
 // Append makes one attempt to store a message after the one with the sequence last on its subject; 0 means as the first one. It returns
 // ErrConflict if another message was first. A life above 0 is how long the stream keeps the message.
-func (r Raw) Append(ctx context.Context, subject string, data []byte, last uint64, life time.Duration) error {
-	_, err := r.Swap(ctx, subject, data, last, life)
+func (b *Bus) Append(ctx context.Context, subject string, data []byte, last uint64, life time.Duration) error {
+	_, err := b.Swap(ctx, subject, data, last, life)
 	return err
 }
 
 // Swap is Append, and returns the sequence of the message.
-func (r Raw) Swap(ctx context.Context, subject string, data []byte, last uint64, life time.Duration) (uint64, error) {
+func (b *Bus) Swap(ctx context.Context, subject string, data []byte, last uint64, life time.Duration) (uint64, error) {
 	opts := []jetstream.PublishOpt{jetstream.WithExpectLastSequencePerSubject(last)}
 	if life > 0 {
 		opts = append(opts, jetstream.WithMsgTTL(life.Truncate(time.Second)+time.Second))
 	}
-	return r.b.store(ctx, &nats.Msg{Subject: subject, Data: data}, opts...)
+	return b.store(ctx, &nats.Msg{Subject: subject, Data: data}, opts...)
 }

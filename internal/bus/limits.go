@@ -8,8 +8,8 @@ import (
 )
 
 // Size returns how many bytes a stream has, and how many it may have; 0: any number. It needs a majority.
-func (r Raw) Size(ctx context.Context, stream string) (used, limit uint64, err error) {
-	s, err := r.b.findStream(ctx, stream)
+func (b *Bus) Size(ctx context.Context, stream string) (used, limit uint64, err error) {
+	s, err := b.findStream(ctx, stream)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -19,8 +19,8 @@ func (r Raw) Size(ctx context.Context, stream string) (used, limit uint64, err e
 
 // Clients returns the credentials of the clients that are connected to this member, or have connected since a time. It returns
 // none if this process is no member.
-func (r Raw) Clients(since time.Time) []key.Credential {
-	m, isMember := r.b.membership.(*member)
+func (b *Bus) Clients(since time.Time) []key.Credential {
+	m, isMember := b.membership.(*member)
 	if !isMember {
 		return nil
 	}
