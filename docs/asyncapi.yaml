@@ -1373,7 +1373,6 @@ components:
         zone: {type: string, description: 'The time zone for what is sent at a time of day. Missing: UTC.'}
         edited: {type: string, format: date-time}
         rings_again: {type: boolean, description: 'The settings of a call have the key tries.'}
-        has_api_key: {type: boolean, description: 'The settings of a call or an SMS have the key user.'}
         interactive: {type: boolean, description: 'The settings of a recipient in Slack have the key answers or mention.'}
         operator_by: {type: string, description: 'Why a channel without hosts and tests is an operator: default, or file if its file says so. Missing: an older node has read the file.'}
         mentioned_rotas: {type: array, items: {type: string}, description: 'The rotas in the setting mention, as rota/NAME.'}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -48,7 +48,7 @@ func (s senderView) printRules(w io.Writer) {
 		if !r.Last.IsZero() {
 			last = moment(r.Last)
 		}
-		rows = append(rows, []string{strconv.Itoa(r.Line), r.Condition(), reach.Effect(&r.AlertRule), strconv.Itoa(r.Matched), last})
+		rows = append(rows, []string{strconv.Itoa(r.Line), r.Condition(), oncall.Effect(&r.AlertRule), strconv.Itoa(r.Matched), last})
 	}
 	fmt.Fprintf(w, "\nRules of %s:\n", s.Name)
 	table(w, []string{"LINE", "LABELS", "EFFECT", "MATCHED", "LAST"}, rows)

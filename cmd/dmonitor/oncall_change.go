@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/duty"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -132,7 +133,7 @@ func (a *app) printDuty(r roster.Request, out roster.Outcome) {
 	if !out.Changed {
 		fmt.Fprintln(a.stdout, "That was done before, so nothing has changed.")
 	} else if len(out.Notified) > 0 {
-		fmt.Fprintf(a.stdout, "Notifying %s.\n", roster.Names(out.Notified))
+		fmt.Fprintf(a.stdout, "Notifying %s.\n", oncall.Names(out.Notified))
 	}
 	switch {
 	case r.Kind == roster.Take && out.Swap != nil:

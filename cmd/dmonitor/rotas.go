@@ -8,7 +8,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view"
 )
 
@@ -17,7 +16,7 @@ func onCall(people []string) string {
 	if len(people) == 0 {
 		return "nobody (everybody in the rota is notified)"
 	}
-	return rotatext.Names(people)
+	return oncall.Names(people)
 }
 
 // printRota prints the next turns. Source has them, if it is not the folder that is validated.
@@ -47,10 +46,10 @@ func changed(t view.Turn, loc *time.Location) (text string) {
 		text = " (swap " + t.Swap + ")"
 	}
 	if len(t.Away) > 0 {
-		text += " (away: " + rotatext.Names(t.Away) + ")"
+		text += " (away: " + oncall.Names(t.Away) + ")"
 	}
 	for _, s := range t.StandIns {
-		text += fmt.Sprintf(" (away: %s, whose turn begins %s)", rotatext.Names(s.Away), oncall.Moment(s.From, loc))
+		text += fmt.Sprintf(" (away: %s, whose turn begins %s)", oncall.Names(s.Away), oncall.Moment(s.From, loc))
 	}
 	return text
 }

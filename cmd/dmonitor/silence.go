@@ -14,7 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
 	"github.com/dmonitor/dmonitor/internal/proc"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -98,11 +98,11 @@ func (c silenceCmd) silence(a *app, w io.Writer, o events.Order) (*events.Silenc
 	s := done.Silence
 	switch {
 	case c.DryRun:
-		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", reach.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
+		fmt.Fprintf(w, "Would silence %s from %s until %s. Nothing was stored.\n", oncall.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
 	case o.Kind == events.OrderPlan:
-		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", reach.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
+		fmt.Fprintf(w, "Planned a silence of %s from %s until %s.\n", oncall.ShownPattern(s.Pattern), moment(s.From), moment(s.Until))
 	default:
-		fmt.Fprintf(w, "Silenced %s until %s.\n", reach.ShownPattern(s.Pattern), moment(s.Until))
+		fmt.Fprintf(w, "Silenced %s until %s.\n", oncall.ShownPattern(s.Pattern), moment(s.Until))
 	}
 	a.printMatching(w, b, s.Pattern)
 	if !c.DryRun && len(c.command) == 0 {
@@ -176,7 +176,7 @@ func (c liftCmd) Run(a *app) error {
 		pattern = byLabel
 	}
 	active = slices.DeleteFunc(active, func(s view.Silence) bool {
-		return s.ID != c.Which && !strings.EqualFold(reach.ShownPattern(s.Pattern), reach.ShownPattern(pattern))
+		return s.ID != c.Which && !strings.EqualFold(oncall.ShownPattern(s.Pattern), oncall.ShownPattern(pattern))
 	})
 	// A deployment that ends its silence by the pattern must not cancel next week's.
 	if begun := slices.DeleteFunc(slices.Clone(active), func(s view.Silence) bool { return s.Planned }); len(begun) > 0 {
@@ -201,10 +201,10 @@ func (a *app) liftAll(b *bus.Bus, all []view.Silence) error {
 	}
 	for _, s := range removed {
 		if s.Planned {
-			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", reach.ShownPattern(s.Pattern), moment(s.From))
+			fmt.Fprintf(a.stdout, "Removed the silence of %s that was planned for %s.\n", oncall.ShownPattern(s.Pattern), moment(s.From))
 			continue
 		}
-		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", reach.ShownPattern(s.Pattern))
+		fmt.Fprintf(a.stdout, "Removed the silence of %s. People are notified now if a check is still down.\n", oncall.ShownPattern(s.Pattern))
 	}
 	return err
 }
@@ -240,7 +240,7 @@ func (c silencesCmd) Run(a *app) error {
 		} else if s.Planned {
 			left = "planned"
 		}
-		rows = append(rows, []string{s.ID, reach.ShownPattern(s.Pattern), left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
+		rows = append(rows, []string{s.ID, oncall.ShownPattern(s.Pattern), left, moment(s.From), moment(s.Until), s.By, cmp.Or(s.Because, "-")})
 	}
 	table(a.stdout, []string{"ID", "CHECKS", "LEFT", "FROM", "UNTIL", "BY", "REASON"}, rows)
 	return nil

@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -47,11 +47,11 @@ func (c silenceCmd) around(a *app, o events.Order) error {
 	}
 	switch err := steady.lift(s.ID, signals); {
 	case errors.Is(err, bus.ErrNotFound):
-		fmt.Fprintf(a.stderr, "The silence of %s has ended already.\n", reach.ShownPattern(s.Pattern))
+		fmt.Fprintf(a.stderr, "The silence of %s has ended already.\n", oncall.ShownPattern(s.Pattern))
 	case err != nil:
-		fmt.Fprintf(a.stderr, "dmonitor: %s stays silenced until %s: %v\nhint: dmonitor unsilence %s\n", reach.ShownPattern(s.Pattern), moment(s.Until), err, s.ID)
+		fmt.Fprintf(a.stderr, "dmonitor: %s stays silenced until %s: %v\nhint: dmonitor unsilence %s\n", oncall.ShownPattern(s.Pattern), moment(s.Until), err, s.ID)
 	default:
-		fmt.Fprintf(a.stderr, "Removed the silence of %s.\n", reach.ShownPattern(s.Pattern))
+		fmt.Fprintf(a.stderr, "Removed the silence of %s.\n", oncall.ShownPattern(s.Pattern))
 	}
 	return exitError(exit)
 }

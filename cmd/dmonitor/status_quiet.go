@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,10 +34,10 @@ func (s *status) printWait(w io.Writer, o events.Outage) {
 
 func (s *status) printSilences(w io.Writer, now time.Time) {
 	for _, one := range s.Silences {
-		fmt.Fprintf(w, "  SILENT %s  for another %s, by %s%s\n", reach.ShownPattern(one.Pattern), events.Span(one.Until.Sub(now)), one.By, reason(one.Because))
+		fmt.Fprintf(w, "  SILENT %s  for another %s, by %s%s\n", oncall.ShownPattern(one.Pattern), events.Span(one.Until.Sub(now)), one.By, reason(one.Because))
 	}
 	for _, one := range s.Planned {
-		fmt.Fprintf(w, "  PLANNED  silence of %s  from %s for %s, by %s%s\n", reach.ShownPattern(one.Pattern), moment(one.From), events.Span(one.Until.Sub(one.From)), one.By, reason(one.Because))
+		fmt.Fprintf(w, "  PLANNED  silence of %s  from %s for %s, by %s%s\n", oncall.ShownPattern(one.Pattern), moment(one.From), events.Span(one.Until.Sub(one.From)), one.By, reason(one.Because))
 	}
 	for i, p := range s.Paused {
 		if i == mostWarnings {

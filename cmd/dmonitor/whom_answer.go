@@ -10,7 +10,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -61,7 +60,7 @@ func printEscalation(w io.Writer, a view.Escalation) {
 			file = fmt.Sprintf("%s:%d", file, s.Line)
 		}
 		for _, p := range s.People {
-			rows = append(rows, []string{"  " + view.Nearby(s.Due, a.At), rotatext.Step(p.Recipient, p.Name, p.Step), s.Why, file})
+			rows = append(rows, []string{"  " + view.Nearby(s.Due, a.At), oncall.StepName(p.Recipient, p.Name, p.Step), s.Why, file})
 		}
 	}
 	columns(w, rows)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,7 +24,7 @@ func (b *Bus) acknowledge(ctx context.Context, o events.Order, outage, code stri
 		if err != nil {
 			return fail(err)
 		}
-		if !pause.GoesOn(&last.Outage, now) {
+		if !series.GoesOn(&last.Outage, now) {
 			return fail(ErrNotFound)
 		}
 		outage = last.Outage.Outage

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -84,7 +84,7 @@ func (b *Bus) withRemarks(ctx context.Context, o Committed) (a Answered, err err
 	id := o.Outage.Outage
 	var all []events.Remark
 	now := b.o.Clock.Now()
-	a.InSeries = pause.After(&o.Outage, now)
+	a.InSeries = series.PausesAfter(&o.Outage, now)
 	err = b.RemarksOf(ctx, a.Check, time.Time{}, func(r events.Remark) error {
 		asks := r.Kind == events.Unacknowledged && r.Ends.IsZero() || r.Kind == events.Acknowledged && !r.Ends.IsZero()
 		byFastClock := r.Time.After(now.Add(time.Minute)) // Nobody could answer after that time.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -33,11 +33,11 @@ var errFound = errors.New("found")
 
 // findInSeries is findEarlier for the check with this last event.
 func (b *Bus) findInSeries(ctx context.Context, id string, last Committed) (Answered, error) {
-	if !pause.GoesOn(&last.Outage, b.o.Clock.Now()) {
+	if !series.GoesOn(&last.Outage, b.o.Clock.Now()) {
 		return Answered{}, ErrNotFound
 	}
 	var end Committed
-	ends := pause.Ends{}
+	ends := series.Ends{}
 	err := b.OutagesOf(ctx, last.Check, b.seriesSince(), func(o Committed) error {
 		ends.Add(o.Outage)
 		if o.Outage.Outage == id {
@@ -56,12 +56,12 @@ func (b *Bus) findInSeries(ctx context.Context, id string, last Committed) (Answ
 	return is, err
 }
 
-func (b *Bus) seriesSince() time.Time { return b.o.Clock.Now().Add(-pause.Memory) }
+func (b *Bus) seriesSince() time.Time { return b.o.Clock.Now().Add(-series.Memory) }
 
 // undoInSeries undoes the acknowledgements of a check's latest outage and of the others in its series: each keeps delays from adding up.
 // undoing names that outage, and all has the check's remarks.
 func (b *Bus) undoInSeries(ctx context.Context, undoing events.Remark, all []events.Remark) (Done, error) {
-	ends := pause.Ends{}
+	ends := series.Ends{}
 	err := b.OutagesOf(ctx, undoing.Check, b.seriesSince(), func(o Committed) error {
 		ends.Add(o.Outage)
 		return nil

@@ -40,7 +40,7 @@ func keptAlone(t *testing.T, folder, prefix string, hosts int) []bus.Committed {
 		return nil
 	})
 	ctx, stop = context.WithCancel(within(t))
-	_ = b.ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
+	_ = b.ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 		must(t, task.Done(ctx))
 		stop()
 	})
@@ -99,7 +99,7 @@ func waiting(t *testing.T, b *bus.Bus, wantOutages, wantNotices int) (outages, n
 	if wantNotices == 0 {
 		stop()
 	}
-	_ = b.ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
+	_ = b.ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 		must(t, task.Done(ctx))
 		if notices = append(notices, task.Outage.Check.Host); len(notices) == wantNotices {
 			stop()

@@ -226,7 +226,7 @@ func badMessages(t *testing.T, c *bustest.Cluster) {
 		}
 	})
 	send()
-	eventually(t, "the bad ones to be counted", func() bool { return sub.Bad() >= 3 })
+	eventually(t, "the bad ones to be counted", func() bool { return bus.Refused(sub) >= 3 })
 	sub.Stop()
 	for len(got) > 0 {
 		if r := <-got; r.ID != "good" {

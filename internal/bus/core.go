@@ -100,9 +100,6 @@ func (s *Subscription) Stop() {
 	_ = s.sub.Unsubscribe() // fails only if the connection is closed
 }
 
-// Bad returns how many messages were refused because they break the contract of pkg/events.
-func (s *Subscription) Bad() uint64 { return s.bad.Load() }
-
 // Subscribe calls handle for each message on a subject (or a pattern), one at a time and in order, from one goroutine. When
 // Subscribe returns, the server knows the subscription. Messages that events.Decode refuses are counted and logged.
 func Subscribe[T any, P interface {

@@ -47,18 +47,18 @@ func TestOrders(t *testing.T) {
 
 	done, err = operator.Do(within(t), events.Order{Kind: events.OrderSilence, Pattern: "www.*", For: events.Millis(time.Hour), Because: "new firewall"}, nil)
 	must(t, err)
-	if s := done.Silence; s == nil || s.By != "ann" || !s.Covers(c, time.Now()) {
+	if s := done.Silence; s == nil || s.By != "ann" || !events.Groups(nil).Silenced(s, c, time.Now()) {
 		t.Fatalf("silence: %+v", s)
 	}
 	lift := events.Order{Kind: events.OrderLift, Silence: done.Silence.ID}
 	done, err = operator.Do(within(t), lift, nil)
 	must(t, err)
-	if done.Silence.Covers(c, time.Now()) {
+	if events.Groups(nil).Silenced(done.Silence, c, time.Now()) {
 		t.Errorf("still silent: %+v", done.Silence)
 	}
 	all, err := operator.Silences(within(t))
 	must(t, err)
-	if len(all) != 1 || all[0].Covers(c, time.Now()) || all[0].Because != "new firewall" {
+	if len(all) != 1 || events.Groups(nil).Silenced(&all[0], c, time.Now()) || all[0].Because != "new firewall" {
 		t.Errorf("silences: %+v", all)
 	}
 	if _, err := operator.Do(within(t), lift, nil); !errors.Is(err, bus.ErrNotFound) {

@@ -176,8 +176,12 @@ func HearOfWrite(b *Bus, stream string, seq uint64) { b.membership.noteWrite(str
 
 // Reload makes a member's server take new options, as a change of the nodes or of the key does.
 func Reload(b *Bus) error {
-	return b.membership.(*member).srv.Withhold(map[string]string{"nothing": ""})
+	srv := b.membership.(*member).srv
+	return srv.SetNodes(srv.Nodes())
 }
+
+// Refused returns how many messages have broken the contract of pkg/events.
+func Refused(s *Subscription) uint64 { return s.bad.Load() }
 
 // FarAway returns a bus for answering, which takes itself for another member that is far from all others.
 func FarAway(b *Bus, node string) *Bus {

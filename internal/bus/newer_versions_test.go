@@ -55,7 +55,7 @@ func TestNewerMessagesAreLeft(t *testing.T) {
 		_ = b.ConsumeOutages(ctx, nil, func(_ context.Context, c bus.Committed) error { went <- c.ID; return nil })
 	}()
 	go func() {
-		_ = b.ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) { went <- task.ID; must(t, task.Done(ctx)) })
+		_ = b.ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) { went <- task.ID; must(t, task.Done(ctx)) })
 	}()
 	go func() { _ = b.ConsumeTroubles(ctx, func(context.Context, bus.CommittedTrouble) error { return nil }) }()
 	got := map[string]bool{receive(t, "what came after", went): true, receive(t, "what came after", went): true}

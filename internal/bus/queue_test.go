@@ -58,7 +58,7 @@ func noticesOnce(t *testing.T, c *bustest.Cluster) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var sent atomic.Int32
-	err := c.Bus(2).ConsumeNotices(ctx, 2, func(ctx context.Context, task *bus.Task) {
+	err := c.Bus(2).ConsumeNotices(ctx, 2, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 		sent.Add(1)
 		must(t, task.Done(ctx))
 		must(t, c.Bus(2).PutDelivery(ctx, delivery(task.Notice)))
@@ -108,7 +108,6 @@ func tasks(t *testing.T, c *bustest.Cluster) {
 				t.Errorf("%d tasks at once, want 2 at most", n)
 			}
 			defer hands.Add(-1)
-			must(t, task.Working())
 			mu.Lock()
 			attempts[task.ID] = append(attempts[task.ID], task.Attempt)
 			mu.Unlock()
@@ -133,7 +132,7 @@ func tasks(t *testing.T, c *bustest.Cluster) {
 	var wg sync.WaitGroup
 	for i := range 3 {
 		var hands atomic.Int32
-		wg.Go(func() { _ = c.Bus(i).ConsumeNotices(ctx, 2, handle(&hands)) })
+		wg.Go(func() { _ = c.Bus(i).ConsumeNotices(ctx, 2, func() int { return 0 }, handle(&hands)) })
 	}
 	context.AfterFunc(within(t), stop)
 	wg.Wait()
@@ -159,7 +158,7 @@ func turns(t *testing.T, c *bustest.Cluster) {
 	handled := make(chan string, 10)
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		_ = c.Bus(0).ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
+		_ = c.Bus(0).ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 			if task.Outage.Host == failing {
 				must(t, task.Retry(time.Hour))
 			} else {

@@ -57,19 +57,6 @@ func (b *Bus) noRecords(ctx context.Context, err error) bool {
 	return errors.Is(missing, jetstream.ErrStreamNotFound)
 }
 
-// QueueWaiting puts a notice that waits into the send queue, and deletes its record. It returns ErrNotFound if there is no
-// record, because another mailer was faster. If it fails half way, it is safe to call it again, from any process.
-func (b *Bus) QueueWaiting(ctx context.Context, notice string) error {
-	w, err := b.WaitingNotice(ctx, notice)
-	if err != nil {
-		return err
-	}
-	if err := b.PutNotice(ctx, w.Notice); err != nil {
-		return err
-	}
-	return b.DeleteRecord(ctx, w.Seq)
-}
-
 // WaitingRecord is a notice that waits, with the sequence of its record.
 type WaitingRecord struct {
 	events.Waiting

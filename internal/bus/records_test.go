@@ -19,6 +19,18 @@ func waitingNotice(n events.Notice, round int) events.Waiting {
 	return events.Waiting{Notice: n, For: events.ForRecipient, Due: noon.Add(time.Minute), Tried: noon, By: "n0"}
 }
 
+// queueWaiting puts a notice that waits into the queue, and deletes its record.
+func queueWaiting(ctx context.Context, b *bus.Bus, notice string) error {
+	w, err := b.WaitingNotice(ctx, notice)
+	if err != nil {
+		return err
+	}
+	if err := b.PutNotice(ctx, w.Notice); err != nil {
+		return err
+	}
+	return b.DeleteRecord(ctx, w.Seq)
+}
+
 // A notice that waits as a record is counted like one in the queue. It is queued again once, whichever mailer finds it due: it
 // is neither lost nor doubled.
 func waitingOnce(t *testing.T, c *bustest.Cluster) {
@@ -39,7 +51,7 @@ func waitingOnce(t *testing.T, c *bustest.Cluster) {
 	var all sync.WaitGroup
 	for i := range 6 {
 		all.Go(func() {
-			if err := c.Bus(i%3).QueueWaiting(within(t), n.ID); err != nil && !errors.Is(err, bus.ErrNotFound) {
+			if err := queueWaiting(within(t), c.Bus(i%3), n.ID); err != nil && !errors.Is(err, bus.ErrNotFound) {
 				t.Errorf("queue it: %v", err)
 			}
 		})
@@ -49,7 +61,7 @@ func waitingOnce(t *testing.T, c *bustest.Cluster) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	_ = c.Bus(1).ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
+	_ = c.Bus(1).ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 		if task.ID == n.ID && task.Waited == nil {
 			t.Error("it has forgotten that it waited")
 		}
@@ -61,13 +73,13 @@ func waitingOnce(t *testing.T, c *bustest.Cluster) {
 		})
 		stop()
 	})
-	must(t, c.Bus(2).QueueWaiting(within(t), n.ID))
+	must(t, queueWaiting(within(t), c.Bus(2), n.ID))
 	if f, err := c.Bus(2).FindNotice(within(t), n.ID); err != nil || f.Waits != 0 || f.Queued == 0 || f.Notice == nil || f.Notice.ID != n.ID {
 		t.Errorf("when it is due again it is found as %+v, %v", f, err)
 	}
 	ctx, stop = context.WithCancel(t.Context())
 	defer stop()
-	_ = c.Bus(1).ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) { must(t, task.Done(ctx)); stop() })
+	_ = c.Bus(1).ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) { must(t, task.Done(ctx)); stop() })
 	eventually(t, "nothing is left of it", func() bool { return pending(t, c.Bus(2)) == before })
 }
 
@@ -111,7 +123,7 @@ func TestOldConsumerFullOfDelayed(t *testing.T) {
 	defer stop()
 	context.AfterFunc(within(t), stop)
 	var got []string
-	_ = b.ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
+	_ = b.ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 		got = append(got, task.Recipient)
 		must(t, task.Done(ctx))
 		stop()

@@ -39,7 +39,7 @@ func TestNoPullsFromAnEmptyQueue(t *testing.T) {
 	defer wg.Wait()
 	defer stop()
 	wg.Go(func() {
-		_ = b.ConsumeNotices(ctx, 1, func(ctx context.Context, task *bus.Task) {
+		_ = b.ConsumeNotices(ctx, 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 			_ = task.Done(ctx) // Otherwise the queue never gets empty, and the test says so.
 			handled.add(task.Outage.Host)
 		})

@@ -126,22 +126,16 @@ func (t *Task) Retry(delay time.Duration) error {
 // just before you do anything that can't be undone.
 func (t *Task) Held() bool { return t.ownership.valid(time.Now()) }
 
-// Working asks the queue for more time to handle the notice. For the first hour, that also happens by itself.
-func (t *Task) Working() error { return t.msg.InProgress() }
-
 // pullMost limits the notices that one pull requests.
 const pullMost = 100
 
-// ConsumeNotices calls handle for queued notices, each in a goroutine of its own, up to a number at the same time. Each notice
-// goes to one of all processes that call it. handle ends the task with Done, Postpone or Retry; otherwise the notice comes again
-// after a growing delay. ConsumeNotices blocks until ctx ends and the last handle has returned; handle's context ends with it.
-func (b *Bus) ConsumeNotices(ctx context.Context, parallel int, handle func(context.Context, *Task)) error {
-	return b.ConsumeNoticesInOrder(ctx, parallel, func() int { return 0 }, handle)
-}
-
-// ConsumeNoticesInOrder is ConsumeNotices for processes of which some are better placed than others. Of those that are ready for a notice, one
-// with the lowest rank gets it. Ranks go from 0 to 8, and higher ones count as 8. A new rank takes effect within five seconds.
-func (b *Bus) ConsumeNoticesInOrder(ctx context.Context, parallel int, rank func() int, handle func(context.Context, *Task)) error {
+// ConsumeNotices calls handle for queued notices, each in a goroutine of its own, up to a number at the same time. handle ends the task with
+// Done, Postpone or Retry; otherwise the notice comes again after a growing delay. ConsumeNotices blocks until ctx ends and the last handle
+// has returned; handle's context ends with it.
+//
+// Each notice goes to one of all processes that call it. Of those that are ready, one with the lowest rank gets it.
+// Ranks go from 0 to 8, and higher ones count as 8. A new rank takes effect within five seconds.
+func (b *Bus) ConsumeNotices(ctx context.Context, parallel int, rank func() int, handle func(context.Context, *Task)) error {
 	h := slots{free: make(chan struct{}, max(parallel, 1)), turn: turn{rank: rank, diskFault: b.membership.diskFault}}
 	idle := rest{b: b}
 	stop, err := idle.listen()

@@ -28,7 +28,7 @@ func TestLateNoticeIsPutBack(t *testing.T) {
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	running.Go(func() {
-		_ = b.ConsumeNotices(t.Context(), 1, func(ctx context.Context, task *bus.Task) { done <- task.Done(ctx) })
+		_ = b.ConsumeNotices(t.Context(), 1, func() int { return 0 }, func(ctx context.Context, task *bus.Task) { done <- task.Done(ctx) })
 	})
 
 	pull := receive(t, "a pull", pulls)
@@ -59,7 +59,7 @@ func TestLateNoticeGetsAFreeSlot(t *testing.T) {
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	running.Go(func() {
-		_ = b.ConsumeNotices(t.Context(), 1000, func(ctx context.Context, task *bus.Task) {
+		_ = b.ConsumeNotices(t.Context(), 1000, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 			_ = task.Done(ctx)
 			tasks <- task
 		})

@@ -23,7 +23,7 @@ func TestLowestRankGetsTheNotices(t *testing.T) {
 	takers := make(chan int, 1)
 	for rank := range pulls {
 		running.Go(func() {
-			_ = b.ConsumeNoticesInOrder(t.Context(), 4, func() int { pulls[rank].Add(1); return rank }, func(ctx context.Context, task *bus.Task) {
+			_ = b.ConsumeNotices(t.Context(), 4, func() int { pulls[rank].Add(1); return rank }, func(ctx context.Context, task *bus.Task) {
 				w := waitingNotice(task.Notice, 1)
 				w.For = events.ForTime
 				if err := task.Postpone(ctx, w); err != nil {

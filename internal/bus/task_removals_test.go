@@ -31,7 +31,7 @@ func TestTasksEndInRounds(t *testing.T) {
 	defer ended.Wait()
 	defer stop()
 	ended.Go(func() {
-		_ = b.ConsumeNotices(ctx, total, func(ctx context.Context, task *bus.Task) {
+		_ = b.ConsumeNotices(ctx, total, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 			if task.Place()%2 == 0 {
 				must(t, task.Done(ctx))
 				return

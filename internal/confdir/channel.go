@@ -97,8 +97,6 @@ func parseChannelRecipient(file string, data []byte, mode fs.FileMode, name, zon
 	r.Secrets = names
 	_, hasTries := s.Values["tries"]
 	r.RingsAgain = hasTries && strings.HasPrefix(name, trait.CallChannel+"/")
-	_, hasUser := s.Values["user"]
-	r.HasAPIKey = hasUser && trait.OfRecipient(name).Phone
 	_, hasAnswers := s.Values["answers"]
 	_, hasMention := s.Values["mention"]
 	r.Interactive = (hasAnswers || hasMention) && strings.HasPrefix(name, "slack/")

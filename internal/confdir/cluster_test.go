@@ -205,11 +205,8 @@ func TestBadClusterFileIsKept(t *testing.T) {
 		Cluster: &events.Cluster{SMTPURL: "smtp://a@old", Password: events.ClusterSecret}, Secrets: []events.Secret{{Name: events.ClusterSecret, Sealed: "x"}},
 	})
 	bad, problems := Read(oneFile(ClusterFile, "smtp_url: smtp://a@new\nsmtp_password: other\nhttps: yes", 0o600), Defaults{})
-	good, _ := Read(oneFile(ClusterFile, "smtp_url: smtp://a@new\nsmtp_password: other", 0o600), Defaults{})
-	for _, fresh := range []Snapshot{bad, good.Without(problems)} {
-		if s := Keep(old, fresh, problems); !reflect.DeepEqual(s.Cluster, old.Cluster) || !reflect.DeepEqual(s.Secrets, old.Secrets) || len(s.Values) > 0 {
-			t.Errorf("kept %+v with %+v", s.Cluster, s.Secrets)
-		}
+	if s := Keep(old, bad, problems); !reflect.DeepEqual(s.Cluster, old.Cluster) || !reflect.DeepEqual(s.Secrets, old.Secrets) || len(s.Values) > 0 {
+		t.Errorf("kept %+v with %+v", s.Cluster, s.Secrets)
 	}
 	if s := Keep(old, Snapshot{}, nil); !s.Empty() {
 		t.Errorf("kept %+v", s)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -68,7 +67,7 @@ func eagerSteps(c events.Catalog) (problems Problems) {
 		if owners := oncall.Owners(c, r.Address); len(owners) > 0 && len(r.Hosts)+len(r.Tests) == 0 {
 			problems = append(problems, Problem{
 				File:    recipientFile(r.Address),
-				Message: fmt.Sprintf("%s is a step of %s, and this file also has it notified of every outage", r.Address, rotatext.Names(owners)),
+				Message: fmt.Sprintf("%s is a step of %s, and this file also has it notified of every outage", r.Address, oncall.Names(owners)),
 				Remedy:  `write "hosts: off" into it; if it shall get every outage, write hosts: "*"`,
 			})
 		}

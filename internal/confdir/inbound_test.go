@@ -73,9 +73,6 @@ func TestInboundWithMistake(t *testing.T) {
 			t.Errorf("%q: in force is %+v", text, kept)
 		}
 	}
-	if s := old.Without(Problems{{File: "inbound.d/prom"}}); len(s.Inbound) != 1 || len(old.Inbound) != 2 {
-		t.Errorf("without one file: %+v", s.Inbound)
-	}
 	blank, _ := Read(fstest.MapFS{InboundDir: {Mode: fs.ModeDir}}, Defaults{})
 	if kept := Keep(old, blank, Vanished(old, blank)); len(kept.Inbound) != 2 {
 		t.Errorf("after the folder was emptied: %+v", kept.Inbound)

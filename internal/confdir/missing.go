@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -129,7 +129,7 @@ func missing(c events.Catalog, recipient string) (message, remedy string) {
 		if _, ok := c.Rotas[strings.ToLower(rota)]; ok {
 			return "", ""
 		}
-		remedy = "create it: until then, " + rotatext.WithoutRota(c)
+		remedy = "create it: until then, " + oncall.WithoutRota(c)
 		if meant := Nearest(rota, slices.Sorted(maps.Keys(c.Rotas))); meant != "" {
 			remedy = "did you mean " + events.RotaChannel + "/" + meant + "?"
 		}

@@ -21,7 +21,6 @@ type User struct {
 // Rights to a file, as in the last three bits of its mode.
 const (
 	mayRead   = 4
-	mayWrite  = 2
 	mayEnter  = 1
 	maxParent = 64 // how many parent folders are checked
 )
@@ -46,9 +45,6 @@ func (u User) may(file string, info fs.FileInfo, rights uint32) bool {
 // CanRead returns nil if the user may read a file or folder, and enter all folders above it. Otherwise the error wraps
 // fs.ErrPermission and names what is in the way.
 func (u User) CanRead(file string) error { return u.can(file, mayRead, "read") }
-
-// CanWrite returns nil if the user may create files in a folder.
-func (u User) CanWrite(dir string) error { return u.can(dir, mayWrite|mayEnter, "write to") }
 
 func (u User) can(file string, rights uint32, verb string) error {
 	file, err := filepath.Abs(file)

@@ -32,7 +32,7 @@ func Unsure(all []events.Contribution, now confdir.Defaults) (unsure []events.Co
 // Complete publishes an applied or old source again, if WithAuto or withOperatorBy changes it. Entries whose files are lost stay as they are.
 func (s Shelf) Complete(ctx context.Context, name string, now confdir.Defaults, ring *key.Ring) error {
 	return Exclusively(ctx, s.bus, func(ctx context.Context) error {
-		all, err := s.Sources(ctx)
+		all, err := s.bus.Sources(ctx)
 		at := slices.IndexFunc(all, func(c events.Contribution) bool { return c.Name() == name })
 		if err != nil || at < 0 {
 			return err

@@ -7,7 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,7 +26,7 @@ type orphanFile struct {
 // OrphanedChecks returns one flaw for all checks that have no recipients and don't say none. It returns nothing for a cluster in which
 // nobody is notified of anything.
 func OrphanedChecks(c events.Catalog) confdir.Problems {
-	if !reach.NotifiesAnybody(c) {
+	if !oncall.NotifiesAnybody(c) {
 		return nil
 	}
 	files := orphanFiles(c)
@@ -54,7 +54,7 @@ func OrphanedChecks(c events.Catalog) confdir.Problems {
 func orphanFiles(c events.Catalog) (files []orphanFile) {
 	var orphans []events.Check
 	for check := range c.Checks {
-		if reach.Orphan(c, check) {
+		if oncall.Orphan(c, check) {
 			orphans = append(orphans, check)
 		}
 	}
@@ -129,7 +129,7 @@ func likewise(others []string) string {
 
 // NoOperators returns the note on a configuration with checks and without any file in alert.d. Its checks may still name recipients.
 func NoOperators(c events.Catalog) string {
-	if reach.NotifiesAnybody(c) {
+	if oncall.NotifiesAnybody(c) {
 		return "nobody is notified of problems of dmonitor itself"
 	}
 	return "nobody is notified"

@@ -37,7 +37,7 @@ func (s Shelf) SourcesForPing(ctx context.Context) ([]events.Contribution, error
 	if err != nil || pingsecret.IsIn(all) {
 		return all, err
 	}
-	return s.Sources(ctx) // This node's copy may be behind.
+	return s.bus.Sources(ctx) // This node's copy may be behind.
 }
 
 // LostPing is a stored version that has PingFile, although no source has that file in force.
@@ -83,7 +83,7 @@ func lastBeforeRemovals(all []store.Version) (last []store.Version) {
 // into the folder of a running node. Of several callers on any nodes, only one writes. It needs a majority and the cluster key.
 func (s Shelf) CreatePing(ctx context.Context, write func() error) (all []events.Contribution, _ error) {
 	err := holding(ctx, s.bus, events.LeasePing, func(ctx context.Context) (err error) {
-		if all, err = s.Sources(ctx); err != nil {
+		if all, err = s.bus.Sources(ctx); err != nil {
 			return fmt.Errorf("find out whether another node has the secret %s: %w", events.BeatSecret, err)
 		}
 		if pingsecret.IsIn(all) {
@@ -105,7 +105,7 @@ func (s Shelf) awaitPing(ctx context.Context) ([]events.Contribution, error) {
 		if !sleep.For(ctx, publishPoll) {
 			return nil, ErrUnpublished
 		}
-		if all, err := s.Sources(ctx); err == nil && pingsecret.IsIn(all) {
+		if all, err := s.bus.Sources(ctx); err == nil && pingsecret.IsIn(all) {
 			return all, nil
 		}
 	}

@@ -20,14 +20,9 @@ type Shelf struct {
 // NewShelf returns the sources on a bus.
 func NewShelf(b *bus.Bus) Shelf { return Shelf{b, store.NewVersions(b)} }
 
-// Sources returns all contributions. It is never behind, so it needs a majority.
-func (s Shelf) Sources(ctx context.Context) ([]events.Contribution, error) {
-	return s.bus.Sources(ctx)
-}
-
 // SetAside publishes a contribution as an old source, with its files, and returns its name. After an error, call it again.
 func (s Shelf) SetAside(ctx context.Context, c events.Contribution, now time.Time) (string, error) {
-	all, err := s.Sources(ctx)
+	all, err := s.bus.Sources(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -58,7 +53,7 @@ func (s Shelf) HandOver(ctx context.Context, all []events.Contribution, up []str
 		return nil, nil
 	}
 	err = Exclusively(ctx, s.bus, func(ctx context.Context) error { // Otherwise a source that somebody drops meanwhile could come back.
-		all, err := s.Sources(ctx)
+		all, err := s.bus.Sources(ctx)
 		for i := 0; err == nil && i < len(all); i++ {
 			switch rest, needed, due := handOver(all[i], all, up); {
 			case due && needed:
@@ -82,7 +77,7 @@ var ErrChanged = errors.New("the source has changed meanwhile")
 // It calls announce right before that, under the lease, unless the source has changed. If announce fails, nothing is dropped.
 func (s Shelf) Drop(ctx context.Context, c events.Contribution, announce func(context.Context) error) error {
 	return Exclusively(ctx, s.bus, func(ctx context.Context) error {
-		all, err := s.Sources(ctx)
+		all, err := s.bus.Sources(ctx)
 		if err != nil {
 			return err
 		}

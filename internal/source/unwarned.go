@@ -7,7 +7,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,7 +25,7 @@ func UnwarnedSenders(c events.Catalog) (flaws confdir.Problems) {
 			flaws = append(flaws, confdir.Problem{
 				File: confdir.InboundDir + "/" + name, Line: route.Line,
 				Message: "nobody is notified of its warnings for " + strings.Join(to, ", ") + ", because no operator takes warnings either",
-				Remedy:  reach.WarningRemedy(to[0]) + `, or "warnings: off" if nobody wants them`,
+				Remedy:  oncall.WarningRemedy(to[0]) + `, or "warnings: off" if nobody wants them`,
 			})
 		}
 	}
@@ -36,12 +35,12 @@ func UnwarnedSenders(c events.Catalog) (flaws confdir.Problems) {
 // UnwarnedChecks returns one flaw for all checks whose warnings reach nobody, unless their recipients or the operators say "warnings: off".
 // OrphanedChecks reports those that have no recipients at all.
 func UnwarnedChecks(c events.Catalog) confdir.Problems {
-	if slices.ContainsFunc(c.Recipients, operatorTakes) || reach.AllRefuseWarnings(oncall.OperatorSettings(c)) {
+	if slices.ContainsFunc(c.Recipients, operatorTakes) || oncall.AllRefuseWarnings(oncall.OperatorSettings(c)) {
 		return nil
 	}
 	var all []events.Check
 	for check := range c.Checks {
-		if len(c.RecipientSettings(check)) > 0 && reach.LeftToOperators(c, check, reach.TakesWarnings) {
+		if len(c.RecipientSettings(check)) > 0 && oncall.LeftToOperators(c, check, oncall.TakesWarnings) {
 			all = append(all, check)
 		}
 	}
@@ -53,11 +52,11 @@ func UnwarnedChecks(c events.Catalog) confdir.Problems {
 	if len(all) > 1 {
 		message += " (the same for " + events.Count(len(all)-1, "more check") + ")"
 	}
-	remedy := reach.WarningRemedy(reach.Recipients(c, first)[0].Address) + `, or "warnings: off" if nobody wants them`
+	remedy := oncall.WarningRemedy(oncall.Recipients(c, first)[0].Address) + `, or "warnings: off" if nobody wants them`
 	return confdir.Problems{{File: confdir.FileOf(c.Checks[first]), Message: message, Remedy: remedy}}
 }
 
-func operatorTakes(r events.Recipient) bool { return r.Operator && reach.TakesWarnings(r) }
+func operatorTakes(r events.Recipient) bool { return r.Operator && oncall.TakesWarnings(r) }
 
 // warningRoutes returns the rules that may route a warning to somebody. The recipients at the top of the file are a rule without a line.
 func warningRoutes(in events.Inbound) (routes []events.AlertRule) {
@@ -78,12 +77,12 @@ func warningRoutes(in events.Inbound) (routes []events.AlertRule) {
 // may match an alert.
 func unwarned(c events.Catalog, named []string) []string {
 	if len(named) == 0 {
-		named = reach.Names(c.Recipients)
+		named = oncall.AsConfigured(c.Recipients)
 	}
 	alert := events.Check{Test: "any alert"}
 	c.Alerts = map[events.Check]events.Reported{alert: {Alert: events.Alert{Recipients: named}}}
 	refuses := func(to string) bool { return c.Recipient(to).Warnings == events.WarningsOff }
-	if slices.ContainsFunc(named, refuses) || !reach.LeftToOperators(c, alert, reach.TakesWarnings) {
+	if slices.ContainsFunc(named, refuses) || !oncall.LeftToOperators(c, alert, oncall.TakesWarnings) {
 		return nil
 	}
 	return named

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -35,7 +35,7 @@ func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, order events
 	if undo {
 		inSeries = slices.Concat(open, ended)
 	}
-	ends, answers, err := readSeries(ctx, b, inSeries, now.Add(-pause.Memory))
+	ends, answers, err := readSeries(ctx, b, inSeries, now.Add(-series.Memory))
 	if err != nil {
 		return nil, err
 	}
@@ -54,9 +54,9 @@ func ToAcknowledge(ctx context.Context, b *bus.Bus, pattern string, order events
 }
 
 // readSeries returns the latest series of these outages' checks, and their acknowledgements and their undoing.
-func readSeries(ctx context.Context, b *bus.Bus, of []Outage, since time.Time) (pause.Ends, map[events.Check][]events.Remark, error) {
+func readSeries(ctx context.Context, b *bus.Bus, of []Outage, since time.Time) (series.Ends, map[events.Check][]events.Remark, error) {
 	var mu sync.Mutex
-	ends := pause.Ends{}
+	ends := series.Ends{}
 	addEvent := func(o bus.Committed) error {
 		mu.Lock()
 		defer mu.Unlock()
@@ -104,7 +104,7 @@ func justEnded(ctx context.Context, b *bus.Bus, pattern string, open []Outage, n
 	}
 	var log []bus.Committed
 	for c, o := range last {
-		if matches(c) && pause.GoesOn(&o.Outage, now) {
+		if matches(c) && series.GoesOn(&o.Outage, now) {
 			log = append(log, o)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -48,7 +48,7 @@ func (a *aftermath) madeUp() map[string]bool {
 			ended[d.Outage] = true
 		}
 		aboutTrouble := d.Trouble != "" && d.Outcome == events.Sent && delivery.Reached(&d)
-		if (delivery.Heard(&d) || aboutTrouble) && !reach.IsMachine(d.Recipient) {
+		if (delivery.Heard(&d) || aboutTrouble) && !oncall.IsMachine(d.Recipient) {
 			accepted[d.Outage+d.Trouble] = append(accepted[d.Outage+d.Trouble], d)
 		}
 	}
@@ -70,9 +70,9 @@ func (a *aftermath) hasReaction(missed *events.Delivery) bool {
 // reachesOthers reports whether one of some messages went to somebody else, or is a later call of hers that has counted. Ann may
 // sleep through her mail as she has slept through her call.
 func (a *aftermath) reachesOthers(missed *events.Delivery, accepted []events.Delivery) bool {
-	sleeper := reach.Reader(a.catalog, missed.Recipient)
+	sleeper := oncall.Reader(a.catalog, missed.Recipient)
 	return slices.ContainsFunc(accepted, func(d events.Delivery) bool {
 		calledAgain := delivery.IsCall(&d) && d.Time.After(missed.Time)
-		return calledAgain || reach.Reader(a.catalog, d.Recipient) != sleeper
+		return calledAgain || oncall.Reader(a.catalog, d.Recipient) != sleeper
 	})
 }

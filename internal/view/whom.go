@@ -10,9 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -95,17 +93,17 @@ func Whom(c events.Catalog, silences []events.Silence, check events.Check, at ti
 	def, _ := c.Definition(check)
 	a.Withheld = append(a.Withheld, waitOf(def, at)...)
 	start := oncall.Uncovered(c, silences, windows, check, at.Add(def.For.Duration())).In(at.Location())
-	recipients := reach.Recipients(c, check)
+	recipients := oncall.Recipients(c, check)
 	planned := oncall.Escalation(c, recipients, start, start)
 	alert, isAlert := c.Alerts[check]
 	a.Title = alert.Title
-	a.Rules = list(slices.Concat(reach.Ruling(c, check), whomRules(def, isAlert, planned, start)))
+	a.Rules = list(slices.Concat(oncall.Ruling(c, check), whomRules(def, isAlert, planned, start)))
 	a.dropSlowParents(c, def)
-	a.NoRecipients, a.Orphan = def.NoRecipients, reach.Orphan(c, check)
+	a.NoRecipients, a.Orphan = def.NoRecipients, oncall.Orphan(c, check)
 	a.addRulesOfParents(c)
-	operatorsAreWarned := reach.LeftToOperators(c, check, reach.TakesWarnings) && len(reach.Warned(c, check, at)) > 0
+	operatorsAreWarned := oncall.LeftToOperators(c, check, oncall.TakesWarnings) && len(oncall.Warned(c, check, at)) > 0
 	if operatorsAreWarned && !isAlert && !a.Orphan {
-		a.Rules = append(a.Rules, reach.WarningDetour(c, check, at))
+		a.Rules = append(a.Rules, oncall.WarningDetour(c, check, at))
 	}
 	for _, s := range oncall.Postponed(c, silences, windows, check, planned) {
 		step := Step{Due: s.Due, Recipient: s.Recipient.Address}
@@ -145,7 +143,7 @@ func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start tim
 	add("delays count from the first notification, or from its first failed attempt", func(s oncall.Step) bool {
 		return s.Delay+s.Wait > 0 && steps[0].Due.Equal(start)
 	})
-	add("if it keeps crashing, delays add up until it has been up for "+events.Span(pause.Limit), func(s oncall.Step) bool { return s.Delay+s.Wait > 0 })
+	add("if it keeps crashing, delays add up until it has been up for "+events.Span(series.PauseLimit), func(s oncall.Step) bool { return s.Delay+s.Wait > 0 })
 	add("before a later notification the check is run once more; checks of one host share a message", func(s oncall.Step) bool {
 		return !isAlert && s.Due.After(start)
 	})
@@ -153,7 +151,7 @@ func whomRules(d events.Definition, isAlert bool, steps []oncall.Step, start tim
 		return s.Shift != nil && !s.Shift.Until.IsZero()
 	})
 	add("a reminder outside somebody's hours comes when they begin", func(s oncall.Step) bool { return d.Remind > 0 && len(s.Recipient.When) > 0 })
-	add(fmt.Sprintf("if everybody misses a call or an SMS, dmonitor begins again after %s, twice at most", events.Span(reach.RoundPause)),
+	add(fmt.Sprintf("if everybody misses a call or an SMS, dmonitor begins again after %s, twice at most", events.Span(oncall.RoundPause)),
 		func(s oncall.Step) bool { return slices.ContainsFunc(s.To, oncall.IsPhone) })
 	return rules
 }
@@ -174,7 +172,7 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 	}
 	if a, ok := c.Alerts[check]; ok && len(a.Recipients) > 0 {
 		file = "named by " + a.By
-	} else if rule, _ := reach.RulesOf(c, check); rule != nil {
+	} else if rule, _ := oncall.RulesOf(c, check); rule != nil {
 		file = path.Join(confdir.InboundDir, a.By)
 		ruleLine = rule.Line
 	} else if ok && !a.Manual && len(c.Inbound[a.By].Recipients) > 0 {
@@ -183,14 +181,14 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 	named := file
 	rota := events.RotaOf(s.Recipient.Address)
 	switch {
-	case reach.Replaces(&s):
+	case oncall.Replaces(&s):
 		reasons = whyStandIn(c, check, &s)
 	case rota == "":
 	case s.Follows():
 		reasons = append(reasons, fmt.Sprintf("next in the rota (%s)", rota))
 		file = path.Join(confdir.AlertDir, s.Recipient.Address)
 	case s.Shift == nil:
-		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so %s", rota, rotatext.WithoutRota(c)))
+		reasons = append(reasons, fmt.Sprintf("there is no rota %s, so %s", rota, oncall.WithoutRota(c)))
 	case len(s.Shift.People) == 0:
 		reasons = append(reasons, fmt.Sprintf("nobody is on call (%s), so everybody in the rota is notified", rota))
 		file = path.Join(confdir.OnCallDir, rota)
@@ -213,7 +211,7 @@ func whyStep(c events.Catalog, check events.Check, at, start time.Time, s oncall
 		line = ruleLine
 	}
 	if s.Shift != nil && !s.Follows() {
-		reasons = append(reasons, rotatext.Changes(s.Shift)...)
+		reasons = append(reasons, oncall.ShiftChanges(s.Shift)...)
 	}
 	if s.Delay > 0 && !s.HandOver {
 		reasons = append(reasons, fmt.Sprintf("after %s, unless somebody acknowledges the outage", events.Span(s.Delay)))

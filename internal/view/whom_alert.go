@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/inbound"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -21,10 +21,10 @@ func WhomAlert(c events.Catalog, silences []events.Silence, from events.Inbound,
 	answer := Whom(c, silences, check, at)
 	switch kept, _ := inbound.Treat([]alert.Report{r}, &from); {
 	case len(kept) == 0:
-		answer = answer.wakingNobody(events.AsIgnored, reach.Ruling(c, check))
+		answer = answer.wakingNobody(events.AsIgnored, oncall.Ruling(c, check))
 		answer.Withheld = []Withheld{}
 	case kept[0].Warning:
-		answer = answer.wakingNobody(events.AsWarning, reach.Ruling(c, check))
+		answer = answer.wakingNobody(events.AsWarning, oncall.Ruling(c, check))
 		answer.addWarned(c)
 	default:
 		answer.As = events.AsOutage
@@ -41,12 +41,12 @@ func (e Escalation) wakingNobody(as events.Treatment, rules []string) Escalation
 
 // addWarned adds who gets a warning and when, and why if these aren't its recipients.
 func (e *Escalation) addWarned(c events.Catalog) {
-	for _, r := range reach.Warned(c, e.Check, e.At) {
-		when := reach.WarnedWhen(r, e.At, func(t time.Time) string { return Nearby(t.In(e.At.Location()), e.At) })
+	for _, r := range oncall.Warned(c, e.Check, e.At) {
+		when := oncall.WarnedWhen(r, e.At, func(t time.Time) string { return Nearby(t.In(e.At.Location()), e.At) })
 		e.Warned = append(e.Warned, r.Address)
 		e.When = append(e.When, WarnedWhen{r.Address, when, path.Join(confdir.AlertDir, r.Address)})
 	}
-	if detour := reach.WarningDetour(c, e.Check, e.At); detour != "" {
+	if detour := oncall.WarningDetour(c, e.Check, e.At); detour != "" {
 		e.Rules = append(e.Rules, detour)
 	}
 }

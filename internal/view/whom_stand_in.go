@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -15,9 +13,9 @@ import (
 // rotas in which the stand-in is on call: those of the check, and those from which stand-ins come.
 func whyStandIn(c events.Catalog, check events.Check, s *oncall.Step) []string {
 	absent := s.Recipient.Address
-	reasons := []string{rotatext.Absent([]string{absent})}
+	reasons := []string{oncall.Absent([]string{absent})}
 	names := slices.Concat(c.Recipient(c.Whose(absent)).Else, c.Recipient(absent).Else, c.Operators())
-	for _, r := range reach.Recipients(c, check) {
+	for _, r := range oncall.Recipients(c, check) {
 		names = append(names, r.Address)
 	}
 	isNotified := func(person string) bool {
@@ -27,7 +25,7 @@ func whyStandIn(c events.Catalog, check events.Check, s *oncall.Step) []string {
 	for _, name := range oncall.Once(names) {
 		rota, exists := c.Rotas[strings.ToLower(events.RotaOf(name))]
 		if shift := rota.On(s.Due); exists && slices.ContainsFunc(shift.People, isNotified) {
-			parts := append([]string{fmt.Sprintf("on call (%s)", rota.Name)}, rotatext.Changes(&shift)...)
+			parts := append([]string{fmt.Sprintf("on call (%s)", rota.Name)}, oncall.ShiftChanges(&shift)...)
 			reasons = append(reasons, strings.Join(parts, ", "))
 		}
 	}

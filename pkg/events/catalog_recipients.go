@@ -78,17 +78,6 @@ func (c Catalog) Operators() []string {
 	return out
 }
 
-// InsteadOf returns who is notified if a recipient can't be reached: those whom its file names, or the operators.
-func (c Catalog) InsteadOf(recipient string) []string {
-	others := c.Operators()
-	for _, r := range c.Recipients {
-		if SameRecipient(r.Address, recipient) && len(r.Else) > 0 {
-			others = slices.Clone(r.Else)
-		}
-	}
-	return slices.DeleteFunc(others, func(o string) bool { return SameRecipient(o, recipient) })
-}
-
 // Everybody returns all addresses and channels that may be notified: the recipients in alert.d and those of checks and alerts, instead of each rota
 // those in it, and instead of people their steps. They are sorted, each once whatever its case.
 func (c Catalog) Everybody() (all []string) {

@@ -6,12 +6,12 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// sampleOAuth logs in to the mail server with OAuth, and to Twilio with an API key.
+// sampleOAuth logs in to the mail server with OAuth.
 func sampleOAuth() *events.Contribution {
 	edited := at(-24 * time.Hour)
 	return &events.Contribution{
 		Node: "tokyo-1", Time: at(-time.Hour),
-		Recipients: []events.Recipient{{Address: "call/ann", HasAPIKey: true, Edited: edited}},
+		Recipients: []events.Recipient{{Address: "call/ann", Edited: edited}},
 		Cluster: &events.Cluster{
 			SMTPURL: "smtp://monitor%40example.com@smtp.office365.com:587", Secrets: []string{"smtp-oauth"}, Edited: edited,
 			OAuth: &events.MailOAuth{

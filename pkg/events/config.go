@@ -168,7 +168,6 @@ type Recipient struct {
 	WarningHours []Window `json:"warning_hours,omitempty"`
 
 	RingsAgain bool `json:"rings_again,omitempty"` // it is a call whose ChannelSettings have the key tries, which nodes of format 5 refuse
-	HasAPIKey  bool `json:"has_api_key,omitempty"` // it is a call or an SMS whose ChannelSettings have the key user, likewise
 
 	// Interactive is set for a recipient in Slack whose ChannelSettings have the key answers or mention, which nodes of format 6 refuse.
 	Interactive bool `json:"interactive,omitempty"`

@@ -88,24 +88,6 @@ func FuzzDecodeSummaries(f *testing.F) { fuzzDecode[events.Summaries](f, "summar
 func FuzzDecodeBundle(f *testing.F)    { fuzzDecode[events.Bundle](f, "bundle") }
 func FuzzDecodeMonth(f *testing.F)     { fuzzDecode[events.Month](f, "month") }
 
-func FuzzParseResultSubject(f *testing.F) {
-	f.Add("dmonitor.results.tokyo-1.ssh.www.example.com")
-	f.Add("dmonitor.results.n.ssh.")
-	f.Add("dmonitor.results.n.ssh.2001:db8::1")
-	f.Fuzz(func(t *testing.T, subject string) {
-		node, c, err := events.ParseResultSubject(subject)
-		if err != nil {
-			if node != "" || c != (events.Check{}) {
-				t.Errorf("%q, %+v beside the error", node, c)
-			}
-			return
-		}
-		if events.ValidateNode(node) != nil || c.Validate() != nil || events.ResultSubject(node, c) != subject {
-			t.Errorf("%q: node %q, check %+v", subject, node, c)
-		}
-	})
-}
-
 func FuzzParseOutageSubject(f *testing.F) {
 	f.Add("dmonitor.outages.opened.ssh.www.example.com")
 	f.Add("dmonitor.propose.closed.ssh.www.example.com")
@@ -147,9 +129,6 @@ func FuzzValidateHost(f *testing.F) {
 					t.Errorf("%q: empty token in %s", host, subject)
 				}
 			}
-		}
-		if n, got, err := events.ParseResultSubject(events.ResultSubject("n", c)); err != nil || n != "n" || got != c {
-			t.Errorf("%q: read back as %+v, %v", host, got, err)
 		}
 		if e, got, err := events.ParseOutageSubject(events.OutageSubject(events.Closed, c)); err != nil || e != events.Closed || got != c {
 			t.Errorf("%q: read back as %+v, %v", host, got, err)

@@ -49,11 +49,11 @@ func TestSilenceCovers(t *testing.T) {
 	for at, want := range map[time.Time]bool{
 		s.From.Add(-1): false, s.From: true, s.Until.Add(-1): true, s.Until: false,
 	} {
-		if s.Covers(ssh, at) != want {
+		if events.Groups(nil).Silenced(s, ssh, at) != want {
 			t.Errorf("at %v: want %t", at, want)
 		}
 	}
-	if s.Covers(events.Check{Host: "other", Test: "ssh"}, s.From) {
+	if events.Groups(nil).Silenced(s, events.Check{Host: "other", Test: "ssh"}, s.From) {
 		t.Error("another host is silenced")
 	}
 }

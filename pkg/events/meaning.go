@@ -23,7 +23,6 @@ func (r Recipient) meaning() Recipient {
 	r.Secrets, r.Zone, r.Edited, r.From, r.Groups, r.InGroups = asSet(r.Secrets), "", time.Time{}, "", nil, nil
 	r.Sealed, r.Holder, r.When, r.WarningHours = "", "", nil, nil // sameAs compares them.
 	r.RingsAgain = false                                          // It follows from the settings, and an older node doesn't set it.
-	r.HasAPIKey = false
 	r.Interactive = false
 	r.MentionedRotas = nil
 	r.OperatorBy = ""

@@ -180,11 +180,9 @@ func mergeLogins(sorted []Contribution) (all Logins) {
 
 // The audit, and what nodes share about sessions. Package store has the messages.
 const (
-	StreamAudit         = "AUDIT"                   // AllAudit; kept a year
-	SubjectAuditActions = "dmonitor.audit.actions"  // what a person did
-	SubjectAuditFiles   = "dmonitor.audit.files"    // how the merged configuration changed; by compare-and-swap
-	AllAudit            = "dmonitor.audit.*"        // both
-	SubjectSpent        = SubjectRecords + "spent." // + <id>: a session that has ended, or a login link that was used
-	AllSpent            = SubjectSpent + "*"        // all of them
-	SubjectSpentTell    = "_dmonitor.spent"         // the same for nodes without a majority; each answers with those that it knows
+	StreamAudit         = "AUDIT"                  // AllAudit; kept a year
+	SubjectAuditActions = "dmonitor.audit.actions" // what a person did
+	SubjectAuditFiles   = "dmonitor.audit.files"   // how the merged configuration changed; by compare-and-swap
+	AllAudit            = "dmonitor.audit.*"       // both
+	SubjectSpentTell    = "_dmonitor.spent"        // ended sessions and used login links, without a majority; each node answers with those that it knows
 )

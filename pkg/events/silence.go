@@ -68,9 +68,6 @@ func MatchPattern(pattern string, c Check) bool {
 	return anyHost([]string{host}, c.Host) && anyMatch([]string{test}, c.Test)
 }
 
-// Covers reports whether a check is silenced at a moment. It knows no groups: see Groups.Silenced.
-func (s *Silence) Covers(c Check, at time.Time) bool { return Groups(nil).Silenced(s, c, at) }
-
 // Planned reports whether the silence begins later, and wasn't removed.
 func (s *Silence) Planned(now time.Time) bool {
 	return s.From.Sub(now) >= clockSlack && s.From.Before(s.Until)

@@ -190,23 +190,6 @@ func parseTail(s string) (Check, error) {
 	return c, nil
 }
 
-// ParseResultSubject returns node and check from the subject of a result.
-func ParseResultSubject(subject string) (node string, c Check, err error) {
-	rest, ok := strings.CutPrefix(subject, SubjectResults)
-	if !ok {
-		return "", Check{}, fmt.Errorf("subject %q: not for results", Excerpt(subject))
-	}
-	node, tail, _ := strings.Cut(rest, ".")
-	if err := ValidateNode(node); err != nil {
-		return "", Check{}, fmt.Errorf("subject %q: %w", Excerpt(subject), err)
-	}
-	c, err = parseTail(tail)
-	if err != nil {
-		return "", Check{}, fmt.Errorf("subject %q: %w", Excerpt(subject), err)
-	}
-	return node, c, nil
-}
-
 // ParseOutageSubject returns event and check from the subject of a proposal or a committed event. The event may be one of a newer
 // version, which readers ignore; it always is one token of [a-z0-9_-].
 func ParseOutageSubject(subject string) (e Event, c Check, err error) {

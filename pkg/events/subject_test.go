@@ -107,19 +107,6 @@ func matches(pattern, subject string) bool {
 
 // A subject for something else is an error that says so.
 func TestParseSubjectsRefuse(t *testing.T) {
-	result := func(s string) error { _, _, err := events.ParseResultSubject(s); return err }
-	refuses(t, result, []refusal{
-		{"", `subject "": not for results`},
-		{"dmonitor.results", `subject "dmonitor.results": not for results`},
-		{"dmonitor.outages.opened.ssh.a", `subject "dmonitor.outages.opened.ssh.a": not for results`},
-		{"dmonitor.results.", `subject "dmonitor.results.": node name is empty`},
-		{"dmonitor.results.n", `subject "dmonitor.results.n": host name is empty`},
-		{"dmonitor.results.n.ssh", `subject "dmonitor.results.n.ssh": host name is empty`},
-		{"dmonitor.results.n.ssh.", `subject "dmonitor.results.n.ssh.": host name is empty`},
-		{"dmonitor.results.n..a", `subject "dmonitor.results.n..a": test name is empty`},
-		{"dmonitor.results.n.ssh.>", `subject "dmonitor.results.n.ssh.>": host name ">": '>' is not allowed; use letters, digits and . - : _`},
-		{"dmonitor.results.*.ssh.a", `subject "dmonitor.results.*.ssh.a": node name "*": '*' is not allowed; use lower-case letters, digits and -`},
-	})
 	outage := func(s string) error { _, _, err := events.ParseOutageSubject(s); return err }
 	refuses(t, outage, []refusal{
 		{"", `subject "": not for outages`},

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"hash/fnv"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -111,16 +110,6 @@ type Summary struct {
 
 	Values []ValueSummary `json:"values,omitempty"` // of the performance data, in the plugin's order
 	Phases PhaseSummary   `json:"phases,omitzero"`
-}
-
-// Available returns the availability in percent, or false if both times are 0. It is rounded down, so only a check that was never down
-// has 100. Silenced, blind and unseen time doesn't count.
-func Available(up, down Millis) (percent float64, ok bool) {
-	if up+down == 0 {
-		return 0, false
-	}
-	const rounding = 1e-9 // An exact percentage may come out a little too low.
-	return math.Floor(10_000*(float64(up)/float64(up+down))+rounding) / 100, true
 }
 
 // NodeSummary has the results of one node in a Summary. The response times are those of results that count as up.

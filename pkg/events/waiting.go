@@ -17,9 +17,6 @@ const (
 	RecordHeard   RecordKind = "heard"   // named after an open outage that has reached somebody, or was restored; its content doesn't matter
 )
 
-// RecordKinds lists every kind.
-var RecordKinds = []RecordKind{RecordWaiting, RecordMonth, RecordFinding, RecordDigest, RecordBundle}
-
 // WaitsFor is why a notice waits, and so what can end the wait before the notice is due.
 type WaitsFor string
 

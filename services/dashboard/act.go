@@ -11,7 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -191,7 +191,7 @@ func (d *Dashboard) describe(o events.Order, done bus.Done) string {
 
 // describeSilence names durations, because only the browser knows the zone of the page's other times.
 func describeSilence(kind events.OrderKind, s *events.Silence, now time.Time) string {
-	pattern := reach.ShownPattern(s.Pattern)
+	pattern := oncall.ShownPattern(s.Pattern)
 	if kind == events.OrderLift {
 		return "Removed the silence of " + pattern + "."
 	}

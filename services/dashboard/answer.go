@@ -13,8 +13,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -143,7 +143,7 @@ func (d *Dashboard) answered(r *http.Request) (code int, data answerData) {
 	} else {
 		code, data = d.answeredForm(r, catalog, a)
 	}
-	data.zone = reach.Zone(catalog, a.Recipient)
+	data.zone = oncall.Zone(catalog, a.Recipient)
 	return code, data
 }
 
@@ -159,7 +159,7 @@ func (d *Dashboard) answeredOutage(r *http.Request, given bus.Answer) (code int,
 		is, err = d.bus.FindOutage(r.Context(), given.Outage)
 	}
 	if errors.Is(err, bus.ErrMayNot) || err == nil && !given.Allows(&is.Outage) {
-		return unanswered(http.StatusForbidden, reach.ViewersMayNot)
+		return unanswered(http.StatusForbidden, oncall.ViewersMayNot)
 	}
 	data = answerData{Outage: is.Outage, As: given.By, By: is.By, InSeries: seriesAnswer(is)}
 	switch {
@@ -193,7 +193,7 @@ func (d *Dashboard) answeredBundle(r *http.Request, a bus.Answer) (code int, dat
 	}
 	switch {
 	case errors.Is(err, bus.ErrMayNot):
-		return unanswered(http.StatusForbidden, reach.ViewersMayNot)
+		return unanswered(http.StatusForbidden, oncall.ViewersMayNot)
 	case errors.Is(err, bus.ErrNotFound):
 		return http.StatusGone, answerData{Problem: "The nodes no longer know which outages this link is for. If they last, the next reminder has a new one."}
 	case err != nil:

@@ -10,8 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access/link"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -30,7 +30,7 @@ const mostLinkComments = 20
 
 // answeredForm is answered for the valid token of an outage or a bundle.
 func (d *Dashboard) answeredForm(r *http.Request, catalog events.Catalog, a key.Answer) (code int, data answerData) {
-	given := bus.Answer{Outage: a.Outage, By: reach.Reader(catalog, a.Recipient), Time: d.now(), May: reach.Answerable(catalog, a.Recipient)}
+	given := bus.Answer{Outage: a.Outage, By: oncall.Reader(catalog, a.Recipient), Time: d.now(), May: oncall.Answerable(catalog, a.Recipient)}
 	if r.Method != http.MethodPost {
 		return d.answeredOwn(r, a, given)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -79,7 +79,7 @@ func (d *Dashboard) addRows(r *http.Request, recipient string, given bus.Answer,
 			}
 		}
 		data.Offer = allowedOffer(b.Offer(l, d.now()), given)
-		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), reach.Zone(b.Known(), recipient), d.now())
+		data.Rows = answerRows(b, slices.Concat(data.Own, data.Earlier), oncall.Zone(b.Known(), recipient), d.now())
 	})
 	data.Reading = !ready
 	data.Proved = !l.Made.IsZero()
@@ -94,7 +94,7 @@ func (d *Dashboard) knownRows(r *http.Request, a key.Answer, given bus.Answer) (
 	l.Outages[a.Outage] = true
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		o := allowedOffer(b.Offer(l, d.now()), given)
-		rows = answerRows(b, slices.Concat(o.Own, o.Earlier), reach.Zone(b.Known(), a.Recipient), d.now())
+		rows = answerRows(b, slices.Concat(o.Own, o.Earlier), oncall.Zone(b.Known(), a.Recipient), d.now())
 	})
 	return rows
 }

@@ -12,9 +12,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -76,10 +76,10 @@ func (d *Dashboard) press(ctx context.Context, r *http.Request) (text, next stri
 	}
 	heard, _ := strconv.Atoi(r.URL.Query().Get("heard"))
 	heard = min(max(heard, c.Named), len(c.Outages))
-	given := bus.Answer{By: reach.Reader(catalog, a.Recipient), Because: "pressed 1 during the call", May: reach.Answerable(catalog, a.Recipient)}
+	given := bus.Answer{By: oncall.Reader(catalog, a.Recipient), Because: "pressed 1 during the call", May: oncall.Answerable(catalog, a.Recipient)}
 	open, acknowledged, err := store.NewPhoneAnswers(d.bus).Acknowledge(ctx, c, heard, given)
 	if errors.Is(err, bus.ErrMayNot) {
-		return reach.ViewersMayNot + " Goodbye.", "", true
+		return oncall.ViewersMayNot + " Goodbye.", "", true
 	}
 	if err != nil {
 		d.log.Warn().Err(err).Msgf("%s can't acknowledge a call now", a.Recipient)

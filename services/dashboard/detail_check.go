@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/store"
 	views "github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -50,7 +50,7 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 		d.watch.withBoard(r.Context(), func(b *board.Board) {
 			known := data.In(b.Known(), c)
 			data.Recipients = append([]string{}, known.RecipientsOf(c)...)
-			data.Audience = reach.Audience(known, c)
+			data.Audience = oncall.Audience(known, c)
 		})
 	}
 	if data.Definition == nil && data.Alert == nil && data.Paused == nil && len(data.Rounds) == 0 && len(known.Outages) == 0 && len(data.Lacks) == 0 {

@@ -15,7 +15,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -217,7 +217,7 @@ func audienceOf(c events.Catalog, check events.Check, typed string) string {
 	def := events.Definition{Recipients: strings.FieldsFunc(typed, func(r rune) bool { return r == ',' || r == ' ' })}
 	def.NoRecipients = len(def.Recipients) == 1 && strings.EqualFold(def.Recipients[0], "none")
 	c.Checks = map[events.Check]events.Definition{check: def}
-	return reach.Audience(c, check)
+	return oncall.Audience(c, check)
 }
 
 // showEditor completes the form with what the cluster knows, and shows it.

@@ -34,7 +34,7 @@ type editData struct {
 
 	Defaults events.Definition
 	Nodes    []string
-	Audience string // see reach.Audience
+	Audience string // see oncall.Audience
 }
 
 // editKind is a kind of form, and its tab.

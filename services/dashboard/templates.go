@@ -11,9 +11,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
@@ -57,9 +56,9 @@ var functions = template.FuncMap{
 	"span":     inOneUnit,
 	"took":     took,
 	"long":     events.Span,
-	"shown":    reach.ShownPattern,
+	"shown":    oncall.ShownPattern,
 	"plural":   func(n any, noun string) string { return strings.TrimSuffix(fmt.Sprint(n, " ", noun, "s"), one(n)) },
-	"people":   rotatext.Names,
+	"people":   oncall.Names,
 	"join":     func(s []string, sep string) string { return strings.Join(s, sep) },
 	"add":      func(a, b int) int { return a + b },
 	"mod":      func(a, b int) int { return a % b },

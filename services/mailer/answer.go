@@ -6,7 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,21 +18,21 @@ func (m *Mailer) ring() *key.Ring {
 	return m.key()
 }
 
-// reader returns in whose name a recipient acknowledges: see reach.Reader.
+// reader returns in whose name a recipient acknowledges: see oncall.Reader.
 func (m *Mailer) reader(recipient string) string {
 	if c := m.catalog.Load(); c != nil {
-		return reach.Reader(*c, recipient)
+		return oncall.Reader(*c, recipient)
 	}
 	return recipient
 }
 
-// mayAnswer returns which outages a recipient may acknowledge: see reach.Answerable.
+// mayAnswer returns which outages a recipient may acknowledge: see oncall.Answerable.
 func (m *Mailer) mayAnswer(recipient string) func(*events.Outage) bool {
 	var c events.Catalog
 	if known := m.catalog.Load(); known != nil {
 		c = *known
 	}
-	return reach.Answerable(c, recipient)
+	return oncall.Answerable(c, recipient)
 }
 
 // mayAnswerAny reports whether a recipient may acknowledge one of a bundle's outages.

@@ -11,8 +11,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone/twiliotest"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -55,7 +55,7 @@ func TestAViewerGetsNoButton(t *testing.T) {
 		for _, a := range []key.Answer{{Outage: o.Outage}, {Outage: bundle.Name(), Bundle: true}} {
 			a.Recipient, a.Expires = vera, time.Now().Add(time.Hour)
 			reply, err := (&answers{m: m}).handle(t.Context(), []string{vera}, channels.Answer{Token: ring.AnswerToken(a), Time: time.Now()})
-			if by := acknowledgedBy(t, b, o); err != nil || reply != reach.ViewersMayNot || by != "" {
+			if by := acknowledgedBy(t, b, o); err != nil || reply != oncall.ViewersMayNot || by != "" {
 				t.Errorf("the reply is %q, %v; acknowledged by %q", reply, err, by)
 			}
 		}

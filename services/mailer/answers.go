@@ -14,8 +14,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -239,7 +239,7 @@ func (a *answers) acknowledge(ctx context.Context, proved key.Answer, answer bus
 	is, err := a.m.bus.Answer(ctx, answer)
 	switch {
 	case errors.Is(err, bus.ErrMayNot):
-		return reach.ViewersMayNot, nil
+		return oncall.ViewersMayNot, nil
 	case errors.Is(err, bus.ErrNotFound) && (is.Event.Ends() || a.m.bus.Majority(ctx) == nil): // Otherwise it may not be committed yet.
 		return "This outage has ended.", nil
 	case err != nil:
@@ -264,7 +264,7 @@ func (a *answers) handleBundle(ctx context.Context, recipient string, answer bus
 	open, acknowledged := store.CountAnswers(all)
 	switch {
 	case errors.Is(err, bus.ErrMayNot):
-		return reach.ViewersMayNot, nil
+		return oncall.ViewersMayNot, nil
 	case errors.Is(err, bus.ErrNotFound):
 		return notValid, nil
 	case err != nil:

@@ -16,7 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	sources "github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -123,7 +123,7 @@ func (m *Mailer) knowsCovers() (knows bool) {
 // notifyOfWarnings queues the bulletins about warnings that are due. It is a bulletinSource.
 func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.Catalog) (next time.Time, err error) {
 	recipients := slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool {
-		return reach.WarningMode(r) == events.WarningsOff && !reach.ManagesIncidents(r.Address) // It may still have incidents.
+		return oncall.WarningMode(r) == events.WarningsOff && !oncall.ManagesIncidents(r.Address) // It may still have incidents.
 	})
 	if len(recipients) == 0 {
 		return time.Time{}, nil
@@ -153,9 +153,9 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	}
 	own = append(own, conflicts...)
 	next = moment.Sooner(next, now.Add(ownWarningsEvery))
-	warningPile := digest.NewPile(c, all, reach.TakesWarnings)
-	shortPile := digest.NewPile(c, short, reach.TakesDigest)
-	forgottenPile := digest.NewPile(c, forgotten, reach.ReadsWarnings)
+	warningPile := digest.NewPile(c, all, oncall.TakesWarnings)
+	shortPile := digest.NewPile(c, short, oncall.TakesDigest)
+	forgottenPile := digest.NewPile(c, forgotten, oncall.ReadsWarnings)
 	failing := m.latestFailures(ctx)
 	if m.awaitsReasons(forgotten, failing, now) {
 		return now.Add(reasonsAgain), nil
@@ -164,19 +164,19 @@ func (m *Mailer) notifyOfWarnings(ctx context.Context, now time.Time, c events.C
 	var errs []error
 	for _, r := range recipients {
 		v := digest.View{
-			Mode: reach.WarningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now,
-			Latest: latest, Failing: failing, TextZone: reach.Zone(c, r.Address),
+			Mode: oncall.WarningMode(r), Hours: r.WarningHours, Zone: time.UTC, Collect: m.timing.warning, Again: m.timing.bulletin, Now: now,
+			Latest: latest, Failing: failing, TextZone: oncall.Zone(c, r.Address),
 		}
 		if zone, err := events.Location(r.Zone); err == nil {
 			v.Zone = zone
 		}
 		v.Findings = warningPile.For(r)
 		v.Short = shortPile.For(r)
-		if reach.ReadsWarnings(r) { // An incident manager still has the outage's own incident.
+		if oncall.ReadsWarnings(r) { // An incident manager still has the outage's own incident.
 			v.Findings = append(v.Findings, forgottenPile.For(r)...)
 		}
 		notify := m.notifyPerson
-		if reach.ManagesIncidents(r.Address) {
+		if oncall.ManagesIncidents(r.Address) {
 			notify = m.notifyManager
 		} else if r.Operator {
 			v.Findings = append(v.Findings, own...)
@@ -333,7 +333,7 @@ func (m *Mailer) readIncidents(ctx context.Context, now time.Time) error {
 		since = since.Add(-time.Minute) // Clocks differ, and a copy of the log may lag.
 	}
 	err := m.bus.Deliveries(ctx, since, func(d events.Delivery) error {
-		if d.Bulletin != "" && reach.ManagesIncidents(d.Recipient) {
+		if d.Bulletin != "" && oncall.ManagesIncidents(d.Recipient) {
 			w.log.Add(d)
 		}
 		return nil

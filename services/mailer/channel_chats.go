@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,7 +18,7 @@ func (m *Mailer) operatorKnows(ctx context.Context, c events.Catalog, recipient 
 	if err != nil || !slices.Contains(t.Recipients, recipient) {
 		return false
 	}
-	return slices.ContainsFunc(reach.HumanOperators(c, t.Time), func(operator string) bool {
+	return slices.ContainsFunc(oncall.HumanOperators(c, t.Time), func(operator string) bool {
 		d, err := m.bus.FindDelivery(ctx, events.TroubleNoticeID(t.ID, operator))
 		if err != nil || d == nil {
 			return false

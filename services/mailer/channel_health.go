@@ -10,7 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/proc/named"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
@@ -88,7 +88,7 @@ func (c *channelSender) pause(recipient string, now time.Time) time.Duration {
 // watch reports until ctx ends which recipients can't be notified. It also finds that out before there is anything to send.
 func (c *channelSender) watch(ctx context.Context) {
 	reported := map[string]events.Problem{}
-	chats := reach.FailingChats{}
+	chats := oncall.FailingChats{}
 	tick := proc.NewTicker(channelWatch)
 	defer tick.Stop()
 	for {

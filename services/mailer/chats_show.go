@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/channels"
 	"github.com/dmonitor/dmonitor/services/mailer/chat"
@@ -41,7 +41,7 @@ func (c *chats) show(ctx context.Context, recipient string, changes []chat.Chang
 		return
 	}
 	for range showTries {
-		line, ok := chat.Line(recipient, c.changes(remarks)[recipient], reach.Zone(catalog, recipient)) // Outages may have ended meanwhile.
+		line, ok := chat.Line(recipient, c.changes(remarks)[recipient], oncall.Zone(catalog, recipient)) // Outages may have ended meanwhile.
 		if !ok {
 			return
 		}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/key"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
 )
@@ -68,7 +68,7 @@ func (d *drills) noteRemark(r events.Remark) {
 func (d *drills) lastNotified(file events.Person, r events.Remark) (step string) {
 	outage := events.Bundled{Outage: r.Outage, Check: r.Check}
 	names := func(m phone.Message) bool { return slices.Contains(m.Bundle().Outages, outage) }
-	own := slices.DeleteFunc(slices.Clone(file.Steps), func(s events.PersonStep) bool { return reach.Reader(d.catalog(), s.To) != file.Name })
+	own := slices.DeleteFunc(slices.Clone(file.Steps), func(s events.PersonStep) bool { return oncall.Reader(d.catalog(), s.To) != file.Name })
 	d.m.ask(func(s *outbox.State, now time.Time) {
 		for _, one := range own {
 			if slices.ContainsFunc(s.Messages(one.To, now), names) {

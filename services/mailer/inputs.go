@@ -208,7 +208,7 @@ func (m *Mailer) takeNotices(ctx context.Context) error {
 	case <-ctx.Done():
 	case <-time.After(m.timing.Courtesy):
 	}
-	return m.bus.ConsumeNoticesInOrder(ctx, mostHeld, m.rank, func(_ context.Context, got *bus.Task) {
+	return m.bus.ConsumeNotices(ctx, mostHeld, m.rank, func(_ context.Context, got *bus.Task) {
 		t := &task{got, make(chan struct{})}
 		in := outbox.Task{Notice: t.Notice, Attempt: t.Attempt, Queued: t.Queued, Place: t.Place()}
 		if isChannel(t.Recipient) {

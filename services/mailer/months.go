@@ -9,7 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -104,7 +104,7 @@ func (s *months) send(ctx context.Context, month string, now time.Time, c events
 		return next, err
 	}
 	for _, r := range due {
-		about := ledger.Report(c, func(check events.Check) bool { return reach.IsNotified(c, check, r.Address) })
+		about := ledger.Report(c, func(check events.Check) bool { return oncall.IsNotified(c, check, r.Address) })
 		if len(about.Checks) > 0 {
 			from, _ := report.SendBetween(month, r.Zone)
 			b := events.Bulletin{Key: "report-" + month, Kind: events.BulletinReport, Title: about.Subject(), Text: about.ShortText(), Time: from}

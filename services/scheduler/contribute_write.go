@@ -26,11 +26,6 @@ type busStore struct {
 	source.Shelf
 }
 
-// Sources chooses between two methods that do the same.
-func (s busStore) Sources(ctx context.Context) ([]events.Contribution, error) {
-	return s.Bus.Sources(ctx)
-}
-
 // publish writes the directory's content to the bus, unless the bus has it.
 func (c *contributor) publish(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout+time.Duration(len(c.want.Checks)/1000)*moreTimeout)

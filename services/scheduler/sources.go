@@ -94,7 +94,7 @@ func (t *tender) supersede(ctx context.Context) error {
 	if !t.stale && slices.Equal(up, t.up) {
 		return nil
 	}
-	all, err := t.shelf.Sources(ctx)
+	all, err := t.o.Bus.Sources(ctx)
 	if err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func (t *tender) reseal(ctx context.Context) error {
 	if t.ring == nil || !t.resealed.IsZero() && (!t.ring.Changing() || time.Since(t.resealed) < strayEvery) {
 		return nil
 	}
-	all, err := t.shelf.Sources(ctx)
+	all, err := t.o.Bus.Sources(ctx)
 	for i := 0; err == nil && i < len(all); i++ {
 		if !all[i].OfNode() {
 			err = t.renew(ctx, &all[i], "a source that no node has")

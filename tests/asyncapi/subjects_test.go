@@ -143,7 +143,7 @@ func TestAddresses(t *testing.T) {
 			kinds = append(text(beat.Kinds), "added")
 		}
 		if name == "records" {
-			kinds = text(events.RecordKinds)
+			kinds = text(recordKinds)
 		}
 		for parameter, list := range map[string][]string{
 			"event": happened, "outcome": text(events.Outcomes), "kind": kinds, "verdict": text(events.Verdicts), "period": text(events.Periods),
@@ -205,7 +205,7 @@ func TestParts(t *testing.T) {
 		}
 		want := 1
 		if name == "records" {
-			want = len(events.RecordKinds)
+			want = len(recordKinds)
 		}
 		if len(c.Messages) != want {
 			t.Errorf("channel %s has %d messages, want %d", name, len(c.Messages), want)
@@ -239,3 +239,6 @@ func text[T ~string](list []T) []string {
 	}
 	return out
 }
+
+// recordKinds are the records whose types are in pkg/events.
+var recordKinds = []events.RecordKind{events.RecordWaiting, events.RecordMonth, events.RecordFinding, events.RecordDigest, events.RecordBundle}

@@ -44,8 +44,8 @@ var subjects = map[string]string{
 	"SubjectTraces":     events.SubjectTraces,
 	"SubjectInboundAsk": events.SubjectInboundAsk, "SubjectLeases": events.SubjectLeases,
 	"SubjectAuditActions": events.SubjectAuditActions, "SubjectAuditFiles": events.SubjectAuditFiles,
-	"SubjectSpent": events.SubjectSpent, "SubjectSpentTell": events.SubjectSpentTell,
-	"SubjectIncident": events.SubjectIncident, "SubjectUpdated": events.SubjectUpdated, "SubjectOnCall": events.SubjectOnCall,
+	"SubjectSpentTell": events.SubjectSpentTell,
+	"SubjectIncident":  events.SubjectIncident, "SubjectUpdated": events.SubjectUpdated, "SubjectOnCall": events.SubjectOnCall,
 	"SubjectAlertDesk": events.SubjectAlertDesk, "SubjectAlerts": events.SubjectAlerts, "SubjectDrill": events.SubjectDrill,
 	"SubjectAudience": events.SubjectAudience, "SubjectRead": events.SubjectRead,
 }

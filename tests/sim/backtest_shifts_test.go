@@ -83,7 +83,7 @@ func (c comparison) changesPassed(n backtest.Notification) []span {
 func (c comparison) changes(n backtest.Notification) []span {
 	all := []span{{c.failure.until, never}}
 	for _, s := range c.world.fate.silences {
-		if s.Covers(c.failure.check, s.From) {
+		if events.Groups(nil).Silenced(&s, c.failure.check, s.From) {
 			all = append(all, span{s.From, s.Until})
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
@@ -138,7 +137,7 @@ func (c comparison) hasRemark(is func(*events.Remark) bool) bool {
 // isDue reports whether an address is due at a moment, if the delays count from another one.
 func (c comparison) isDue(address string, from, at time.Time) bool {
 	catalog := c.world.fate.catalog(c.world.files)
-	people, _ := oncall.DueNow(catalog, reach.Recipients(catalog, c.failure.check), from, at)
+	people, _ := oncall.DueNow(catalog, oncall.Recipients(catalog, c.failure.check), from, at)
 	return slices.ContainsFunc(people, func(p oncall.Person) bool { return p.Address == address })
 }
 
@@ -240,7 +239,7 @@ func (c comparison) followsLateCover() bool {
 
 func (c comparison) dueAtOnce(at time.Time) []string {
 	catalog := c.world.fate.catalog(c.world.files)
-	return reach.AtOnce(catalog, reach.Recipients(catalog, c.failure.check), at)
+	return oncall.AtOnce(catalog, oncall.Recipients(catalog, c.failure.check), at)
 }
 
 // ringsTooLate reports whether a call may have waited for a rival until its failure was over. No phone rings then.

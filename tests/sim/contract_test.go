@@ -168,7 +168,7 @@ func openReal(t *testing.T) contract {
 	r := &realBus{t, bustest.New(t, 1).Bus(0), make(chan handed, 10)}
 	var consumer sync.WaitGroup
 	consumer.Go(func() {
-		_ = r.bus.ConsumeNotices(t.Context(), 4, func(ctx context.Context, task *bus.Task) {
+		_ = r.bus.ConsumeNotices(t.Context(), 4, func() int { return 0 }, func(ctx context.Context, task *bus.Task) {
 			held, end := context.WithCancel(ctx)
 			defer end()
 			ack := func() { r.must(task.Done(ctx)); end(); r.awaitGone(task.ID) }

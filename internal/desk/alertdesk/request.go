@@ -145,7 +145,7 @@ func recipients(c events.Catalog, names []string) (all []string, _ error) {
 func foresee(c events.Catalog, silences []events.Silence, r alert.Report, now time.Time) (Raised, error) {
 	check := alert.CheckOf(r)
 	c.Alerts = map[events.Check]events.Reported{check: {Alert: r.Alert, By: r.Sender}}
-	out := Raised{Check: check, Title: r.Alert.Title, Recipients: c.RecipientsOf(check), AtOnce: append([]string{}, oncall.AtOnce(c, check, now)...)}
+	out := Raised{Check: check, Title: r.Alert.Title, Recipients: c.RecipientsOf(check), AtOnce: append([]string{}, oncall.AtOnce(c, c.RecipientSettings(check), now)...)}
 	if len(out.Recipients) == 0 {
 		return out, invalid("Nobody would be notified: no file in %s matches %s, and there are no operators. Name a recipient.", confdir.AlertDir, r.Host)
 	}

@@ -118,7 +118,7 @@ func cameIntoForce(ctx context.Context, b *bus.Bus, name string, v store.Version
 	if err != nil {
 		return false, err
 	}
-	sources, err := source.NewShelf(b).Sources(ctx)
+	sources, err := b.Sources(ctx)
 	if err != nil {
 		return false, err
 	}

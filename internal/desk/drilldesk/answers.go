@@ -7,7 +7,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -44,7 +43,7 @@ func (d *Desk) Answer(ctx context.Context, c events.Catalog, proved key.Answer, 
 // NoteAnswer stores that somebody has acknowledged an outage through an address at some time. It stores nothing if the address is shared,
 // or is nobody's step.
 func (d *Desk) NoteAnswer(ctx context.Context, c events.Catalog, address string, way drill.Way, at time.Time) error {
-	person := reach.Reader(c, address)
+	person := oncall.Reader(c, address)
 	if person == address {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -55,7 +56,7 @@ func (s stage) onCall() string {
 	cat, err := s.bus.Catalog(s.t.Context())
 	s.must(err)
 	r := cat.Rotas["ops"]
-	return roster.Names(r.On(time.Now()).People)
+	return oncall.Names(r.On(time.Now()).People)
 }
 
 func (s stage) audit() []store.AuditEntry {

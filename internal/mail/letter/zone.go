@@ -7,13 +7,12 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // For returns the options of a letter whose text has its times in a recipient's zone. Without it they are in UTC, as programs get them.
 func (o Options) For(c *events.Catalog, recipient string) Options {
-	o.readerZone = reach.Zone(*c, recipient)
+	o.readerZone = oncall.Zone(*c, recipient)
 	o.rotas = c.Rotas
 	return o
 }

@@ -38,7 +38,7 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		file, skip, neither string
 		of                  func(*events.Contribution) any
 	}{
-		{"alert.d/slack/ops", "Address InGroups Groups", "Zone Holder RingsAgain HasAPIKey Interactive MentionedRotas OperatorBy", func(c *events.Contribution) any { return &c.Recipients[1] }},
+		{"alert.d/slack/ops", "Address InGroups Groups", "Zone Holder RingsAgain Interactive MentionedRotas OperatorBy", func(c *events.Contribution) any { return &c.Recipients[1] }},
 		{"oncall.d/ops", "Name Ties", "Zone Swaps Away", func(c *events.Contribution) any { return &c.Rotas[0] }},
 		{"oncall.d/ops", "", "Line", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0] }},
 		{"oncall.d/ops", "", "", func(c *events.Contribution) any { return &c.Rotas[0].Turns[0].Window }},

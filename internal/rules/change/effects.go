@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -68,12 +67,12 @@ func (p pair) removedRecipient(address string) []string {
 }
 
 // notifies returns a function that reports whether the outages of a check may reach an address, also through a rota or a person. It is
-// reach.IsNotified for many checks.
+// oncall.IsNotified for many checks.
 func notifies(c *events.Catalog, address string) func(events.Check) bool {
 	known := map[string]bool{}
 	leadsThere := func(recipient string) bool {
 		if _, ok := known[recipient]; !ok {
-			known[recipient] = reach.MayReach(*c, recipient, address)
+			known[recipient] = oncall.MayReach(*c, recipient, address)
 		}
 		return known[recipient]
 	}

@@ -23,9 +23,9 @@ func (p pair) rota(key string, action Action) (sentences []string) {
 	old, next := p.before.Rotas[key], p.after.Rotas[key]
 	switch action {
 	case Added:
-		return []string{"on call today: " + effects.Names(next.On(p.now).People)}
+		return []string{"on call today: " + oncall.Names(next.On(p.now).People)}
 	case Removed:
-		was := effects.Names(old.On(p.now).People)
+		was := oncall.Names(old.On(p.now).People)
 		return []string{fmt.Sprintf("%s/%s notifies nobody any more; on call today was %s", events.RotaChannel, old.Name, was)}
 	default:
 	}
@@ -45,7 +45,7 @@ func (p pair) firstEffect(key string) string {
 		if e.From.After(p.now) {
 			when = "from " + e.From.In(e.Zone).Format(moment)
 		}
-		return fmt.Sprintf("on call %s: %s instead of %s", when, effects.Names(e.Is), effects.Names(e.Was))
+		return fmt.Sprintf("on call %s: %s instead of %s", when, oncall.Names(e.Is), oncall.Names(e.Was))
 	}
 	return ""
 }

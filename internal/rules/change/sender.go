@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -44,7 +44,7 @@ func routing(in *events.Inbound) []Setting {
 func rulesOf(in *events.Inbound) (all []string) {
 	for _, r := range in.Rules {
 		r.Recipients = slices.Sorted(slices.Values(r.Recipients))
-		all = append(all, r.Condition()+" "+reach.Effect(&r))
+		all = append(all, r.Condition()+" "+oncall.Effect(&r))
 	}
 	return all
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -63,10 +63,10 @@ func leadsTo(catalog *events.Catalog, host, by string) bool {
 // HaveRecipientsOf reports whether each recipient of a check is also a recipient of one of its parents.
 func HaveRecipientsOf(catalog *events.Catalog, c events.Check, parents []events.Check) bool {
 	recipientsOf := catalog.RecipientsOf
-	if reach.Orphan(*catalog, c) {
+	if oncall.Orphan(*catalog, c) {
 		// A check without recipients goes to the operators, so they have to hear of a parent. For other checks only the files count:
 		// until the last node is upgraded, nobody hears of a parent without recipients.
-		recipientsOf = func(c events.Check) []string { return reach.Names(reach.Recipients(*catalog, c)) }
+		recipientsOf = func(c events.Check) []string { return oncall.AsConfigured(oncall.Recipients(*catalog, c)) }
 	}
 	told := map[string]bool{}
 	for _, p := range parents {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -63,7 +63,7 @@ type Damage struct {
 // Judge returns why a change needs --yes; nothing if it doesn't.
 func Judge(c Change) []Damage {
 	all := slices.Concat(wrongFolder(c.Replaced), nothingLeft(c))
-	notifies := reach.NotifiesAnybody(c.Before) || reach.NotifiesAnybody(c.After)
+	notifies := oncall.NotifiesAnybody(c.Before) || oncall.NotifiesAnybody(c.After)
 	if notifies || notifiesOutsiders(c.Before) || notifiesOutsiders(c.After) {
 		all = slices.Concat(all, missingSecrets(c.Before, c.After), replacedPing(c.Before, c.After), lostMailServer(c.Before, c.After))
 	}

@@ -43,7 +43,7 @@ func TestAbsenceCountsForHerAddress(t *testing.T) {
 			for _, p := range due {
 				got = append(got, p.Address)
 			}
-			if atOnce := AtOnce(cat, check, at); strings.Join(got, " ") != want || strings.Join(atOnce, " ") != want {
+			if atOnce := AtOnce(cat, cat.RecipientSettings(check), at); strings.Join(got, " ") != want || strings.Join(atOnce, " ") != want {
 				t.Errorf("%s, at %v: %q are due and %q at once, want %s", name, at, got, atOnce, want)
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -61,11 +60,11 @@ func inRota(c events.Catalog, p *Person, began, at time.Time) string {
 	}
 	_, shift := People(c, r.Address, at)
 	if shift == nil {
-		return fmt.Sprintf("There is no rota %s, so %s.", name, rotatext.WithoutRota(c))
+		return fmt.Sprintf("There is no rota %s, so %s.", name, WithoutRota(c))
 	}
 	text := describe(name, shift, Until(c, r.Address, at), at)
 	if len(shift.Away) > 0 {
-		text += " " + rotatext.Absent(shift.Away) + "."
+		text += " " + Absent(shift.Away) + "."
 	}
 	if first := firstDue(r, began); first.Before(at) && len(shift.People) > 0 {
 		if before, _ := People(c, r.Address, first); !has(before, p.who()) {

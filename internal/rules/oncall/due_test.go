@@ -101,7 +101,7 @@ func TestFallback(t *testing.T) {
 	for _, check := range []*events.Check{&ssh, nil} {
 		var useless []string
 		for _, want := range []string{"own@x", "second@x", "root@x", "b@x", "c@x", ""} {
-			standIns, _ := StandIns(c, check, now, now, []Unreached{{"A@x", now, func(p string) bool { return slices.Contains(useless, p) }}})
+			standIns := standInsOf(c, check, now, now, []Unreached{{"A@x", now, func(p string) bool { return slices.Contains(useless, p) }}})
 			var got []string
 			for _, s := range standIns {
 				got = append(got, s.Address)

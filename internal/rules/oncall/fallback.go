@@ -74,27 +74,6 @@ func WalkFallback(c events.Catalog, p Progress, now time.Time) Relief {
 	return r
 }
 
-// StandIns is WalkFallback for the recipients of a check, whose delays count from start. If check is nil, the operators are the recipients,
-// as for a problem of dmonitor itself. next is when there may be more.
-func StandIns(c events.Catalog, check *events.Check, start, now time.Time, failed []Unreached) (all []StandIn, next time.Time) {
-	p := Progress{Recipients: OperatorSettings(c), Start: start, Failed: failed}
-	if check != nil {
-		p.Recipients = c.RecipientSettings(*check)
-	}
-	r := WalkFallback(c, p, now)
-	return r.StandIns, r.Next
-}
-
-// Fallback returns who is notified at once if an address can't be reached, as StandIns decides. check is nil for a problem of dmonitor
-// itself. useless may be nil.
-func Fallback(c events.Catalog, check *events.Check, person string, at time.Time, useless func(string) bool) (to []string) {
-	all, _ := StandIns(c, check, at, at, []Unreached{{Address: person, Since: at, Useless: useless}})
-	for _, s := range all {
-		to = append(to, s.Address)
-	}
-	return Once(to)
-}
-
 // IsPhone reports whether an address gets calls or SMS. If one of those fails, somebody has missed it.
 func IsPhone(address string) bool { return trait.OfRecipient(address).Phone }
 

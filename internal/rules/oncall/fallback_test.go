@@ -188,7 +188,7 @@ func TestAStandInsStepDoesNotWaitBehindAUselessOne(t *testing.T) {
 	t.Parallel()
 	c := twoRotas(peopleWith("ann: ann@x", "bob: bob@x, call/bob 5, ntfy/bob 9"), nil, events.Recipient{Address: "rota/ops"})
 	isMail := func(to string) bool { return strings.Contains(to, "@") }
-	if got := Fallback(c, &events.Check{Host: "h", Test: "t"}, "ann@x", at(t, "2026-11-10 03:00"), isMail); !slices.Equal(got, []string{"call/bob"}) {
+	if got := insteadOf(c, &events.Check{Host: "h", Test: "t"}, "ann@x", at(t, "2026-11-10 03:00"), isMail); !slices.Equal(got, []string{"call/bob"}) {
 		t.Error(got)
 	}
 }
@@ -196,7 +196,7 @@ func TestAStandInsStepDoesNotWaitBehindAUselessOne(t *testing.T) {
 func TestWithoutACheckTheOperatorsAreTheRecipients(t *testing.T) {
 	t.Parallel()
 	c := twoRotas(nil, nil, events.Recipient{Address: "rota/db"}, onlyOperator("rota/ops"))
-	if got := Fallback(c, nil, "call/ann", at(t, "2026-11-10 03:00"), nil); !slices.Equal(got, []string{"ntfy/bob"}) {
+	if got := insteadOf(c, nil, "call/ann", at(t, "2026-11-10 03:00"), nil); !slices.Equal(got, []string{"ntfy/bob"}) {
 		t.Error(got)
 	}
 }
@@ -319,4 +319,21 @@ func playMissedCalls(c events.Catalog, start time.Time) (sent map[string]time.Ti
 		}
 	}
 	return sent, last
+}
+
+// standInsOf walks the fallback lists of a check's recipients, or of the operators if check is nil.
+func standInsOf(c events.Catalog, check *events.Check, start, now time.Time, failed []Unreached) []StandIn {
+	p := Progress{Recipients: OperatorSettings(c), Start: start, Failed: failed}
+	if check != nil {
+		p.Recipients = c.RecipientSettings(*check)
+	}
+	return WalkFallback(c, p, now).StandIns
+}
+
+// insteadOf returns who is notified at once if an address can't be reached. useless may be nil.
+func insteadOf(c events.Catalog, check *events.Check, address string, at time.Time, useless func(string) bool) (to []string) {
+	for _, s := range standInsOf(c, check, at, at, []Unreached{{Address: address, Since: at, Useless: useless}}) {
+		to = append(to, s.Address)
+	}
+	return Once(to)
 }

@@ -1,20 +1,3 @@
-// Package oncall decides whom to notify of an outage, and when: it applies the hours and the delay of each recipient, and the rotas. It is
-// pure: the merged configuration and moments go in, steps come out. So every node computes the same steps, and nothing has to be stored
-// while people wait for their turn.
-//
-// What holds:
-//
-//   - A recipient is notified at the first moment that lies in its hours, once its delay is over.
-//   - A rota stands for whoever is on call at that moment. If nobody is, it stands for everybody in it. A rota that doesn't exist stands for
-//     the operators, or for everybody if there are none.
-//   - Whoever comes on call is due from then on. With Next, one more person of the rota is due at each step, in the order of Following.
-//   - Somebody who is on call is notified whatever the hours and the delay in their own file: those are for what they get as themselves.
-//   - A person stands for her own steps. Their delays count from when she became due, in whichever way.
-//   - Whoever is away is skipped. If a file names her directly, her else or the operators are notified, or she herself if they are away, too.
-//     That also holds for an address that is only her step, but a chat, an incident manager or a machine is still notified.
-//   - If the hours of all recipients are over for good, they don't count.
-//   - If an address fails, others stand in, in the order of FallbackList. After a missed call that goes on until a person's steps begin.
-//   - Nobody gets two steps of one outage: the earliest counts.
 package oncall
 
 import (
@@ -39,13 +22,8 @@ type Step struct {
 	Own                    // if To is the step of a person
 }
 
-// Steps returns the steps for an outage of a check that began at a moment, the earliest first. Of a person, they have only her steps
-// without a delay; Escalation has all.
-func Steps(c events.Catalog, check events.Check, began time.Time) []Step {
-	return StepsFor(c, c.RecipientSettings(check), began)
-}
-
-// StepsFor is Steps for these recipients.
+// StepsFor returns the steps for an outage that began at a moment, the earliest first. Of a person, they have only her steps without a
+// delay; Escalation has all.
 func StepsFor(c events.Catalog, recipients []events.Recipient, began time.Time) []Step {
 	var all []Step
 	over := Over(recipients, began)

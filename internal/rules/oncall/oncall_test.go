@@ -69,7 +69,7 @@ func TestSteps(t *testing.T) {
 		"the clocks go forward":       {catalog(nil, events.Recipient{Address: "a@x.example", When: []events.Window{{Days: []string{"sun"}, At: "02:30", For: events.Millis(time.Hour), Zone: "Europe/Berlin"}}}), "2027-03-28 00:00", "03-28 03:00 a@x.example"},
 	} {
 		var got []string
-		for _, s := range Steps(c.catalog, ssh, at(t, c.began)) {
+		for _, s := range StepsFor(c.catalog, c.catalog.RecipientSettings(ssh), at(t, c.began)) {
 			loc, _ := events.Location("Europe/Berlin")
 			got = append(got, fmt.Sprintf("%s %s", s.Due.In(loc).Format("01-02 15:04"), strings.Join(s.To, ",")))
 		}

@@ -13,16 +13,6 @@ func Timed(r events.Recipient) bool {
 	return len(r.When) > 0 || r.After > 0 || events.RotaOf(r.Address) != "" || events.PersonName(r.Address) != ""
 }
 
-// AtOnce returns who is notified as soon as an outage of a check begins.
-func AtOnce(c events.Catalog, check events.Check, began time.Time) (to []string) {
-	for _, s := range Steps(c, check, began) {
-		if !s.Due.After(began) {
-			to = append(to, s.To...)
-		}
-	}
-	return Once(to)
-}
-
 // Undelayed returns who is notified at a moment if nobody can acknowledge anything: hours and rotas apply, but nobody waits. If that leaves
 // nobody, everybody is notified.
 func Undelayed(c events.Catalog, recipients []events.Recipient, at time.Time) []string {
@@ -62,46 +52,6 @@ func Operators(c events.Catalog, began, now time.Time) []string {
 		return to
 	}
 	return Once(within(c, peopleOf(c, all, now), 0))
-}
-
-// Instead returns who is notified if somebody can't be reached: those whom the person's own file names as else, or the file of the rota
-// according to which the person is on call, or the operators. check is what it is about; nil: a trouble of dmonitor itself.
-func Instead(c events.Catalog, check *events.Check, person string, at time.Time) []string {
-	names := c.Recipient(person).Else
-	if len(names) == 0 {
-		recipients := OperatorSettings(c)
-		if check != nil {
-			recipients = c.RecipientSettings(*check)
-		}
-		for _, r := range recipients {
-			if events.RotaOf(r.Address) == "" {
-				continue
-			}
-			if people, _ := People(c, r.Address, at); has(people, person) {
-				names = append(names, r.Else...)
-			}
-		}
-	}
-	if len(names) == 0 {
-		names = c.Operators()
-	}
-	var to []string
-	for _, n := range names {
-		people, _ := People(c, n, at)
-		to = append(to, people...)
-	}
-	return slices.DeleteFunc(Addresses(c, to...), func(o string) bool { return events.SameRecipient(o, person) })
-}
-
-// MayStandIn returns everybody who may have been notified instead of these people.
-func MayStandIn(c events.Catalog, check *events.Check, people []string, began, now time.Time) (all []string) {
-	for _, at := range []time.Time{began, now} {
-		all = append(all, All(c, OperatorSettings(c), at)...)
-		for _, p := range people {
-			all = append(all, Instead(c, check, p, at)...)
-		}
-	}
-	return Once(all)
 }
 
 // MayBeOnCall reports whether a recipient is a rota that a person is in.

@@ -41,12 +41,11 @@ func TestPeople(t *testing.T) {
 		"operators at night":                  {Operators(c, night, night), "ann@x.example"},
 		"operators who all sleep":             {Operators(catalog(nil, events.Recipient{Address: "desk@x.example", Operator: true, When: []events.Window{office()}}), night, night), "desk@x.example"},
 		"the only operator is a missing rota": {Operators(nobody, night, night), "eve@x.example"},
-		"instead of the person on call":       {Instead(c, &ssh, "ann@x.example", night), "carol@x.example"},
-		"the check's rota is no operator":     {Instead(noOperator, &ssh, "a@x", night), "second@x"},
-		"nor does it count for a problem":     {Instead(noOperator, nil, "a@x", night), "root@x"},
-		"whoever may have stood in":           {MayStandIn(noOperator, &ssh, []string{"a@x"}, night, day), "root@x second@x"},
-		"instead of somebody with an else":    {Instead(c, &ssh, "desk@x.example", night), "boss@x.example"},
-		"instead of somebody without":         {Instead(c, &ssh, "boss@x.example", night), "ann@x.example desk@x.example"},
+		"instead of the person on call":       {insteadOf(c, &ssh, "ann@x.example", night, nil), "carol@x.example"},
+		"the check's rota is no operator":     {insteadOf(noOperator, &ssh, "a@x", night, nil), "second@x"},
+		"nor does it count for a problem":     {insteadOf(noOperator, nil, "a@x", night, nil), "root@x"},
+		"instead of somebody with an else":    {insteadOf(c, &ssh, "desk@x.example", night, nil), "boss@x.example"},
+		"instead of somebody without":         {insteadOf(c, &ssh, "boss@x.example", night, nil), "ann@x.example desk@x.example"},
 	} {
 		if got := strings.Join(x.got, " "); got != x.want {
 			t.Errorf("%s: %s, want %s", name, got, x.want)
@@ -77,36 +76,5 @@ func TestBecause(t *testing.T) {
 	}
 	if got, want := Hours([]events.Window{office(), {Days: []string{"sat", "sun"}, At: "22:00", For: events.Millis(4 * time.Hour)}}), "mon-fri 08:00 to 18:00, sat,sun 22:00 to 02:00"; got != want {
 		t.Errorf("%q, want %q", got, want)
-	}
-}
-
-// A step that is done late goes to whoever is on call by then, unless the person before was notified.
-func TestMissing(t *testing.T) {
-	t.Parallel()
-	c, _ := team(t)
-	began := at(t, "2026-11-09 08:00") // an hour before the hand-over from ann to bob
-	steps := Later(c, []events.Recipient{{Address: "rota/ops"}}, time.Time{}, began)
-	for _, x := range []struct {
-		after time.Duration
-		told  string
-		want  string
-	}{
-		{0, "", ""},
-		{Grace, "", "ann@x.example"},
-		{Grace, "ann@x.example", ""},
-		{2 * time.Hour, "", "ntfy/bob"},
-		{2 * time.Hour, "ann@x.example", ""},
-		{2 * time.Hour, "ntfy/bob", ""},
-		{8 * 24 * time.Hour, "ntfy/bob", ""},
-	} {
-		to, _ := steps[0].Missing(c, began, began.Add(x.after), func(p string) time.Time {
-			if p == x.told {
-				return began.Add(time.Minute)
-			}
-			return time.Time{}
-		})
-		if got := strings.Join(to, " "); got != x.want {
-			t.Errorf("after %v, when %q was notified: %q, want %q", x.after, x.told, got, x.want)
-		}
 	}
 }

@@ -90,9 +90,7 @@ func TestTheElseOfSomebodyWhoIsAwayIsNoRota(t *testing.T) {
 	now := at(t, "2026-11-10 03:00")
 	away := []events.Absence{{Person: "cy", From: now, Until: now.Add(time.Hour)}}
 	c := twoRotas(nil, away, withElse("person/cy", "a@x", "b@x"), onlyOperator("boss@x"))
-	for _, got := range [][]string{Instead(c, &ssh, "a@x", now), Fallback(c, &ssh, "a@x", now, nil)} {
-		if !slices.Equal(got, []string{"boss@x"}) {
-			t.Errorf("%q stand in", got)
-		}
+	if got := insteadOf(c, &ssh, "a@x", now, nil); !slices.Equal(got, []string{"boss@x"}) {
+		t.Errorf("%q stand in", got)
 	}
 }

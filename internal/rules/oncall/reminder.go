@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -131,5 +130,5 @@ func names(s events.Shift) string {
 	if len(s.People) == 0 {
 		return "nobody"
 	}
-	return rotatext.Names(s.People)
+	return Names(s.People)
 }

@@ -73,7 +73,7 @@ func TestStepsCountFromWhenTheOutageReachesThePerson(t *testing.T) {
 		if text := strings.Join(got, ", "); text != x.want {
 			t.Errorf("%s: %s, want %s", name, text, x.want)
 		}
-		if atOnce := AtOnce(c, check, x.start); !slices.Equal(atOnce, Once(first)) {
+		if atOnce := AtOnce(c, c.RecipientSettings(check), x.start); !slices.Equal(atOnce, Once(first)) {
 			t.Errorf("%s: at once %v, want %v", name, atOnce, first)
 		}
 	}
@@ -126,7 +126,7 @@ func TestAStepThatFailsStartsTheNext(t *testing.T) {
 		for _, a := range addresses {
 			failed = append(failed, Unreached{a, start.Add(time.Minute), func(to string) bool { return has(addresses, to) }})
 		}
-		standIns, _ := StandIns(crew(nil, x.away, x.recipients...), &events.Check{Host: "h", Test: "t"}, start, start.Add(minutes(x.now).Duration()), failed)
+		standIns := standInsOf(crew(nil, x.away, x.recipients...), &events.Check{Host: "h", Test: "t"}, start, start.Add(minutes(x.now).Duration()), failed)
 		var got []string
 		for _, s := range standIns {
 			got = append(got, s.Address)

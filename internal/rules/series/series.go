@@ -2,10 +2,10 @@
 //
 // What holds:
 //
-//   - A series ends when the check has been up for pause.Limit, or is removed.
+//   - A series ends when the check has been up for PauseLimit, or is removed.
 //   - Only time counts in which the check was down, and nothing but flapping suppressed that.
 //   - After an acknowledgement, each later outage of the series counts alone. After "Remind me", time adds up anew from its end.
-//   - An outage and its acknowledgement count for pause.Memory.
+//   - An outage and its acknowledgement count for Memory.
 //   - The delays are those of one outage that began earlier by HeadStart. That also decides who is next in a rota. After a
 //     hand-over, mailers add whoever is next in the last outage alone.
 //
@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,8 +30,8 @@ type Outage struct {
 func Latest(outages []Outage) []Outage {
 	for i := len(outages) - 1; i > 0; i-- {
 		before := &outages[i-1]
-		isForgotten := outages[len(outages)-1].Opened.Sub(before.Closed) > pause.Memory
-		if before.Removed || isForgotten || !pause.Between(before.Closed, outages[i].Opened) {
+		isForgotten := outages[len(outages)-1].Opened.Sub(before.Closed) > Memory
+		if before.Removed || isForgotten || !InPause(before.Closed, outages[i].Opened) {
 			return outages[i:]
 		}
 	}

@@ -8,8 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -200,7 +199,7 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 		return
 	}
 	catalog := c.In(b.catalog, c.Check)
-	resumed := reach.Resumed(catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c.Check, reach.Undoing(c.Outage, c.Remarks))
+	resumed := oncall.Resumed(catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c.Check, oncall.Undoing(c.Outage, c.Remarks))
 	isOther := func(r events.Remark) bool {
 		return r.Kind != events.Reminded && r.Kind != events.Commented && r.Cause != events.ByFor
 	}
@@ -208,10 +207,10 @@ func (b *Board) complete(c *Card, nodes []string, state func(events.Check) Shown
 		return // Other remarks may move the escalation.
 	}
 	sent, failed := c.Notified()
-	recipients := reach.RecipientsIf(c.inNet, catalog, c.Check)
-	for _, step := range reach.Escalation(b.catalog, recipients, c.afterWait(), resumed, now, slices.Concat(sent, failed)) {
+	recipients := oncall.RecipientsIf(c.inNet, catalog, c.Check)
+	for _, step := range oncall.ResumedEscalation(b.catalog, recipients, c.afterWait(), resumed, now, slices.Concat(sent, failed)) {
 		if step.Due.After(now) && len(step.To) > 0 {
-			c.Next = &NextStep{rotatext.Step(strings.Join(step.To, ", "), step.Name, step.Number), step.Due}
+			c.Next = &NextStep{oncall.StepName(strings.Join(step.To, ", "), step.Name, step.Number), step.Due}
 			return
 		}
 	}

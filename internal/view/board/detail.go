@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,7 +19,7 @@ type Detail struct {
 	Secrets    []string           `json:"secrets,omitempty"`    // the names of those that its plugin gets
 	HostFile   events.HostFile    `json:"host_file"`
 	Recipients []string           `json:"recipients"`
-	Audience   string             `json:"-"` // see reach.Audience
+	Audience   string             `json:"-"` // see oncall.Audience
 	Open       *Span              `json:"open,omitempty"`
 	JustEnded  *Span              `json:"-"` // the outage that can still be acknowledged, although the check is up
 	Quiet      *Quiet             `json:"quiet,omitempty"`
@@ -134,7 +134,7 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 		d.Flaky = f.Output
 	}
 	d.Recipients = append([]string{}, d.In(b.catalog, c).RecipientsOf(c)...)
-	d.Audience = reach.Audience(d.In(b.catalog, c), c)
+	d.Audience = oncall.Audience(d.In(b.catalog, c), c)
 	for _, s := range b.results[c] {
 		old := def.Stale(now.Sub(s.at)) || len(up) > 0 && !up[s.node]
 		cell := Cell{Status: s.status, Time: s.at, Old: old, Elapsed: s.elapsed, Response: s.response}

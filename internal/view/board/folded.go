@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -102,7 +102,7 @@ func (b *Board) handling(s *Span) string {
 
 // audience returns the recipients of an outage, in a form to compare.
 func (b *Board) audience(s *Span) string {
-	names := reach.Names(reach.RecipientsIf(s.inNet, s.In(b.catalog, s.Check), s.Check))
+	names := oncall.AsConfigured(oncall.RecipientsIf(s.inNet, s.In(b.catalog, s.Check), s.Check))
 	slices.Sort(names)
 	return strings.Join(names, " ")
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,7 +30,7 @@ type Offer struct {
 // Offer returns what a link's page offers, and counts the rest.
 func (b *Board) Offer(l Link, now time.Time) (o Offer) {
 	catalog := b.WithAlerts()
-	hers := reach.ReadWith(catalog, l.Recipient)
+	hers := oncall.ReadWith(catalog, l.Recipient)
 	for _, s := range b.spans {
 		if s.Opened.IsZero() || !s.Closed.IsZero() {
 			continue
@@ -64,7 +63,7 @@ func (s *Span) wasSent(addresses []string, by time.Time) bool {
 
 // isDue reports whether the outage's escalation has come to one of these addresses.
 func (s *Span) isDue(c events.Catalog, addresses []string, now time.Time) bool {
-	due, _ := oncall.DueNow(c, reach.RecipientsIf(s.inNet, c, s.Check), s.afterWait(), now)
+	due, _ := oncall.DueNow(c, oncall.RecipientsIf(s.inNet, c, s.Check), s.afterWait(), now)
 	return slices.ContainsFunc(due, func(p oncall.Person) bool { return hasAddress(addresses, p.Address) })
 }
 

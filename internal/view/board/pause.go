@@ -3,7 +3,7 @@ package board
 import (
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -15,7 +15,7 @@ func (b *Board) justEnded(c events.Check, now time.Time) *Span {
 			last = *s
 		}
 	}
-	if last.Removed || !pause.Between(last.Closed, now) {
+	if last.Removed || !series.InPause(last.Closed, now) {
 		return nil
 	}
 	return &last

@@ -8,9 +8,9 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -42,7 +42,7 @@ type Span struct {
 	DeliveriesUnread bool `json:"-"` // people may have been notified, although it lists nobody
 
 	diagnosed uint64 // the sequence of the diagnosis; 0: none is known
-	inNet     bool   // see reach.InNet
+	inNet     bool   // see oncall.InNet
 }
 
 // Notification is one notification about an outage, and its result.
@@ -168,7 +168,7 @@ func (b *Board) Outage(o *events.Outage) {
 	}
 	if o.Event == events.Opened {
 		s.Agree, s.Able, s.Reason, s.Votes = o.Agree, o.Able, o.Reason, cutOutputs(o.Votes)
-		s.inNet = reach.InNet(o)
+		s.inNet = oncall.InNet(o)
 		if s.diagnosed == 0 {
 			s.Where = o.Where
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 )
 
@@ -14,12 +14,12 @@ func (g *gathering) earlier(ctx context.Context) error {
 		return nil
 	}
 	first := g.Outages[0]
-	wasUpBefore := first.Opened.Sub(g.At.Add(-why.Around)) >= pause.Limit
+	wasUpBefore := first.Opened.Sub(g.At.Add(-why.Around)) >= series.PauseLimit
 	if wasUpBefore {
 		return nil
 	}
-	ends := pause.Ends{}
-	err := g.bus.OutagesOf(ctx, g.Check, first.Opened.Add(-pause.Memory), func(o bus.Committed) error {
+	ends := series.Ends{}
+	err := g.bus.OutagesOf(ctx, g.Check, first.Opened.Add(-series.Memory), func(o bus.Committed) error {
 		if o.Outage.Outage == first.Outage {
 			return errEnough
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -134,7 +134,7 @@ func (r *reader) deliveries(ctx context.Context) error {
 		acknowledged[r.Remarks[i].Outage] = true
 	}
 	return r.bus.Deliveries(ctx, r.start, func(d events.Delivery) error {
-		toPerson := d.Event == events.Opened && delivery.Reached(&d) && !reach.IsMachine(d.Recipient)
+		toPerson := d.Event == events.Opened && delivery.Reached(&d) && !oncall.IsMachine(d.Recipient)
 		if acknowledged[d.Outage] && toPerson {
 			r.Notified[d.Outage] = moment.Sooner(r.Notified[d.Outage], d.Time)
 		}

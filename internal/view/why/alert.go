@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -47,7 +47,7 @@ func (m *incident) rerouted() bool {
 
 // ruling names the rules that count for the alert, each after a semicolon. Today's rules say nothing about an alert that had ended before.
 func (m *incident) ruling() string {
-	rules := strings.Join(reach.Ruling(m.Catalog, m.Check), "; ")
+	rules := strings.Join(oncall.Ruling(m.Catalog, m.Check), "; ")
 	if rules == "" {
 		return ""
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,7 +17,7 @@ const clocksDiffer = 10 * time.Second
 
 // inRound returns the results of the notifications of one round. Round 0 has the reminders, too.
 func (m *incident) inRound(round int) []events.Delivery {
-	return slices.DeleteFunc(m.sendings(""), func(d events.Delivery) bool { return reach.RoundOf(d.Remark) != round })
+	return slices.DeleteFunc(m.sendings(""), func(d events.Delivery) bool { return oncall.RoundOf(d.Remark) != round })
 }
 
 // failuresBy returns the addresses that couldn't be reached at a moment, each with its first failure since it last was.
@@ -100,10 +99,10 @@ func (m *incident) standInsFor(d *events.Delivery) (others []string) {
 
 // rounds says when the fallback has begun again, and whether it will.
 func (m *incident) rounds() (parts []string) {
-	for round := 1; round <= reach.Repetitions; round++ {
+	for round := 1; round <= oncall.Repetitions; round++ {
 		if tried := m.inRound(round); len(tried) > 0 {
 			parts = append(parts, fmt.Sprintf("nobody else was left to try, so dmonitor began again: %s went to %s from %s on",
-				reach.RoundName(round), alike.Few(recipients(tried)), m.clock(tried[0].Time)))
+				oncall.RoundName(round), alike.Few(recipients(tried)), m.clock(tried[0].Time)))
 		}
 	}
 	if next := m.nextRound(); next != "" {
@@ -125,7 +124,7 @@ func (m *incident) nextRound() string {
 	if len(relief.AllMissed) == 0 {
 		return ""
 	}
-	plan := reach.NextRepetition(m.Catalog, relief, m.phoneAttempts(), reach.RoundPause)
+	plan := oncall.NextRepetition(m.Catalog, relief, m.phoneAttempts(), oncall.RoundPause)
 	switch {
 	case plan.Exhausted:
 		return "everybody has missed the last round, so only reminders ring from now on"
@@ -134,16 +133,16 @@ func (m *incident) nextRound() string {
 	}
 	due := oncall.Uncovered(m.Catalog, m.Silences, m.Windows, m.Check, plan.Due)
 	if due.Before(m.Now) {
-		return fmt.Sprintf("nobody else is left to try, so %s has been due since %s", reach.RoundName(plan.Round), m.clock(due))
+		return fmt.Sprintf("nobody else is left to try, so %s has been due since %s", oncall.RoundName(plan.Round), m.clock(due))
 	}
-	return fmt.Sprintf("nobody else is left to try, so %s begins at %s, unless somebody acknowledges the outage", reach.RoundName(plan.Round), m.clock(due))
+	return fmt.Sprintf("nobody else is left to try, so %s begins at %s, unless somebody acknowledges the outage", oncall.RoundName(plan.Round), m.clock(due))
 }
 
 // phoneAttempts returns what became of the calls and SMS that have a result.
-func (m *incident) phoneAttempts() (all []reach.Attempt) {
+func (m *incident) phoneAttempts() (all []oncall.Attempt) {
 	failed := m.failuresBy(m.Now)
 	for _, d := range m.sendings("") {
-		a := reach.Attempt{Address: d.Recipient, Round: reach.RoundOf(d.Remark)}
+		a := oncall.Attempt{Address: d.Recipient, Round: oncall.RoundOf(d.Remark)}
 		if a.Round > 0 && d.Outcome != events.Sent {
 			a.Missed = d.Time
 		}

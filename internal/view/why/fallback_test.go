@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -32,7 +32,7 @@ func missedBy(rounds int) why.Evidence {
 			}
 			for _, d := range turn {
 				if d.Attempts = 1; round > 0 {
-					d.Remark = reach.RoundReminder("o1", www, round, "fra", d.Time).ID
+					d.Remark = oncall.RoundReminder("o1", www, round, "fra", d.Time).ID
 				}
 				d.Notice = d.Remark + d.Recipient
 				e.Deliveries = append(e.Deliveries, d)

@@ -10,24 +10,22 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Some recipients are notified later than others, or not at all if the outage ends before. Others are whoever is on call.
 
 // inNet reports whether the safety net applies to the outage.
-func (m *incident) inNet() bool { return m.opened != nil && reach.InNet(m.opened) }
+func (m *incident) inNet() bool { return m.opened != nil && oncall.InNet(m.opened) }
 
 // recipients returns the recipients of the outage, according to the present configuration.
 func (m *incident) recipients() []events.Recipient {
-	return reach.RecipientsIf(m.inNet(), m.Catalog, m.Check)
+	return oncall.RecipientsIf(m.inNet(), m.Catalog, m.Check)
 }
 
 // toOperators reports whether the outage has no recipients, and goes to the operators instead.
 func (m *incident) toOperators() bool {
-	return m.inNet() && reach.Orphan(m.Catalog, m.Check) && len(m.recipients()) > 0
+	return m.inNet() && oncall.Orphan(m.Catalog, m.Check) && len(m.recipients()) > 0
 }
 
 // steps returns who is notified of the outage, and when, according to the present configuration.
@@ -45,7 +43,7 @@ func (m *incident) steps() []oncall.Step {
 				before = append(before, d.Recipient)
 			}
 		}
-		all := reach.Escalation(m.Catalog, m.recipients(), start.Add(-m.headStart()), resumed, until, before)
+		all := oncall.ResumedEscalation(m.Catalog, m.recipients(), start.Add(-m.headStart()), resumed, until, before)
 		for i := range all {
 			all[i].Due = moment.Later(all[i].Due, start)
 		}
@@ -130,11 +128,11 @@ func (m *incident) reasons() string {
 			continue
 		}
 		ends := oncall.Until(m.Catalog, s.Recipient.Address, s.Due)
-		who := rotatext.Step(alike.Few(s.To), s.Name, s.Number)
+		who := oncall.StepName(alike.Few(s.To), s.Name, s.Number)
 		switch {
 		case s.Wait > 0, rota == "" && s.Due.After(start):
 			parts = append(parts, nameOf(s)+" "+conditions(s))
-		case reach.Replaces(&s):
+		case oncall.Replaces(&s):
 			parts = append(parts, nameOf(s)+" is notified")
 		case rota == "":
 		case s.Follows():
@@ -151,7 +149,7 @@ func (m *incident) reasons() string {
 			parts = append(parts, fmt.Sprintf("%s on call in rota %s until %s", who, rota, m.moment(ends)))
 		}
 		if s.Shift != nil && s.Wait == 0 && s.Number <= 1 && !s.Follows() {
-			parts = append(parts, rotatext.Changes(s.Shift)...)
+			parts = append(parts, oncall.ShiftChanges(s.Shift)...)
 		}
 	}
 	return strings.Join(parts, "; ")
@@ -159,14 +157,14 @@ func (m *incident) reasons() string {
 
 func nameOf(s oncall.Step) string {
 	switch rota := events.RotaOf(s.Recipient.Address); {
-	case reach.Replaces(&s):
-		return fmt.Sprintf("%s, because %s,", rotatext.Step(alike.Few(s.To), s.Name, s.Number), rotatext.Absent([]string{s.Recipient.Address}))
+	case oncall.Replaces(&s):
+		return fmt.Sprintf("%s, because %s,", oncall.StepName(alike.Few(s.To), s.Name, s.Number), oncall.Absent([]string{s.Recipient.Address}))
 	case s.Wait > 0, rota == "" && s.Name != "":
-		return rotatext.Step(strings.Join(s.To, ", "), s.Name, s.Number)
+		return oncall.StepName(strings.Join(s.To, ", "), s.Name, s.Number)
 	case rota == "":
 		return s.Recipient.Address
 	case s.Follows():
-		return fmt.Sprintf("%s, next in rota %s,", rotatext.Step(alike.Few(s.To), s.Name, s.Number), rota)
+		return fmt.Sprintf("%s, next in rota %s,", oncall.StepName(alike.Few(s.To), s.Name, s.Number), rota)
 	default:
 		return "whoever is on call in rota " + rota
 	}

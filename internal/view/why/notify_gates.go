@@ -10,7 +10,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -167,7 +166,7 @@ func (m *incident) silenced(s *events.Silence) string {
 	if !m.Now.Before(s.Until) {
 		has = "had"
 	}
-	return fmt.Sprintf("%s %s silenced %s until %s%s", s.By, has, reach.ShownPattern(s.Pattern), m.until(s.Until), aside(s.Because))
+	return fmt.Sprintf("%s %s silenced %s until %s%s", s.By, has, oncall.ShownPattern(s.Pattern), m.until(s.Until), aside(s.Because))
 }
 
 // acknowledgement names the person who acknowledged the outage, which stops reminders, or who undid that.

@@ -9,7 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -114,7 +113,7 @@ func (m *incident) fallbackFor(results []events.Delivery) (others []string) {
 		return nil
 	}
 	for _, d := range results {
-		if !wasSent(d) && reach.RoundOf(d.Remark) == 0 {
+		if !wasSent(d) && oncall.RoundOf(d.Remark) == 0 {
 			others = append(others, m.standInsFor(&d)...)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -43,12 +42,12 @@ func (m *incident) addedUp() []string {
 	if sum == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("delays include %s of the outages just before it, and start anew after %s up", events.Span(sum), events.Span(pause.Limit))}
+	return []string{fmt.Sprintf("delays include %s of the outages just before it, and start anew after %s up", events.Span(sum), events.Span(series.PauseLimit))}
 }
 
 // earlierAnswer returns an acknowledgement of an earlier outage in the series that still holds; nil: there is none.
 func (m *incident) earlierAnswer() *events.Remark {
-	ends := pause.Ends{}
+	ends := series.Ends{}
 	for _, o := range slices.Concat(m.Earlier, m.Outages) {
 		if !o.Opened.After(m.began) {
 			ends.Add(o)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,7 +49,7 @@ func (m *incident) start() (at time.Time, known bool) {
 
 // resumed returns when the escalation went on after "Remind me"; zero: it hasn't.
 func (m *incident) resumed() time.Time {
-	return reach.Resumed(m.Catalog, m.Silences, m.Windows, m.Check, reach.Undoing(m.outage(), m.Remarks))
+	return oncall.Resumed(m.Catalog, m.Silences, m.Windows, m.Check, oncall.Undoing(m.outage(), m.Remarks))
 }
 
 // free returns from when on somebody could have been notified.

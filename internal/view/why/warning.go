@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,17 +31,17 @@ func (m *incident) reportedWarning() Gate {
 }
 
 func (m *incident) warned() []events.Recipient {
-	return reach.Warned(m.Catalog, m.Check, m.Warning.Noted)
+	return oncall.Warned(m.Catalog, m.Check, m.Warning.Noted)
 }
 
 // whoTakesWarnings says who gets a warning of a check that nodes run. Which message had an earlier one isn't stored.
 func (m *incident) whoTakesWarnings() string {
 	var to []string
-	for _, r := range reach.Warned(m.Catalog, m.Check, m.Now) {
-		to = append(to, r.Address+" "+reach.WarnedWhen(r, m.Now, m.until))
+	for _, r := range oncall.Warned(m.Catalog, m.Check, m.Now) {
+		to = append(to, r.Address+" "+oncall.WarnedWhen(r, m.Now, m.until))
 	}
 	text := "its warnings go to " + cmp.Or(strings.Join(to, ", and to "), "nobody")
-	if detour := reach.WarningDetour(m.Catalog, m.Check, m.Now); detour != "" {
+	if detour := oncall.WarningDetour(m.Catalog, m.Check, m.Now); detour != "" {
 		text += ": " + detour
 	}
 	return text
@@ -51,15 +50,15 @@ func (m *incident) whoTakesWarnings() string {
 // rewired reports whether a file was edited during or after the warning that may have changed who gets it.
 func (m *incident) rewired() bool {
 	editedLater := func(r events.Recipient) bool { return r.Edited.After(m.began) }
-	concerned := slices.Concat(reach.Recipients(m.Catalog, m.Check), m.warned(), oncall.OperatorSettings(m.Catalog))
+	concerned := slices.Concat(oncall.Recipients(m.Catalog, m.Check), m.warned(), oncall.OperatorSettings(m.Catalog))
 	return m.rerouted() || slices.ContainsFunc(concerned, editedLater)
 }
 
 func (m *incident) warningWanted() Gate {
-	detour := reach.WarningDetour(m.Catalog, m.Check, m.Warning.Noted)
+	detour := oncall.WarningDetour(m.Catalog, m.Check, m.Warning.Noted)
 	var to []string
 	for _, r := range m.warned() {
-		to = append(to, r.Address+" "+reach.WarnedWhen(r, m.Warning.Noted, m.until))
+		to = append(to, r.Address+" "+oncall.WarnedWhen(r, m.Warning.Noted, m.until))
 	}
 	g := Gate{State: Passed, Why: "to " + strings.Join(to, ", and to ")}
 	switch {
@@ -129,7 +128,7 @@ func (m *incident) uncovered(at time.Time) time.Time {
 func (m *incident) firstMessage(r events.Recipient) (found []events.Delivery) {
 	for _, d := range m.Deliveries {
 		isFirst := len(found) == 0 || d.Bulletin == found[0].Bulletin
-		if isFirst && reach.MayReach(m.Catalog, r.Address, d.Recipient) && m.hadWarning(r, d.Bulletin, d.Time) {
+		if isFirst && oncall.MayReach(m.Catalog, r.Address, d.Recipient) && m.hadWarning(r, d.Bulletin, d.Time) {
 			found = append(found, d)
 		}
 	}
@@ -151,13 +150,13 @@ func (m *incident) hadWarning(r events.Recipient, key string, sent time.Time) bo
 	if hadEnded || m.uncovered(sent).After(sent) {
 		return false
 	}
-	if reach.WarningMode(r) == events.WarningsNow {
-		return !reach.WarningHoursBegin(r, m.Warning.Noted).After(sent)
+	if oncall.WarningMode(r) == events.WarningsNow {
+		return !oncall.WarningHoursBegin(r, m.Warning.Noted).After(sent)
 	}
 	zone, err := events.Location(r.Zone)
 	if err != nil {
 		zone = time.UTC
 	}
 	until := time.UnixMilli(ms).In(zone)
-	return until.Hour() == reach.DigestHour && until.Minute() == 0
+	return until.Hour() == oncall.DigestHour && until.Minute() == 0
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -91,7 +90,7 @@ func (w *Witness) lastAnswered(c *outageCase, s *story) (at time.Time) {
 	if by := w.earlierAnswer(c.outage); by != nil {
 		at = moment.Earlier(by.Time, c.opened)
 	}
-	if lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), reach.Undoing(c.id, s.answers)); lapsed != nil {
+	if lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), oncall.Undoing(c.id, s.answers)); lapsed != nil {
 		at = moment.Later(at, lapsed.Ends)
 	}
 	return at

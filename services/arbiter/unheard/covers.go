@@ -8,7 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -140,8 +140,8 @@ func (v *covers) start(c *outageCase, s *story) time.Time {
 		start = moment.Later(start, v.freeSince(c, s.suppression))
 	}
 	start = start.Add(-c.headStart)
-	lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), reach.Undoing(c.id, s.answers))
-	return moment.Later(start, reach.Resumed(c.catalog, v.all, v.catalog.Hosts[c.Host].Windows, c.Check, lapsed))
+	lapsed := cmp.Or(events.AcknowledgedBy(c.id, s.answers), oncall.Undoing(c.id, s.answers))
+	return moment.Later(start, oncall.Resumed(c.catalog, v.all, v.catalog.Hosts[c.Host].Windows, c.Check, lapsed))
 }
 
 // freeSince returns the last moment at which something has stopped suppressing an outage.

@@ -16,7 +16,7 @@
 // its outages share their clocks, and it stays unheard in the pauses (series.go).
 //
 // An opened event has the oldest format among the nodes at that moment. So the event itself says whether the outage began after the last node's
-// upgrade, and no clock has to say when that was (reach.InNet).
+// upgrade, and no clock has to say when that was (oncall.InNet).
 //
 // The clocks are only in memory. They begin at zero when a node starts and when a lost majority returns, because until then deliveries
 // may be missing from the log. All nodes judge for themselves, and need not agree to the second.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -54,7 +54,7 @@ func (w *Witness) latestFlapNews(o *outage) *story {
 // mailers owe the news again. An incident stays open.
 func (w *Witness) isOutdated(v verdict, o *outage) bool {
 	knowsBeginning := !o.began.Before(w.settled)
-	isEarlier := o.began.Sub(v.at) > pause.Limit/2 // The clocks may differ.
+	isEarlier := o.began.Sub(v.at) > series.PauseLimit/2 // The clocks may differ.
 	stillCounts := v.accepted && (o.headStart < Patience || trait.OfRecipient(v.to).Incidents)
 	return knowsBeginning && isEarlier && !stillCounts
 }

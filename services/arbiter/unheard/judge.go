@@ -9,7 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -72,7 +71,7 @@ func (w *Witness) caseOf(o *outage) (c outageCase, watched bool) {
 	if !configured || def.NoRecipients {
 		return c, false
 	}
-	c.recipients = reach.Recipients(c.catalog, o.Check)
+	c.recipients = oncall.Recipients(c.catalog, o.Check)
 	return c, w.notifies || len(c.recipients) > 0
 }
 
@@ -190,10 +189,10 @@ func isSMS(address string) bool {
 
 // counts reports whether a message to an address proves that the outage is heard.
 func (c *outageCase) counts(address string, now time.Time) bool {
-	return !reach.IsMachine(address) || !slices.ContainsFunc(oncall.All(c.catalog, c.recipients, now), isPerson)
+	return !oncall.IsMachine(address) || !slices.ContainsFunc(oncall.All(c.catalog, c.recipients, now), isPerson)
 }
 
-func isPerson(address string) bool { return !reach.IsMachine(address) }
+func isPerson(address string) bool { return !oncall.IsMachine(address) }
 
 // stopClocks notes that an outage is suppressed or acknowledged.
 func (c *outageCase) stopClocks(s *story) {

@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // A service that is down for 42 s of every 50 has no outage of five minutes. So each outage takes over the clocks of the one before it,
-// unless the check was up for pause.Limit. The witness adds up for itself, so that it notices a mistake in the mailers' sums.
+// unless the check was up for series.PauseLimit. The witness adds up for itself, so that it notices a mistake in the mailers' sums.
 
 const (
 	// seriesFormat is the first format in which people can acknowledge in a pause.
@@ -19,8 +19,8 @@ const (
 	mostEarlier = 16
 )
 
-// series is what an outage has taken over from those before it.
-type series struct {
+// crashLoop is what an outage has taken over from those before it.
+type crashLoop struct {
 	began      time.Time // with the first outage that this witness knows
 	repeated   bool      // this outage isn't the first
 	countsFrom time.Time // when an acknowledgement has last made the clocks begin anew
@@ -39,12 +39,12 @@ type earlierOutage struct {
 
 // goesOn reports whether an outage is open, or the check may be in a pause after it.
 func (o *outage) goesOn(at time.Time) bool {
-	return o.isOpen() || !o.removed && pause.Between(o.closed, at)
+	return o.isOpen() || !o.removed && series.InPause(o.closed, at)
 }
 
 // follow makes an outage the next one of a series.
 func (o *outage) follow(before *outage) {
-	o.series = before.series
+	o.crashLoop = before.crashLoop
 	o.repeated = true
 	o.running = true
 	o.counting = true
@@ -62,7 +62,7 @@ func (o *outage) follow(before *outage) {
 
 // resetClocks forgets all time that has counted.
 func (o *outage) resetClocks() {
-	o.series = series{began: o.began, repeated: o.repeated, countsFrom: o.countsFrom}
+	o.crashLoop = crashLoop{began: o.began, repeated: o.repeated, countsFrom: o.countsFrom}
 	o.waited = 0
 	o.down = 0
 }
@@ -89,7 +89,7 @@ func (w *Witness) noteAnswer(r *events.Remark, now time.Time) {
 	isKnown := slices.ContainsFunc(w.answers[r.Check], func(known events.Remark) bool {
 		return known.Outage == r.Outage && known.Kind == r.Kind && known.Step == r.Step
 	})
-	if !isKnown && now.Sub(r.Time) <= pause.Memory {
+	if !isKnown && now.Sub(r.Time) <= series.Memory {
 		w.answers[r.Check] = append(w.answers[r.Check], *r)
 	}
 }
@@ -97,7 +97,7 @@ func (w *Witness) noteAnswer(r *events.Remark, now time.Time) {
 // forgetAnswers drops the answers that no longer count.
 func (w *Witness) forgetAnswers(now time.Time) {
 	for check, all := range w.answers {
-		w.answers[check] = slices.DeleteFunc(all, func(r events.Remark) bool { return now.Sub(r.Time) > pause.Memory })
+		w.answers[check] = slices.DeleteFunc(all, func(r events.Remark) bool { return now.Sub(r.Time) > series.Memory })
 		if len(w.answers[check]) == 0 {
 			delete(w.answers, check)
 		}

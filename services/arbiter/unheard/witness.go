@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,7 +50,7 @@ type outage struct {
 	waited  time.Duration // its clock
 	running bool          // that clock ran at the last judgement
 
-	series
+	crashLoop
 	down          time.Duration // how long nothing but flapping has suppressed it
 	counting      bool          // that was so at the last judgement
 	withheld      bool          // its first notification was suppressed then, and not by flapping
@@ -97,7 +97,7 @@ func New() *Witness {
 // Configure replaces the configuration.
 func (w *Witness) Configure(c events.Catalog) {
 	w.catalog = c
-	w.notifies = reach.NotifiesAnybody(c)
+	w.notifies = oncall.NotifiesAnybody(c)
 	w.checksOf = nil
 }
 
@@ -118,7 +118,7 @@ func (w *Witness) Committed(e *events.Outage, seq uint64) {
 
 // newOutage returns the outage of an event. before is the check's previous outage, or nil.
 func newOutage(e *events.Outage, before *outage) *outage {
-	o := &outage{Check: e.Check, id: e.Outage, opened: e.Opened, inNet: reach.InNet(e), series: series{began: e.Opened}}
+	o := &outage{Check: e.Check, id: e.Outage, opened: e.Opened, inNet: oncall.InNet(e), crashLoop: crashLoop{began: e.Opened}}
 	if a := e.Alert; a != nil && !e.Event.Ends() {
 		o.alert = &events.Reported{Alert: a.Brief(), By: e.ReportedBy}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -57,8 +56,8 @@ func (c *outageCase) problem(reason string) events.Problem {
 		name = fmt.Sprintf("%s (%s)", name, events.Excerpt(c.alert.Title))
 	}
 	remedy := fmt.Sprintf("if you are dealing with it: dmonitor ack %s; ", c.Check)
-	if reach.Orphan(c.catalog, c.Check) {
-		remedy += reach.OrphanRemedy(c.catalog, c.Check)
+	if oncall.Orphan(c.catalog, c.Check) {
+		remedy += oncall.OrphanRemedy(c.catalog, c.Check)
 	} else {
 		remedy += "to see what was tried: dmonitor why " + c.Check.String()
 	}
@@ -101,7 +100,7 @@ func (w *Witness) reason(c *outageCase, s *story, now time.Time) string {
 func byAddress(verdicts []verdict) (failed []verdict, machines []string) {
 	for _, v := range verdicts {
 		switch {
-		case v.accepted && reach.IsMachine(v.to):
+		case v.accepted && oncall.IsMachine(v.to):
 			machines = append(machines, v.to)
 		case v.failure != "":
 			failed = append(failed, v)
@@ -116,7 +115,7 @@ func byAddress(verdicts []verdict) (failed []verdict, machines []string) {
 func (c *outageCase) nothingAccepted(now time.Time) string {
 	people := slices.DeleteFunc(oncall.All(c.catalog, c.recipients, now), func(to string) bool { return !c.counts(to, now) })
 	if len(people) == 0 {
-		people = reach.Names(c.recipients)
+		people = oncall.AsConfigured(c.recipients)
 	}
 	return "no notification to " + phrase.Few(people, mostNamed) + " has been accepted"
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -74,7 +73,7 @@ func (w *world) receive(first, last *letter.Item) {
 	m.Time, m.Parcel, m.To = w.now, w.parcels, first.Recipient
 	o.Messages = append(o.Messages, m)
 	w.messages++
-	if m.Kind == backtest.Down && !reach.IsMachine(m.To) {
+	if m.Kind == backtest.Down && !oncall.IsMachine(m.To) {
 		w.react(o)
 	}
 }
@@ -86,15 +85,15 @@ func isRemark(item *letter.Item, kind events.RemarkKind) bool {
 // firstMessage returns in whose name an address hears of an outage. That only describes the message: the outbox has decided it.
 func (w *world) firstMessage(o *outage, item *letter.Item) backtest.Message {
 	c, to := w.catalogFor(o), item.Recipient
-	m := backtest.Message{Kind: backtest.Down, Recipient: to, LastResort: reach.Orphan(c, o.Check)}
-	recipients := reach.Recipients(c, o.Check)
+	m := backtest.Message{Kind: backtest.Down, Recipient: to, LastResort: oncall.Orphan(c, o.Check)}
+	recipients := oncall.Recipients(c, o.Check)
 	due, _ := oncall.DueNow(c, recipients, o.Opened, item.Created)
 	if i := slices.IndexFunc(due, func(p oncall.Person) bool { return events.SameRecipient(p.Address, to) }); i >= 0 {
 		m.Person, m.Recipient = due[i].Name, due[i].Recipient.Address
 		return m
 	}
 	// If the outage was suppressed at first, its delays count from a later moment, at which others may have been next in the rota.
-	if i := slices.IndexFunc(recipients, func(r events.Recipient) bool { return reach.MayReach(c, r.Address, to) }); i >= 0 {
+	if i := slices.IndexFunc(recipients, func(r events.Recipient) bool { return oncall.MayReach(c, r.Address, to) }); i >= 0 {
 		m.Recipient = recipients[i].Address
 	}
 	if owners := oncall.Owners(c, to); len(owners) > 0 {
@@ -151,7 +150,7 @@ func (w *world) stories() []backtest.Story {
 func (w *world) explainSilence(o *outage) {
 	wasFree := len(o.Held) == 0 || !o.held.IsZero() && o.held.Before(w.until) && o.isOpen(o.held)
 	switch {
-	case len(reach.Recipients(w.catalogFor(o), o.Check)) == 0:
+	case len(oncall.Recipients(w.catalogFor(o), o.Check)) == 0:
 		o.Held = []backtest.Hold{backtest.Unwanted}
 	case wasFree:
 		o.hold(backtest.NotDue, time.Time{})

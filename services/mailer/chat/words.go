@@ -10,7 +10,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -114,7 +114,7 @@ func Edited(recipient string, c Change, s State, catalog *events.Catalog, o lett
 	o.Now = s.Event.Time
 	n = letter.Short(n, []letter.Item{{Notice: notice}}, catalog, o)
 	if s.isAcknowledged() && !s.By.Ends.IsZero() {
-		n.Text = "Acknowledged" + until(s.By.Ends, reach.Zone(*catalog, recipient)) + ".\n" + n.Text
+		n.Text = "Acknowledged" + until(s.By.Ends, oncall.Zone(*catalog, recipient)) + ".\n" + n.Text
 	}
 	return n
 }

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Hour is when digests are sent, on working days.
-const Hour = reach.DigestHour
+const Hour = oncall.DigestHour
 
 // Moment returns the latest moment for a digest today, and the next one after now; today is zero if there was none. A digest belongs to
 // the working day on which it is written.

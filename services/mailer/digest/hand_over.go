@@ -9,7 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/effects"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -63,7 +62,7 @@ func (a *Arrival) Bulletin(c events.Catalog, acknowledged []Finding, failing fun
 	var hers []Finding
 	for _, f := range acknowledged {
 		beforeHer := a.seen || f.Acknowledgement.Time.Before(since)
-		if beforeHer && isAmong(reach.Names(reach.Recipients(c, f.Check)), events.RotaChannel+"/"+a.rota.Name) {
+		if beforeHer && isAmong(oncall.AsConfigured(oncall.Recipients(c, f.Check)), events.RotaChannel+"/"+a.rota.Name) {
 			hers = append(hers, f)
 			keyTime = moment.Later(keyTime, f.Acknowledgement.Time)
 		}

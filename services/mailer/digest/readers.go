@@ -3,7 +3,7 @@ package digest
 import (
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,7 +19,7 @@ func NewPile(c events.Catalog, all []Finding, takes func(events.Recipient) bool)
 	c.Alerts = AlertsAmong(all)
 	left := map[events.Check]bool{}
 	for i := range all {
-		left[all[i].Check] = reach.LeftToOperators(c, all[i].Check, takes)
+		left[all[i].Check] = oncall.LeftToOperators(c, all[i].Check, takes)
 	}
 	return &Pile{all: all, catalog: c, left: left}
 }
@@ -30,7 +30,7 @@ func (p *Pile) For(r events.Recipient) []Finding {
 	for i := range all {
 		f := &all[i]
 		asOperator := r.Operator && p.left[f.Check]
-		f.Unwanted = !asOperator && !reach.GetsWarningsOf(p.catalog, r, f.Check)
+		f.Unwanted = !asOperator && !oncall.GetsWarningsOf(p.catalog, r, f.Check)
 	}
 	return all
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,14 +24,14 @@ func TestWhatNobodyTakesGoesToTheOperators(t *testing.T) {
 		takes      func(events.Recipient) bool
 		want       string
 	}{
-		"the team has no file":                  {"web@x", reach.TakesWarnings, "ops@x"},
-		"the team takes them":                   {"web@x daily@x", reach.TakesWarnings, "daily@x"},
-		"the team wants none":                   {"off@x", reach.TakesWarnings, ""},
-		"only one of the team wants none":       {"web@x off@x", reach.TakesWarnings, "ops@x"},
-		"no file names the check":               {"", reach.TakesWarnings, "ops@x"},
-		"short outages need a digest":           {"now@x", reach.TakesDigest, "ops@x"},
-		"forgotten outages need no digest":      {"now@x", reach.ReadsWarnings, "now@x"},
-		"forgotten outages are no new incident": {"pagerduty/x", reach.ReadsWarnings, "ops@x"},
+		"the team has no file":                  {"web@x", oncall.TakesWarnings, "ops@x"},
+		"the team takes them":                   {"web@x daily@x", oncall.TakesWarnings, "daily@x"},
+		"the team wants none":                   {"off@x", oncall.TakesWarnings, ""},
+		"only one of the team wants none":       {"web@x off@x", oncall.TakesWarnings, "ops@x"},
+		"no file names the check":               {"", oncall.TakesWarnings, "ops@x"},
+		"short outages need a digest":           {"now@x", oncall.TakesDigest, "ops@x"},
+		"forgotten outages need no digest":      {"now@x", oncall.ReadsWarnings, "now@x"},
+		"forgotten outages are no new incident": {"pagerduty/x", oncall.ReadsWarnings, "ops@x"},
 	} {
 		catalog := events.Catalog{Recipients: files, Checks: map[events.Check]events.Definition{check: {Recipients: strings.Fields(c.recipients)}}}
 		pile := NewPile(catalog, []Finding{{Finding: events.Finding{Check: check}}}, c.takes)
@@ -58,7 +58,7 @@ func TestNoneGetsNoWarnings(t *testing.T) {
 		Checks:     map[events.Check]events.Definition{check.Check: {NoRecipients: true}},
 		Inbound:    map[string]events.Inbound{"lab": {Name: "lab", NoRecipients: true}},
 	}
-	for _, f := range NewPile(c, []Finding{{Finding: check}, {Finding: alert}}, reach.TakesWarnings).For(ops) {
+	for _, f := range NewPile(c, []Finding{{Finding: check}, {Finding: alert}}, oncall.TakesWarnings).For(ops) {
 		if !f.Unwanted {
 			t.Errorf("the operator gets %s", f.Check)
 		}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
@@ -86,7 +86,7 @@ func (s *State) missedAfterWait(x *story) []string {
 	if !missed {
 		return nil
 	}
-	return reach.AtOnce(*s.catalog, x.recipients(s.catalog), due)
+	return oncall.AtOnce(*s.catalog, x.recipients(s.catalog), due)
 }
 
 // hostWaitAfterFor returns until when the first notice of an outage that has waited goes on waiting for its host; the zero time: it

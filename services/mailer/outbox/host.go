@@ -7,7 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
@@ -81,11 +81,11 @@ func (s *State) outagesOfHost(host, recipient string) []quiet.HostOutage {
 // mayGet reports whether a recipient may be notified of a check's outages, also as an operator if the check has no recipients.
 func (s *State) mayGet(check events.Check, recipient string) bool {
 	c := *s.catalog
-	if reach.IsNotified(c, check, recipient) {
+	if oncall.IsNotified(c, check, recipient) {
 		return true
 	}
-	isOperator := func(r events.Recipient) bool { return r.Operator && reach.MayReach(c, r.Address, recipient) }
-	return slices.ContainsFunc(c.Recipients, isOperator) && reach.Orphan(c, check)
+	isOperator := func(r events.Recipient) bool { return r.Operator && oncall.MayReach(c, r.Address, recipient) }
+	return slices.ContainsFunc(c.Recipients, isOperator) && oncall.Orphan(c, check)
 }
 
 // knowsHostIsDown reports whether the notice of an earlier outage of the host was sent to the recipient, or is on its way. In doubt it

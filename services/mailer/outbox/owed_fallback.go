@@ -6,7 +6,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -16,7 +15,7 @@ import (
 type attempts [][]*row
 
 // again returns the repeated round to which a row belongs; 0: to none.
-func (r *row) again() int { return reach.RoundOf(r.remark) }
+func (r *row) again() int { return oncall.RoundOf(r.remark) }
 
 // finishedAt returns when a row became final, by this mailer's clock if it has heard of that at once.
 func (r *row) finishedAt() time.Time { return here(r.at, r.seen) }
@@ -136,7 +135,7 @@ func (o *owing) again(x *story, tried attempts, relief oncall.Relief, resumed ti
 	if len(relief.AllMissed) == 0 {
 		return
 	}
-	repetition := reach.NextRepetition(*o.catalog, relief, o.phoneAttempts(x, tried, resumed), o.Timing.Round)
+	repetition := oncall.NextRepetition(*o.catalog, relief, o.phoneAttempts(x, tried, resumed), o.Timing.Round)
 	if repetition.Round == 0 {
 		return
 	}
@@ -144,7 +143,7 @@ func (o *owing) again(x *story, tried attempts, relief oncall.Relief, resumed ti
 		o.next = moment.Sooner(o.next, repetition.Due)
 		return
 	}
-	word := reach.RoundReminder(x.id, o.t.check, repetition.Round, o.Node, o.now)
+	word := oncall.RoundReminder(x.id, o.t.check, repetition.Round, o.Node, o.now)
 	unreached := o.unreached(tried, time.Time{})
 	for _, to := range oncall.Addresses(*o.catalog, repetition.Who) {
 		hasFailed := slices.ContainsFunc(unreached, func(u oncall.Unreached) bool { return events.SameRecipient(u.Address, to) })
@@ -153,14 +152,14 @@ func (o *owing) again(x *story, tried attempts, relief oncall.Relief, resumed ti
 		}
 		o.want(want{
 			row:   row{id: events.RemarkNoticeID(word.ID, to), to: to, story: x, step: x.steps, remark: word.ID},
-			about: word, again: repetition.Round, why: func() string { return reach.BecauseAgain(repetition.Round) },
+			about: word, again: repetition.Round, why: func() string { return oncall.BecauseAgain(repetition.Round) },
 			due: o.now, catalog: o.catalog, wakes: true,
 		}, false)
 	}
 }
 
 // phoneAttempts returns what became of the calls and SMS about a story, in the first round and in the repeated ones.
-func (o *owing) phoneAttempts(x *story, tried attempts, resumed time.Time) (all []reach.Attempt) {
+func (o *owing) phoneAttempts(x *story, tried attempts, resumed time.Time) (all []oncall.Attempt) {
 	var rows []*row
 	for _, line := range tried {
 		rows = append(rows, o.decisive(line))
@@ -172,7 +171,7 @@ func (o *owing) phoneAttempts(x *story, tried attempts, resumed time.Time) (all 
 	}
 	for _, r := range rows {
 		if oncall.IsPhone(r.to) {
-			all = append(all, reach.Attempt{Address: r.to, Round: r.again(), Missed: o.failedAt(r), Outdated: r.outdated(resumed)})
+			all = append(all, oncall.Attempt{Address: r.to, Round: r.again(), Missed: o.failedAt(r), Outdated: r.outdated(resumed)})
 		}
 	}
 	return all

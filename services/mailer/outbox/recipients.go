@@ -5,13 +5,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // learnNet records that the safety net applies to a story, if one of its events says so.
 func (x *story) learnNet(e Event) {
-	if e.Outage != nil && reach.InNet(e.Outage) {
+	if e.Outage != nil && oncall.InNet(e.Outage) {
 		x.inNet = true
 	}
 }
@@ -21,7 +20,7 @@ func (x *story) recipients(c *events.Catalog) []events.Recipient {
 	if x.topic.isTrouble() {
 		return oncall.OperatorSettings(*c)
 	}
-	return reach.RecipientsIf(x.inNet, *c, x.topic.check)
+	return oncall.RecipientsIf(x.inNet, *c, x.topic.check)
 }
 
 // atOnce returns who is notified of an event of a story that isn't its end, and was decided at some time.
@@ -29,7 +28,7 @@ func (x *story) atOnce(c *events.Catalog, decided time.Time) []string {
 	if x.topic.isTrouble() {
 		return oncall.Operators(*c, x.began, decided)
 	}
-	return reach.AtOnce(*c, x.recipients(c), x.began)
+	return oncall.AtOnce(*c, x.recipients(c), x.began)
 }
 
 // because explains to somebody why she is notified at a moment. Delays count from start.
@@ -38,13 +37,13 @@ func (x *story) because(c *events.Catalog, to string, start, at time.Time) strin
 	if !x.inNet {
 		return usual
 	}
-	return reach.Because(*c, x.topic.check, usual)
+	return oncall.BecauseOrphan(*c, x.topic.check, usual)
 }
 
 // isUnheard reports whether a story is in the safety net, and no message about it has reached a person yet.
 func (x *story) isUnheard() bool {
 	return x.inNet && !slices.ContainsFunc(x.topic.rows, func(r *row) bool {
-		return r.story == x && r.role().opens() && r.arrived() && !reach.IsMachine(r.to)
+		return r.story == x && r.role().opens() && r.arrived() && !oncall.IsMachine(r.to)
 	})
 }
 

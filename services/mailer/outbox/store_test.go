@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -146,7 +146,7 @@ func TestIsNotified(t *testing.T) {
 	for c := range w.catalog.Checks {
 		for _, to := range []string{ann, bob, cat, hook, boss} {
 			want := slices.Contains(w.catalog.RecipientsOf(c), to)
-			w.expect(reach.IsNotified(w.catalog, c, to) == want, "%s, %s: want %t", c, to, want)
+			w.expect(oncall.IsNotified(w.catalog, c, to) == want, "%s, %s: want %t", c, to, want)
 		}
 	}
 }
@@ -154,7 +154,7 @@ func TestIsNotified(t *testing.T) {
 // IsNotified is asked for each recipient and check of a host, so it makes no list. This test counts allocations, and isn't parallel.
 func TestIsNotifiedMakesNoList(t *testing.T) {
 	c := events.Merge([]events.Contribution{{Node: "a", Recipients: []events.Recipient{to(ann), to(bob), to(cat)}}})
-	if n := testing.AllocsPerRun(10, func() { reach.IsNotified(c, check(www), cat) }); n > 0 {
+	if n := testing.AllocsPerRun(10, func() { oncall.IsNotified(c, check(www), cat) }); n > 0 {
 		t.Errorf("%v allocations", n)
 	}
 }

@@ -72,7 +72,7 @@ type story struct {
 	steps        int       // of its latest committed event that is known; 0: none is
 	began, ended time.Time // by this mailer's clock
 	removed      bool      // it ended because its check was removed
-	inNet        bool      // see reach.InNet
+	inNet        bool      // see oncall.InNet
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
 	heard        time.Time // seen, if this mailer has heard its beginning being committed; zero: it has only read that
 	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 	"github.com/dmonitor/dmonitor/services/mailer/told"
@@ -41,7 +41,7 @@ type Timing struct {
 // DefaultTiming is the timing of every mailer outside tests.
 var DefaultTiming = Timing{
 	First: 5 * time.Second, Longest: 15 * time.Minute, Server: time.Minute, Again: 30 * time.Second, GiveUp: 24 * time.Hour,
-	Extended: 7 * 24 * time.Hour, Removed: time.Minute, Unreached: 5 * time.Minute, Round: reach.RoundPause,
+	Extended: 7 * 24 * time.Hour, Removed: time.Minute, Unreached: 5 * time.Minute, Round: oncall.RoundPause,
 	TakeOver: 15 * time.Second, Claim: 20 * time.Second, Overtake: 30 * time.Second,
 	Election: 12 * time.Second, Courtesy: 2 * time.Second, Stuck: events.UncommittedAfter, Stale: 20 * time.Second, Ask: time.Second,
 	Reread: 30 * time.Second, Look: 5 * time.Second, Present: 2 * events.PresenceInterval,

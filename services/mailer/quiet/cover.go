@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -46,7 +46,7 @@ func (b *Book) planned(catalog *events.Catalog, c events.Check, at time.Time) (C
 		}
 	}
 	if longest.ID != "" {
-		why := fmt.Sprintf("%s has silenced %s until %s", longest.By, reach.ShownPattern(longest.Pattern), stamp(longest.Until))
+		why := fmt.Sprintf("%s has silenced %s until %s", longest.By, oncall.ShownPattern(longest.Pattern), stamp(longest.Until))
 		return Cover{events.BySilence, longest.Until, because(why, longest.Because)}, true
 	}
 	if w, until, ok := b.catalog.Maintenance(c.Host, at); ok {

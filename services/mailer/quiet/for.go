@@ -6,7 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -133,7 +133,7 @@ func (b *Book) beginsToWait(c events.Check, x *outage, now time.Time) (Cover, bo
 		return Cover{}, false
 	}
 	cov, waits := b.byFor(c, x, now)
-	return cov, waits && len(reach.Recipients(b.catalog, c)) > 0
+	return cov, waits && len(oncall.Recipients(b.catalog, c)) > 0
 }
 
 // endWait decides about an outage that has waited, and that nothing covers any more. People get the notice that they would have got without

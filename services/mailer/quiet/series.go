@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/pause"
 	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -45,7 +44,7 @@ func (b *Book) Unanswered(c events.Check, now time.Time) []string {
 	if last == nil || last.removed || last.acknowledged() {
 		return nil
 	}
-	if !last.closed.IsZero() && !pause.Between(last.closed, now) {
+	if !last.closed.IsZero() && !series.InPause(last.closed, now) {
 		return nil
 	}
 	ids, _ := b.latestSeries(c)

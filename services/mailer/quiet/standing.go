@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -17,7 +17,7 @@ type Standing struct {
 	Until time.Time // when that may change by itself; zero: it doesn't
 	From  time.Time // since when people could be notified of it: its beginning, or the end of what suppressed it
 
-	Resumed time.Time // see reach.Resumed: the delays of those who haven't been notified count from then
+	Resumed time.Time // see oncall.Resumed: the delays of those who haven't been notified count from then
 
 	Word       *events.Remark // the latest reminder, or notification that the check is flapping; nil: there is none
 	First      bool           // Word was the first notification of the outage
@@ -47,7 +47,7 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 		return st
 	}
 	if !x.undoing.Ends.IsZero() {
-		st.Resumed = reach.Resumed(b.catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c, x.undoing)
+		st.Resumed = oncall.Resumed(b.catalog, slices.Collect(maps.Values(b.silences)), b.catalog.Hosts[c.Host].Windows, c, x.undoing)
 	}
 	if at := b.checkedBy(c); now.Before(at) && x.opened.Before(b.added[c]) {
 		st.Until = at

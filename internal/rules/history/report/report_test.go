@@ -135,7 +135,7 @@ func (h *history) state(when time.Time) string {
 		return "blind"
 	case !h.isOpen(when):
 		return "up"
-	case slices.ContainsFunc(h.silences, func(s events.Silence) bool { return s.Covers(www, when) }):
+	case slices.ContainsFunc(h.silences, func(s events.Silence) bool { return events.Groups(nil).Silenced(&s, www, when) }):
 		return "silenced"
 	default:
 		return "down"

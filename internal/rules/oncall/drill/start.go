@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -53,7 +52,7 @@ func (s *Step) skipIfNeeded(c events.Catalog, person string) {
 		s.Detail = "it is no longer a step of " + person
 	case len(owners) > 1:
 		s.Detail = "it is shared with other people"
-	case reach.Reader(c, s.To) != person:
+	case oncall.Reader(c, s.To) != person:
 		s.Detail = "it is shared: alert.d/" + s.To + " notifies it, too; if only " + person + " reads it, write hosts: off there"
 	case s.After.Duration() >= Lasts:
 		s.Detail = "a drill ends after 30 minutes"

@@ -108,11 +108,11 @@ func (l *letter) title(compared effects.Comparison) string {
 		}
 		for _, person := range l.people {
 			if compared.Has(e.Is, person) && !compared.Has(e.Was, person) {
-				return fmt.Sprintf("%s is on call now (%s), because of an edit", effects.Names([]string{person}), e.Rota)
+				return fmt.Sprintf("%s is on call now (%s), because of an edit", oncall.Names([]string{person}), e.Rota)
 			}
 		}
 	}
-	return "An edit has changed the turns of " + effects.Names(l.people)
+	return "An edit has changed the turns of " + oncall.Names(l.people)
 }
 
 func (l *letter) text(compared effects.Comparison, doubles []effects.Double, unaware []string) string {

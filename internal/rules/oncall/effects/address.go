@@ -50,7 +50,7 @@ func (c Comparison) Unaware(all []Effect) (warnings []string) {
 		for _, p := range c.without(e.Is, e.Was) {
 			if e.Rota != "" && oncall.Rings(Address(c.After, p)) && !c.Has(people, p) {
 				people = append(people, p)
-				name := Names([]string{p})
+				name := oncall.Names([]string{p})
 				warnings = append(warnings, name+" gets time on call, and isn't notified of that, because an edit rings no phone; tell "+name+" yourself")
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -20,7 +21,7 @@ type Double struct {
 // String returns the warning.
 func (d Double) String() string {
 	return fmt.Sprintf("%s would be on call in both %s and %s from %s, and these rotas are for the same checks",
-		Names(d.People), d.Rotas[0], d.Rotas[1], Between(d.From, d.Until, d.Zone))
+		oncall.Names(d.People), d.Rotas[0], d.Rotas[1], Between(d.From, d.Until, d.Zone))
 }
 
 // Doubles returns the doubles that the change brings about, by their rotas and then by time.

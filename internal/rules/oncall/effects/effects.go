@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -30,9 +31,9 @@ type Effect struct {
 func (e Effect) String() string {
 	what := e.Rota
 	if what == "" {
-		what = "outages for " + Names([]string{e.Named})
+		what = "outages for " + oncall.Names([]string{e.Named})
 	}
-	return fmt.Sprintf("%s, %s: %s instead of %s", what, Between(e.From, e.Until, e.Zone), Names(e.Is), Names(e.Was))
+	return fmt.Sprintf("%s, %s: %s instead of %s", what, Between(e.From, e.Until, e.Zone), oncall.Names(e.Is), oncall.Names(e.Was))
 }
 
 // All returns the effects in each rota by its name, and then those on people who are named directly.

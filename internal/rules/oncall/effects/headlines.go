@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 )
 
 // A headline says what changes for one person: her name, and one of these verbs. Stored changes have headlines in their text, where
@@ -27,7 +29,7 @@ func (c Comparison) Headlines(all []Effect) []string {
 				continue
 			}
 			people = append(people, p)
-			lines = append(lines, Names([]string{c.Whose(p)})+c.gain(e))
+			lines = append(lines, oncall.Names([]string{c.Whose(p)})+c.gain(e))
 		}
 	}
 	for _, e := range all {
@@ -40,7 +42,7 @@ func (c Comparison) Headlines(all []Effect) []string {
 			if c.Has(c.inTheGap(e), p) { // Everybody is away, so she is woken all the same.
 				loss = c.gain(e)
 			}
-			lines = append(lines, Names([]string{c.Whose(p)})+loss)
+			lines = append(lines, oncall.Names([]string{c.Whose(p)})+loss)
 		}
 	}
 	return lines
@@ -50,7 +52,7 @@ func (c Comparison) Headlines(all []Effect) []string {
 func (c Comparison) gain(e Effect) string {
 	switch {
 	case e.Rota == "":
-		return getsOutages + c.when(e, "for "+Names([]string{e.Named}))
+		return getsOutages + c.when(e, "for "+oncall.Names([]string{e.Named}))
 	case c.LeavesNobody(e):
 		return getsOutages + c.when(e, "nobody is on call in "+e.Rota)
 	default:
@@ -70,7 +72,7 @@ func FindGain(text string, recipients []string) string {
 	for line := range strings.Lines(text) {
 		for _, r := range recipients {
 			begins := func(verb string) bool {
-				return strings.HasPrefix(lower(line), lower(Names([]string{r}))+verb)
+				return strings.HasPrefix(lower(line), lower(oncall.Names([]string{r}))+verb)
 			}
 			if begins(isOnCall) || begins(getsOutages) {
 				return strings.TrimRight(line, ".\n")

@@ -1,13 +1,11 @@
 package effects
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/rotatext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -30,9 +28,6 @@ func Shortened(lines []string) []string {
 	}
 	return lines
 }
-
-// Names returns recipients as a rota's file has them.
-func Names(recipients []string) string { return cmp.Or(rotatext.Names(recipients), "nobody") }
 
 // Between words a period, to follow "from". until is zero if it has no end.
 func Between(from, until time.Time, loc *time.Location) string {

@@ -3,6 +3,7 @@ package roster
 import (
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/effects"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -17,7 +18,7 @@ func (f Facts) withoutCalls(o *Outcome) (called []string) {
 	}
 	if len(called) > 0 {
 		o.Notified = slices.DeleteFunc(o.Notified, func(to string) bool { return has(called, to) })
-		o.Effects = append(o.Effects, Names(called)+" can't be notified of this: a call says only what is down")
+		o.Effects = append(o.Effects, oncall.Names(called)+" can't be notified of this: a call says only what is down")
 	}
 	return called
 }

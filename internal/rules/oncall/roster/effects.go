@@ -63,6 +63,3 @@ func (s *step) notify(cat events.Catalog, person string) {
 func has(all []string, recipient string) bool {
 	return slices.ContainsFunc(all, func(p string) bool { return events.SameRecipient(p, recipient) })
 }
-
-// Names returns recipients as a rota's file has them.
-func Names(recipients []string) string { return effects.Names(recipients) }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,7 +25,7 @@ func withBackup(t *testing.T) *story {
 func TestOnePersonForBothLevelsIsAWarning(t *testing.T) {
 	t.Parallel()
 	s := withBackup(t)
-	if out := s.do(ann, Request{Kind: Away, FirstDay: "2027-01-06"}); len(out.Warnings) > 0 || Names(out.Notified) != "ann, carol" {
+	if out := s.do(ann, Request{Kind: Away, FirstDay: "2027-01-06"}); len(out.Warnings) > 0 || oncall.Names(out.Notified) != "ann, carol" {
 		t.Errorf("ann's absence: %+v", out)
 	}
 	const both = "bob would be on call in both backup and ops from "
@@ -53,7 +54,7 @@ func TestSheIsNotifiedOnceUnderHerAddress(t *testing.T) {
 	s := withBackup(t)
 	s.files.Rotas[0].Turns[0].People = []string{"ann@example.com", "dave@example.com"}
 	s.publish()
-	if out := s.do(ann, Request{Kind: Away, FirstDay: "2027-01-06"}); Names(out.Notified) != "ann, dave@example.com" {
+	if out := s.do(ann, Request{Kind: Away, FirstDay: "2027-01-06"}); oncall.Names(out.Notified) != "ann, dave@example.com" {
 		t.Errorf("got %+v", out)
 	}
 	s.onCall(jan(6, 12), "dave@example.com")

@@ -100,7 +100,7 @@ func fits(rota *events.Rota, absences []events.Absence, who Actor, s events.Swap
 	if !who.Admin && !strings.EqualFold(who.Name, s.Person) {
 		if other := firstWithout(rota, who.Name, s.From, s.Until); other != nil {
 			return refusal.Newf(refusal.Forbidden, "%s may give away only a turn that is hers or his alone. On call on %s (%s): %s. An admin can make this swap",
-				who.Name, oncall.Moment(other.Since, loc), loc, Names(other.People))
+				who.Name, oncall.Moment(other.Since, loc), loc, oncall.Names(other.People))
 		}
 	}
 	for _, a := range absences {

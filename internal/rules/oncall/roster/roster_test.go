@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -82,7 +83,7 @@ func (s *story) refused(who Actor, r Request, want refusal.Reason, text string) 
 func (s *story) onCall(at time.Time, want string) {
 	s.t.Helper()
 	r := s.Catalog.Rotas["ops"]
-	if got := Names(r.On(at).People); got != want {
+	if got := oncall.Names(r.On(at).People); got != want {
 		s.t.Errorf("on call at %v: %s, want %s", at, got, want)
 	}
 }
@@ -277,7 +278,7 @@ func TestTheAbsenceOfSomebodyWhoIsNamed(t *testing.T) {
 			if c.others == "" {
 				effects, notified = "", "dave"
 			}
-			if strings.Join(out.Effects, "; ") != effects || Names(out.Notified) != notified {
+			if strings.Join(out.Effects, "; ") != effects || oncall.Names(out.Notified) != notified {
 				t.Errorf("%s: %q, notifying %q; want %q, notifying %s", name, out.Effects, out.Notified, effects, notified)
 			}
 		}

@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"testing"

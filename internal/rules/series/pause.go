@@ -1,6 +1,4 @@
-// Package pause says whether a check has recovered, or may only be up between two crashes. Outages with nothing but pauses between them
-// are a series: their time adds up (internal/rules/series), and people can acknowledge each of them while the series goes on.
-package pause
+package series
 
 import (
 	"slices"
@@ -9,19 +7,22 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+// After its end, an outage may only pause between two crashes. Outages with nothing but pauses between them are a series, and people can
+// acknowledge each of them while it goes on.
+
 const (
-	// Limit is how long a check has to be up to end a series.
-	Limit = 5 * time.Minute
+	// PauseLimit is how long a check has to be up to end a series.
+	PauseLimit = 5 * time.Minute
 	// Memory is for how long after its end an outage counts for its series.
 	Memory = 24 * time.Hour
 )
 
-// Between reports whether a check that has recovered at one moment is still in a pause at another. The two may be from different clocks.
-func Between(recovered, at time.Time) bool { return at.Sub(recovered).Abs() < Limit }
+// InPause reports whether a check that has recovered at one moment is still in a pause at another. The two may be from different clocks.
+func InPause(recovered, at time.Time) bool { return at.Sub(recovered).Abs() < PauseLimit }
 
-// After reports whether a check with this last event is in a pause. No pause follows a removal.
-func After(last *events.Outage, now time.Time) bool {
-	return last.Event == events.Closed && Between(last.Time, now)
+// PausesAfter reports whether a check with this last event is in a pause. No pause follows a removal.
+func PausesAfter(last *events.Outage, now time.Time) bool {
+	return last.Event == events.Closed && InPause(last.Time, now)
 }
 
 // Ends collects for each check the ends of the outages of its latest series.
@@ -30,7 +31,7 @@ type Ends map[events.Check][]events.Outage
 // Add takes the next event of the log.
 func (e Ends) Add(o events.Outage) {
 	earlier := e[o.Check]
-	beginsAnew := len(earlier) > 0 && !After(&earlier[len(earlier)-1], o.Opened)
+	beginsAnew := len(earlier) > 0 && !PausesAfter(&earlier[len(earlier)-1], o.Opened)
 	if beginsAnew || o.Event == events.Removed {
 		delete(e, o.Check)
 	}
@@ -61,5 +62,5 @@ func (e Ends) Acknowledgements(c events.Check, latest string, remarks []events.R
 
 // GoesOn reports whether the series of a check with this last event isn't over yet.
 func GoesOn(last *events.Outage, now time.Time) bool {
-	return last.Event == events.Opened || After(last, now)
+	return last.Event == events.Opened || PausesAfter(last, now)
 }

@@ -1,4 +1,4 @@
-package pause
+package series
 
 import (
 	"strings"
@@ -19,9 +19,9 @@ func TestEndsKeepOnlyTheLatestSeries(t *testing.T) {
 		want  string
 	}{
 		"an open outage after a pause":    {events.Opened, time.Minute, "ab"},
-		"an end after the longest pause":  {events.Closed, Limit - time.Second, "abc"},
-		"an open outage after a recovery": {events.Opened, Limit, ""},
-		"an end after a recovery":         {events.Closed, Limit, "c"},
+		"an end after the longest pause":  {events.Closed, PauseLimit - time.Second, "abc"},
+		"an open outage after a recovery": {events.Opened, PauseLimit, ""},
+		"an end after a recovery":         {events.Closed, PauseLimit, "c"},
 		"a removal":                       {events.Removed, time.Minute, ""},
 	} {
 		ends := Ends{}

@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"maps"
@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -16,10 +15,10 @@ import (
 func isMereChat(c events.Catalog, address string) bool {
 	traits := trait.OfRecipient(address)
 	isChat := traits.Shared && !traits.Machine && !traits.Incidents
-	if !isChat || len(oncall.Owners(c, address)) > 0 {
+	if !isChat || len(Owners(c, address)) > 0 {
 		return false
 	}
-	return !slices.ContainsFunc(oncall.UsedRotas(&c), func(rota string) bool { return oncall.MayBeOnCall(c, events.RotaChannel+"/"+rota, address) })
+	return !slices.ContainsFunc(UsedRotas(&c), func(rota string) bool { return MayBeOnCall(c, events.RotaChannel+"/"+rota, address) })
 }
 
 // operatorsHearWithin is how long it may take until the operators are notified of a recipient that fails. The arbiters wait five minutes,
@@ -60,7 +59,7 @@ func (all FailingChats) SpareHeartbeat(found map[string]events.Problem, c events
 
 // HumanOperators returns the addresses of the operators at a moment, without those that a program reads.
 func HumanOperators(c events.Catalog, at time.Time) []string {
-	return slices.DeleteFunc(oncall.All(c, oncall.OperatorSettings(c), at), IsMachine)
+	return slices.DeleteFunc(All(c, OperatorSettings(c), at), IsMachine)
 }
 
 // fails reports whether one of the problems keeps a recipient from being notified.

@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/trait"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -88,7 +87,7 @@ func Warned(c events.Catalog, check events.Check, at time.Time) (all []events.Re
 	left := LeftToOperators(c, check, TakesWarnings)
 	for _, r := range c.Recipients {
 		isFor := left && r.Operator || GetsWarningsOf(c, r, check)
-		if _, hasHours := oncall.Due(r, at); isFor && hasHours && TakesWarnings(r) {
+		if _, hasHours := Due(r, at); isFor && hasHours && TakesWarnings(r) {
 			all = append(all, r)
 		}
 	}
@@ -98,7 +97,7 @@ func Warned(c events.Catalog, check events.Check, at time.Time) (all []events.Re
 // WarningHoursBegin returns from when on a recipient with "warnings: now" or with hours gets a warning that begins at a moment. Hours
 // that are over for good don't count.
 func WarningHoursBegin(r events.Recipient, at time.Time) time.Time {
-	due, ok := oncall.Due(events.Recipient{When: r.WarningHours}, at)
+	due, ok := Due(events.Recipient{When: r.WarningHours}, at)
 	if !ok {
 		return at
 	}
@@ -111,7 +110,7 @@ func WarnedWhen(r events.Recipient, at time.Time, clock func(time.Time) string) 
 		return fmt.Sprintf("in the digest, on working days at %02d:00", DigestHour)
 	}
 	due := WarningHoursBegin(r, at)
-	if inHours, ok := oncall.Due(events.Recipient{When: r.When}, due); ok {
+	if inHours, ok := Due(events.Recipient{When: r.When}, due); ok {
 		due = inHours
 	}
 	if due.After(at) {
@@ -125,7 +124,7 @@ func WarningDetour(c events.Catalog, check events.Check, at time.Time) string {
 	if wantsNoWarnings(c, check) {
 		return ""
 	}
-	named := Names(Recipients(c, check))
+	named := AsConfigured(Recipients(c, check))
 	isTaken, isLeft := len(Warned(c, check, at)) > 0, LeftToOperators(c, check, TakesWarnings)
 	switch {
 	case isTaken && !isLeft:

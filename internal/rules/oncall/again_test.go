@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"slices"
@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -39,7 +38,7 @@ func TestNextRepetition(t *testing.T) {
 		"but not the next one":                {[]Attempt{{Address: "call/bob", Round: 1, Outdated: true}, missed("call/ann", 2, 35)}, again(2, "call/bob", 17)},
 		"there is no third":                   {[]Attempt{missed("call/ann", 2, 35), missed("call/bob", 2, 36)}, Repetition{Exhausted: true}},
 	} {
-		if got := NextRepetition(c, oncall.Relief{AllMissed: []string{"person/ann", "call/bob"}}, slices.Concat(first, x.later), RoundPause); got != x.want {
+		if got := NextRepetition(c, Relief{AllMissed: []string{"person/ann", "call/bob"}}, slices.Concat(first, x.later), RoundPause); got != x.want {
 			t.Errorf("%s: %+v, want %+v", name, got, x.want)
 		}
 	}
@@ -47,7 +46,7 @@ func TestNextRepetition(t *testing.T) {
 
 func TestNothingIsRepeatedWhileSomebodyMayReact(t *testing.T) {
 	t.Parallel()
-	if got := NextRepetition(events.Catalog{}, oncall.Relief{}, []Attempt{{Address: "call/ann", Missed: night}}, RoundPause); got != (Repetition{}) {
+	if got := NextRepetition(events.Catalog{}, Relief{}, []Attempt{{Address: "call/ann", Missed: night}}, RoundPause); got != (Repetition{}) {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -69,7 +68,7 @@ func Recipients(c events.Catalog, check events.Check) []events.Recipient {
 	if all := c.RecipientSettings(check); len(all) > 0 || !Orphan(c, check) {
 		return all
 	}
-	return oncall.OperatorSettings(c)
+	return OperatorSettings(c)
 }
 
 // RecipientsIf is Recipients for an outage that may be from before the safety net.
@@ -80,8 +79,8 @@ func RecipientsIf(inNet bool, c events.Catalog, check events.Check) []events.Rec
 	return c.RecipientSettings(check)
 }
 
-// Names returns the addresses of recipients, as they are configured.
-func Names(recipients []events.Recipient) []string {
+// AsConfigured returns the addresses of recipients. Rotas and people stay as they are.
+func AsConfigured(recipients []events.Recipient) []string {
 	names := make([]string, len(recipients))
 	for i := range recipients {
 		names[i] = recipients[i].Address
@@ -92,7 +91,7 @@ func Names(recipients []events.Recipient) []string {
 // Audience says in words who is notified of a new outage of a check, and why if that isn't its recipients.
 func Audience(c events.Catalog, check events.Check) string {
 	def, _ := c.Definition(check)
-	names := strings.Join(Names(Recipients(c, check)), ", ")
+	names := strings.Join(AsConfigured(Recipients(c, check)), ", ")
 	switch {
 	case def.NoRecipients:
 		return "nobody, on purpose (recipients: none)"
@@ -123,8 +122,8 @@ func OrphanRemedy(c events.Catalog, check events.Check) string {
 	return fmt.Sprintf(`name its recipients in %s ("recipients: none" if nobody is wanted), or %s`, place, byPattern)
 }
 
-// Because tells an operator why she gets the outage of an orphan, before the usual reason from oncall.Because.
-func Because(c events.Catalog, check events.Check, usual string) string {
+// BecauseOrphan tells an operator why she gets the outage of an orphan, before the usual reason from Because.
+func BecauseOrphan(c events.Catalog, check events.Check, usual string) string {
 	if !Orphan(c, check) {
 		return usual
 	}
@@ -135,15 +134,12 @@ func Because(c events.Catalog, check events.Check, usual string) string {
 	return text + " " + usual
 }
 
-// IsMachine reports whether a program reads what goes to an address. It accepts every message, whether or not anybody is awake.
-func IsMachine(address string) bool { return oncall.IsMachine(address) }
-
-// AtOnce is oncall.AtOnce for these recipients.
+// AtOnce returns who is notified as soon as an outage begins.
 func AtOnce(c events.Catalog, recipients []events.Recipient, began time.Time) (to []string) {
-	for _, s := range oncall.StepsFor(c, recipients, began) {
+	for _, s := range StepsFor(c, recipients, began) {
 		if !s.Due.After(began) {
 			to = append(to, s.To...)
 		}
 	}
-	return oncall.Once(to)
+	return Once(to)
 }

@@ -1,11 +1,10 @@
-package reach
+package oncall
 
 import (
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -25,23 +24,23 @@ func Resumed(c events.Catalog, silences []events.Silence, windows []events.Windo
 	if undoing == nil || undoing.Ends.IsZero() {
 		return time.Time{}
 	}
-	return oncall.Uncovered(c, silences, windows, check, moment.Later(undoing.Ends, undoing.Time))
+	return Uncovered(c, silences, windows, check, moment.Later(undoing.Ends, undoing.Time))
 }
 
-// Escalation is oncall.Escalation for an outage that may have resumed. Those who were notified before that keep their steps, and the delays of
+// ResumedEscalation is Escalation for an outage that may have resumed. Those who were notified before that keep their steps, and the delays of
 // the others count from then.
-func Escalation(c events.Catalog, recipients []events.Recipient, start, resumed, until time.Time, notified []string) []oncall.Step {
-	all := oncall.Escalation(c, recipients, start, until)
+func ResumedEscalation(c events.Catalog, recipients []events.Recipient, start, resumed, until time.Time, notified []string) []Step {
+	all := Escalation(c, recipients, start, until)
 	if !resumed.After(start) {
 		return all
 	}
-	only := func(steps []oncall.Step, aware bool) []oncall.Step {
+	only := func(steps []Step, aware bool) []Step {
 		for i := range steps {
 			steps[i].To = slices.DeleteFunc(steps[i].To, func(to string) bool {
 				return slices.ContainsFunc(notified, func(n string) bool { return events.SameRecipient(n, to) }) != aware
 			})
 		}
-		return slices.DeleteFunc(steps, func(s oncall.Step) bool { return len(s.To) == 0 })
+		return slices.DeleteFunc(steps, func(s Step) bool { return len(s.To) == 0 })
 	}
-	return append(only(all, true), only(oncall.Escalation(c, recipients, resumed, until), false)...)
+	return append(only(all, true), only(Escalation(c, recipients, resumed, until), false)...)
 }

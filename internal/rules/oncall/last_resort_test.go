@@ -1,11 +1,11 @@
-package reach_test
+package oncall_test
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -42,10 +42,10 @@ func TestLastResort(t *testing.T) {
 			c.def.Check = www
 			catalog.Checks = map[events.Check]events.Definition{www: *c.def}
 		}
-		if got := reach.Audience(catalog, www); got != c.audience {
+		if got := oncall.Audience(catalog, www); got != c.audience {
 			t.Errorf("%s: it notifies %q, want %q", name, got, c.audience)
 		}
-		because := reach.Because(catalog, www, "")
+		because := oncall.BecauseOrphan(catalog, www, "")
 		if (because == "") != (c.edit == "") || !strings.Contains(because, c.edit) {
 			t.Errorf("%s: the notification says %q, want the place %q", name, because, c.edit)
 		}
@@ -62,15 +62,15 @@ func TestTheNetBeginsWithItsFormat(t *testing.T) {
 		Checks:     map[events.Check]events.Definition{www: {}},
 		Recipients: []events.Recipient{{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true}},
 	}
-	for format, want := range map[int]int{reach.NetFormat - 1: 0, reach.NetFormat: 1} {
-		if got := reach.RecipientsIf(reach.InNet(&events.Outage{Format: format}), c, www); len(got) != want {
-			t.Errorf("format %d: got %v, want %d", format, reach.Names(got), want)
+	for format, want := range map[int]int{oncall.NetFormat - 1: 0, oncall.NetFormat: 1} {
+		if got := oncall.RecipientsIf(oncall.InNet(&events.Outage{Format: format}), c, www); len(got) != want {
+			t.Errorf("format %d: got %v, want %d", format, oncall.AsConfigured(got), want)
 		}
 	}
-	if got := reach.Because(c, www, "You are on call."); !strings.HasSuffix(got, "a file in alert.d. You are on call.") {
+	if got := oncall.BecauseOrphan(c, www, "You are on call."); !strings.HasSuffix(got, "a file in alert.d. You are on call.") {
 		t.Errorf("the usual reason doesn't follow: %q", got)
 	}
-	if got := reach.Because(c, www, ""); !strings.HasSuffix(got, "a file in alert.d.") {
+	if got := oncall.BecauseOrphan(c, www, ""); !strings.HasSuffix(got, "a file in alert.d.") {
 		t.Errorf("without a usual reason: %q", got)
 	}
 }
@@ -78,7 +78,7 @@ func TestTheNetBeginsWithItsFormat(t *testing.T) {
 func TestAnAlertThatNamesItsRecipientsIsNoOrphan(t *testing.T) {
 	www := events.Check{Host: "www", Test: "ssh"}
 	alert := events.Reported{Alert: events.Alert{Manual: true, Recipients: []string{"ann@example.com"}}}
-	if reach.Orphan(events.Catalog{Alerts: map[events.Check]events.Reported{www: alert}}, www) {
+	if oncall.Orphan(events.Catalog{Alerts: map[events.Check]events.Reported{www: alert}}, www) {
 		t.Error("it is an orphan")
 	}
 }
@@ -101,7 +101,7 @@ func TestNotifiesAnybody(t *testing.T) {
 			Inbound:    map[string]events.Inbound{"prometheus": {Recipients: c.sender}},
 			Checks:     map[events.Check]events.Definition{{Host: "www", Test: "ssh"}: {Recipients: c.check}},
 		}
-		if reach.NotifiesAnybody(catalog) != c.want {
+		if oncall.NotifiesAnybody(catalog) != c.want {
 			t.Errorf("%s: want %t", name, c.want)
 		}
 	}
@@ -109,7 +109,7 @@ func TestNotifiesAnybody(t *testing.T) {
 
 func TestIsMachine(t *testing.T) {
 	for address, want := range map[string]bool{"webhook/log": true, "mqtt/bus": true, "slack/ops": false, "ann@example.com": false} {
-		if reach.IsMachine(address) != want {
+		if oncall.IsMachine(address) != want {
 			t.Errorf("%s: want %t", address, want)
 		}
 	}
@@ -123,8 +123,8 @@ func TestWhatTheOperatorsDoNotGet(t *testing.T) {
 		Recipients: []events.Recipient{{Address: "ops@example.com", Hosts: []string{"gw"}, Operator: true}},
 	}
 	for _, check := range []events.Check{www, gone} {
-		if got := reach.Recipients(c, check); len(got) > 0 {
-			t.Errorf("%s goes to %v", check, reach.Names(got))
+		if got := oncall.Recipients(c, check); len(got) > 0 {
+			t.Errorf("%s goes to %v", check, oncall.AsConfigured(got))
 		}
 	}
 }

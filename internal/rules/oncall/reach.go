@@ -1,16 +1,15 @@
-package reach
+package oncall
 
 import (
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Reader returns who reads what goes to an address: the name of the person whose step it is. If it is the step of nobody or of several
 // people, or is also notified as itself, others may read it, and Reader returns the address.
 func Reader(c events.Catalog, address string) string {
-	owners, file := oncall.Owners(c, address), c.Recipient(address)
+	owners, file := Owners(c, address), c.Recipient(address)
 	if len(owners) != 1 || !file.Edited.IsZero() && !slices.Contains(file.Hosts, "off") {
 		return address
 	}
@@ -21,16 +20,16 @@ func Reader(c events.Catalog, address string) string {
 // it is, also in a rota.
 func MayReach(c events.Catalog, recipient, address string) bool {
 	names := func(one string) bool {
-		return events.SameRecipient(recipient, one) || oncall.MayBeOnCall(c, recipient, one)
+		return events.SameRecipient(recipient, one) || MayBeOnCall(c, recipient, one)
 	}
 	if names(address) {
 		return true
 	}
-	return events.RotaOf(recipient)+events.PersonName(recipient) != "" && slices.ContainsFunc(oncall.Owners(c, address), names)
+	return events.RotaOf(recipient)+events.PersonName(recipient) != "" && slices.ContainsFunc(Owners(c, address), names)
 }
 
 // Replaces reports whether the people of a step are notified because its recipient is a person who is away, or an address of hers.
-func Replaces(s *oncall.Step) bool {
+func Replaces(s *Step) bool {
 	name := events.PersonName(s.Recipient.Address)
 	ownStep := name != "" && name == s.Name
 	itself := func(to string) bool { return events.SameRecipient(to, s.Recipient.Address) }

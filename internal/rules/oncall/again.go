@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"fmt"
@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -37,7 +36,7 @@ type Repetition struct {
 
 // NextRepetition returns what follows if everybody has missed an outage. A repeated round takes the people in relief.AllMissed one at a
 // time: the next one follows when the one before has missed again. Outside tests, pause is RoundPause.
-func NextRepetition(c events.Catalog, relief oncall.Relief, attempts []Attempt, pause time.Duration) Repetition {
+func NextRepetition(c events.Catalog, relief Relief, attempts []Attempt, pause time.Duration) Repetition {
 	allMissed := relief.AllMissed
 	if len(allMissed) == 0 || slices.ContainsFunc(attempts, ringsOrWasAnswered) {
 		return Repetition{}
@@ -79,7 +78,7 @@ func firstLeft(c events.Catalog, people []string, attempts []Attempt, round int)
 
 // attemptsOf returns the attempts to reach somebody's steps.
 func attemptsOf(c events.Catalog, who string, attempts []Attempt) []Attempt {
-	steps := oncall.Addresses(c, who)
+	steps := Addresses(c, who)
 	return slices.DeleteFunc(slices.Clone(attempts), func(a Attempt) bool {
 		return !slices.ContainsFunc(steps, func(step string) bool { return events.SameRecipient(step, a.Address) })
 	})

@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"fmt"
@@ -39,7 +39,7 @@ func TestResumed(t *testing.T) {
 		"nothing was undone":  {nil, nil, time.Time{}},
 		"a person undid it":   {&events.Remark{Time: night}, nil, time.Time{}},
 		"the mailer was late": {&events.Remark{Ends: night, Time: late}, nil, late},
-		"maintenance went on": {&events.Remark{Ends: night, Time: night}, hours(-1, 2), night.Add(2 * time.Hour)},
+		"maintenance went on": {&events.Remark{Ends: night, Time: night}, window(-1, 2), night.Add(2 * time.Hour)},
 	} {
 		if got := Resumed(events.Catalog{}, nil, c.maintenance, disk, c.undoing); !got.Equal(c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
@@ -56,7 +56,7 @@ func TestDelaysCountFromWhenAnOutageResumes(t *testing.T) {
 		"03:00 [ann@x], 04:15 [boss@x]": night.Add(time.Hour),
 	} {
 		var got []string
-		for _, s := range Escalation(events.Catalog{}, recipients, night, resumed, night, []string{"Ann@x"}) {
+		for _, s := range ResumedEscalation(events.Catalog{}, recipients, night, resumed, night, []string{"Ann@x"}) {
 			got = append(got, fmt.Sprint(s.Due.Format("15:04 "), s.To))
 		}
 		if strings.Join(got, ", ") != want {

@@ -1,4 +1,4 @@
-package reach
+package oncall
 
 import (
 	"strings"
@@ -14,8 +14,8 @@ var (
 	off   = []string{"off"}
 )
 
-// hours returns a window whose times are hours after night.
-func hours(from, until int) []events.Window {
+// window returns a window whose times are hours after night.
+func window(from, until int) []events.Window {
 	return []events.Window{{From: night.Add(time.Duration(from) * time.Hour), Until: night.Add(time.Duration(until) * time.Hour)}}
 }
 
@@ -65,7 +65,7 @@ func TestWhereAWarningGoes(t *testing.T) {
 		return events.Recipient{Address: address, Hosts: hosts, Warnings: events.WarningsNow}
 	}
 	left := asks("db@x")
-	left.When = hours(-2, -1)
+	left.When = window(-2, -1)
 	const nobodyTakes = "no file in alert.d takes the warnings for "
 	for name, c := range map[string]struct {
 		sender         events.Inbound
@@ -94,7 +94,7 @@ func TestWhereAWarningGoes(t *testing.T) {
 		},
 	} {
 		catalog := withAlert(c.sender, c.files...)
-		if got := strings.Join(Names(Warned(catalog, disk, night)), ", "); got != c.warned {
+		if got := strings.Join(AsConfigured(Warned(catalog, disk, night)), ", "); got != c.warned {
 			t.Errorf("%s: %q are warned, want %q", name, got, c.warned)
 		}
 		if got := WarningDetour(catalog, disk, night); got != c.detour {
@@ -113,16 +113,16 @@ func TestWhenAWarningGoes(t *testing.T) {
 	}{
 		"daily":             {events.Recipient{Warnings: events.WarningsDaily}, "in the digest, on working days at 08:00"},
 		"now":               {events.Recipient{Warnings: now}, "at once"},
-		"warning hours":     {events.Recipient{Warnings: now, WarningHours: hours(5, 9)}, "at 08:00, when its hours begin"},
-		"both hours":        {events.Recipient{Warnings: now, WarningHours: hours(5, 9), When: hours(6, 9)}, "at 09:00, when its hours begin"},
-		"the one is over":   {events.Recipient{Warnings: now, WarningHours: hours(5, 9), When: hours(-2, -1)}, "at 08:00, when its hours begin"},
-		"the other is over": {events.Recipient{Warnings: now, WarningHours: hours(-2, -1), When: hours(-2, 1)}, "at once"},
+		"warning hours":     {events.Recipient{Warnings: now, WarningHours: window(5, 9)}, "at 08:00, when its hours begin"},
+		"both hours":        {events.Recipient{Warnings: now, WarningHours: window(5, 9), When: window(6, 9)}, "at 09:00, when its hours begin"},
+		"the one is over":   {events.Recipient{Warnings: now, WarningHours: window(5, 9), When: window(-2, -1)}, "at 08:00, when its hours begin"},
+		"the other is over": {events.Recipient{Warnings: now, WarningHours: window(-2, -1), When: window(-2, 1)}, "at once"},
 	} {
 		if got := WarnedWhen(c.file, night, func(at time.Time) string { return at.Format("15:04") }); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
-	if got := WarningHoursBegin(events.Recipient{WarningHours: hours(-2, -1)}, night); !got.Equal(night) {
+	if got := WarningHoursBegin(events.Recipient{WarningHours: window(-2, -1)}, night); !got.Equal(night) {
 		t.Errorf("warning hours that are over begin at %v", got)
 	}
 }
