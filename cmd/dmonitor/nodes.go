@@ -13,7 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
-	"github.com/dmonitor/dmonitor/internal/rules/rights"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -175,7 +175,7 @@ func (c forgetCmd) Run(a *app) error {
 		}
 	case errors.Is(err, bus.ErrThere): // it has come back
 		return there
-	case rights.IsDenied(err):
+	case refusal.Is(err, refusal.Forbidden):
 		return err
 	case err != nil:
 		return hintError{err, "the history can't be written: are more than half of the nodes in nodes.txt up?"}

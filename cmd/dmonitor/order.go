@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/rules/rights"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -60,7 +61,7 @@ func (a *app) grant(b *bus.Bus) rights.Grant {
 func (a *app) do(b *bus.Bus, o events.Order, answer func(events.Result)) (bus.Done, error) {
 	o.By = a.person()
 	done, err := b.Do(a.ctx, o, answer)
-	if rights.IsDenied(err) {
+	if refusal.Is(err, refusal.Forbidden) {
 		return done, err
 	}
 	if err == nil || errors.Is(err, bus.ErrNotFound) || errors.Is(err, bus.ErrOldMember) || a.ctx.Err() != nil {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/rules/rights"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -122,13 +121,10 @@ func (p Person) grant(role Role) rights.Grant {
 	return rights.Grant{Name: p.Name, Role: p.Role, Hosts: p.limit(role), Catalog: p.catalog}
 }
 
-// refusal turns a denial into a refusal.
+// refusal returns what the rights say, unless nobody has logged in.
 func (p Person) refusal(err error) error {
-	switch {
-	case p.Name == "":
+	if p.Name == "" {
 		return ErrNobody
-	case rights.IsDenied(err):
-		return refusal.New(refusal.Forbidden, err.Error())
 	}
 	return err
 }

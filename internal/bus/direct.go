@@ -249,7 +249,7 @@ func (b *Bus) lastFromLeader(ctx context.Context, stream, pattern string) (store
 		} `json:"message"`
 	}
 	err := b.callInLine(ctx, b.lines.of(stream, reads), askWait, b.api()+"STREAM.MSG.GET."+stream, map[string]string{"last_by_subj": pattern}, &answer)
-	if code, _ := refusal(err); code == jetstream.JSErrCodeMessageNotFound {
+	if code, _ := serverRefusal(err); code == jetstream.JSErrCodeMessageNotFound {
 		return stored{}, ErrNotFound
 	}
 	if err != nil {

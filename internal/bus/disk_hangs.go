@@ -107,7 +107,7 @@ func (m *member) publishInDoubt(ctx context.Context, msg *nats.Msg, opts []jetst
 	}
 	defer m.inboxes.release(in, false)
 	ack, first := nextAck(ctx, in)
-	if code, _ := refusal(first); code == 0 {
+	if code, _ := serverRefusal(first); code == 0 {
 		return ack, first
 	}
 	ctx, stop := context.WithTimeout(ctx, waitAfterRefusal(msg.Subject))

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/internal/bus/internal/door"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/rules/rights"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -94,19 +95,14 @@ func (m *member) mayRequest(ctx context.Context, caller door.Caller, subject str
 // turnedAway is the answer to a request that wasn't passed on. It reads as the reply to an order, and as that of a desk.
 type turnedAway struct {
 	reply
-	Refusal *deskRefusal `json:"refusal,omitempty"`
-}
-
-type deskRefusal struct {
-	Why  string `json:"why"`
-	Text string `json:"text"`
+	Refusal *refusal.Error `json:"refusal,omitempty"`
 }
 
 func turnAway(err error) turnedAway {
 	answer := turnedAway{reply: failedOrder(err)}
 	answer.Nothing = errors.Is(err, ErrNotFound)
-	if rights.IsDenied(err) {
-		answer.Refusal = &deskRefusal{Why: "forbidden", Text: err.Error()}
+	if refusal.Is(err, refusal.Forbidden) {
+		answer.Refusal = refusal.New(refusal.Forbidden, err.Error())
 	}
 	return answer
 }
@@ -116,7 +112,7 @@ func denialIn(data []byte) error {
 	var answer turnedAway
 	readable := json.Unmarshal(data, &answer) == nil
 	if readable && answer.Refusal != nil {
-		return rights.DeniedError(events.CleanText(answer.Refusal.Text, events.MaxReason))
+		return refusal.New(refusal.Forbidden, events.CleanText(answer.Refusal.Text, events.MaxReason))
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
-	"github.com/dmonitor/dmonitor/internal/rules/rights"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -53,7 +53,7 @@ func TestTheDoorChecksRequestsThatAnotherNodeAnswers(t *testing.T) {
 	})
 	testkit.Eventually(t, "she is refused", func() bool {
 		_, err := ann.AcceptLists(within(t), events.Acceptance{}, nodes)
-		return rights.IsDenied(err)
+		return refusal.Is(err, refusal.Forbidden)
 	})
 	if err := ann.Repair(within(t), c.Name(1)); err == nil || !strings.Contains(err.Error(), "ann has the role viewer") {
 		t.Errorf("a viewer's repair: %v", err)

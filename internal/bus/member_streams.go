@@ -76,7 +76,7 @@ const codeNoPeers jetstream.ErrorCode = 10005
 func (m *member) create(ctx context.Context, want jetstream.StreamConfig) (jetstream.Stream, error) {
 	s, err := m.js.CreateStream(ctx, want)
 	for isMinor(want) && want.Replicas > 1 {
-		if code, _ := refusal(err); code != codeNoPeers {
+		if code, _ := serverRefusal(err); code != codeNoPeers {
 			break
 		}
 		want.Replicas--

@@ -94,7 +94,7 @@ func (b *Bus) Delete(ctx context.Context, stream string, seq uint64) error {
 // second one also stands for other failures.
 func isGone(err error) bool {
 	const sequenceNotFound, deleteFailed jetstream.ErrorCode = 10043, 10057
-	code, why := refusal(err)
+	code, why := serverRefusal(err)
 	return code == sequenceNotFound || code == deleteFailed && natstext.NoMessage.In(why)
 }
 

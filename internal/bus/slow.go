@@ -89,7 +89,7 @@ func isTimeout(err error) bool {
 func (b *Bus) callInLine(ctx context.Context, line *progress.Line, patience time.Duration, subject string, request, answer any) error {
 	ctx, end := line.Begin(ctx, patience)
 	err := awaitAPI(ctx, b.stores, subject, request, answer)
-	code, _ := refusal(err)
+	code, _ := serverRefusal(err)
 	end(err == nil || code != 0)
 	return err
 }

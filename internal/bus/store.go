@@ -47,7 +47,7 @@ func (b *Bus) storeWithin(ctx context.Context, patience time.Duration, msg *nats
 			b.announceWrite(ack)
 			return ack.Sequence, nil
 		}
-		switch code, why := refusal(err); code {
+		switch code, why := serverRefusal(err); code {
 		case codeWrongLast, codeWrongLastConstant:
 			return 0, fmt.Errorf("%w (%s)", ErrConflict, why)
 		case codeIDInProcess: // The outcome is known in a moment.
@@ -72,7 +72,7 @@ func (b *Bus) storeOnce(ctx context.Context, msg *nats.Msg, id string) error {
 	}
 	for {
 		_, err := b.storeWithin(ctx, tryWait, msg, jetstream.WithMsgID(id))
-		if code, _ := refusal(err); err == nil || code != 0 {
+		if code, _ := serverRefusal(err); err == nil || code != 0 {
 			return err // If the log refuses a message, because it is full for example, another attempt now wouldn't help.
 		}
 		if !sleep.For(ctx, readyTry) {
@@ -91,7 +91,7 @@ func (b *Bus) putOnce(ctx context.Context, m events.Message, id string) error {
 }
 
 // refusal reads the server's reason for not storing a message; 0 if it gave none.
-func refusal(err error) (jetstream.ErrorCode, string) {
+func serverRefusal(err error) (jetstream.ErrorCode, string) {
 	if refused, ok := errors.AsType[*jetstream.APIError](err); ok {
 		return refused.ErrorCode, refused.Description
 	}

@@ -26,7 +26,6 @@ type Remote[Q, A any] struct {
 	Prefix    string        // of the subjects; the operator's name follows
 	Wait      time.Duration // how long a node may work on a request
 	ErrNoDesk error         // what Ask returns if no node answers
-	Spelling  refusal.Spelling
 }
 
 // Ask makes a node carry out a request, and returns what that node's desk has returned.
@@ -70,7 +69,8 @@ func (r Remote[Q, A]) encode(result A, err error) []byte {
 		return object
 	}
 	if refused, ok := refusal.As(err); ok {
-		return withField(object, "refusal", r.Spelling.Encode(refused))
+		text, _ := json.Marshal(refused) // It has only strings.
+		return withField(object, "refusal", text)
 	}
 	text, _ := json.Marshal(err.Error()) // A string can always be encoded.
 	return withField(object, "error", text)

@@ -7,7 +7,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk"
-	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -25,7 +24,7 @@ type result struct {
 	Closed []Closed `json:"closed,omitempty"`
 }
 
-var remote = desk.Remote[request, result]{Prefix: events.SubjectAlertDesk, Wait: Wait, ErrNoDesk: ErrNoDesk, Spelling: refusal.ByStatus}
+var remote = desk.Remote[request, result]{Prefix: events.SubjectAlertDesk, Wait: Wait, ErrNoDesk: ErrNoDesk}
 
 // Remote is a Desk for somebody with an operator's credentials. A node does the work, with the rights that it knows for her name.
 type Remote struct{ Bus *bus.Bus }

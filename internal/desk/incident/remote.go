@@ -7,7 +7,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
-	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,7 +18,7 @@ type result struct {
 }
 
 var remote = desk.Remote[customer.Request, result]{
-	Prefix: events.SubjectIncident, Wait: readWait, ErrNoDesk: ErrNoDesk, Spelling: refusal.WithHyphens,
+	Prefix: events.SubjectIncident, Wait: readWait, ErrNoDesk: ErrNoDesk,
 }
 
 // Ask is Desk.Write for the command line, whose credentials may not allow it to write to the bus. A node does it.

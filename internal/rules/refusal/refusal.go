@@ -76,9 +76,9 @@ func (r Reason) Status() int {
 
 // Error is a refusal.
 type Error struct {
-	Reason   Reason
-	Text     string   // for whoever has asked
-	Warnings []string // only of Unconfirmed
+	Reason   Reason   `json:"why"`
+	Text     string   `json:"text"`               // for whoever has asked
+	Warnings []string `json:"warnings,omitempty"` // only of Unconfirmed
 }
 
 func (e *Error) Error() string { return e.Text }

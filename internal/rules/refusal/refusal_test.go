@@ -33,26 +33,26 @@ func TestStatus(t *testing.T) {
 	}
 }
 
-func TestSpellings(t *testing.T) {
+func TestJSON(t *testing.T) {
 	for _, c := range []struct {
-		Spelling
 		refusal Error
-		want    string
+		json    string
+		ours    bool // otherwise only 1.3 writes it
 	}{
-		{ByReason, Error{Reason: NotFound, Text: "no"}, `{"why":"not_found","text":"no"}`},
-		{ByReason, Error{Reason: Unconfirmed, Text: "no", Warnings: []string{"gap"}}, `{"why":"unconfirmed","text":"no","warnings":["gap"]}`},
-		{WithHyphens, Error{Reason: StillDown, Text: "no"}, `{"why":"still-down","text":"no"}`},
-		{ByStatus, Error{Reason: Invalid, Text: "no"}, `{"Status":422,"Text":"no"}`},
-		{ByStatus, Error{Reason: Forbidden, Text: "no"}, `{"Status":403,"Text":"no"}`},
-		{ByStatus, Error{Reason: NotFound, Text: "no"}, `{"Status":404,"Text":"no"}`},
-		{ByStatus, Error{Reason: Conflict, Text: "no"}, `{"Status":409,"Text":"no"}`},
+		{Error{Reason: NotFound, Text: "no"}, `{"why":"not_found","text":"no"}`, true},
+		{Error{Reason: Unconfirmed, Text: "no", Warnings: []string{"gap"}}, `{"why":"unconfirmed","text":"no","warnings":["gap"]}`, true},
+		{Error{Reason: StillDown, Text: "no"}, `{"why":"still-down","text":"no"}`, false},
+		{Error{Reason: Invalid, Text: "no"}, `{"Status":422,"Text":"no"}`, false},
+		{Error{Reason: Forbidden, Text: "no"}, `{"Status":403,"Text":"no"}`, false},
+		{Error{Reason: NotFound, Text: "no"}, `{"Status":404,"Text":"no"}`, false},
+		{Error{Reason: Conflict, Text: "no"}, `{"Status":409,"Text":"no"}`, false},
 	} {
-		if got := c.Encode(&c.refusal); string(got) != c.want {
-			t.Errorf("got %s, want %s", got, c.want)
+		if got, _ := json.Marshal(&c.refusal); c.ours && string(got) != c.json {
+			t.Errorf("got %s, want %s", got, c.json)
 		}
 		var read Error
-		if err := json.Unmarshal([]byte(c.want), &read); err != nil || !reflect.DeepEqual(read, c.refusal) {
-			t.Errorf("%s is read as %+v, %v", c.want, read, err)
+		if err := json.Unmarshal([]byte(c.json), &read); err != nil || !reflect.DeepEqual(read, c.refusal) {
+			t.Errorf("%s is read as %+v, %v", c.json, read, err)
 		}
 	}
 }

@@ -3,12 +3,11 @@
 package rights
 
 import (
-	"errors"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -23,15 +22,8 @@ type Grant struct {
 	Catalog *events.Catalog // nil: it has no groups and no parents
 }
 
-// DeniedError says to a person which right she lacks.
-type DeniedError string
-
-func (e DeniedError) Error() string { return string(e) }
-
-func deny(format string, args ...any) error { return DeniedError(fmt.Sprintf(format, args...)) }
-
-// IsDenied reports whether an error has a DeniedError.
-func IsDenied(err error) bool { return errors.As(err, new(DeniedError)) }
+// deny says to a person which right she lacks.
+func deny(format string, args ...any) error { return refusal.Newf(refusal.Forbidden, format, args...) }
 
 // May returns nil if the person has a role, and may change all that the patterns match, now and later. A pattern is a host, a check, or
 // any other that events.ValidatePattern accepts. A customer counts as having no role.
