@@ -23,7 +23,7 @@ type replayCmd struct {
 // Help explains rounds and the limits of a replay.
 func (replayCmd) Help() string {
 	return `When a node reports DOWN, all nodes run the check at once: a round. Its results are stored for some 90 days. This command feeds
-them to the same decision again. Without --agree the outcome must be the same, byte for byte. With --agree each round is decided on
+them to the same decision again. Without --agree the verdict and the votes must be the same. With --agree each round is decided on
 its own: nothing is known of what would have followed from another decision, or of results after the end of a round.`
 }
 

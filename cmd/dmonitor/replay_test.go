@@ -84,7 +84,7 @@ func TestReplayOtherwise(t *testing.T) {
 	s.report("fra ok, nyc ok, sgp ok")     // closed
 	s.report("nyc fail, sgp fail, fra ok") // opened by two
 	for agree, want := range map[int]string{
-		0: "the same decisions, byte for byte",
+		0: "the same decisions",
 		1: "with --agree 1: 1 outage more, the first: www.example.com/ssh, ",
 		2: "with --agree 2: nothing different",
 		3: "with --agree 3: 2 of 2 outages would not have been declared at that moment",

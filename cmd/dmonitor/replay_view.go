@@ -165,7 +165,7 @@ func (v *replayView) sum() string {
 		if v.Differ > 0 {
 			return fmt.Sprintf("NOT THE SAME in %d of them", v.Differ)
 		}
-		return "the same decisions, byte for byte"
+		return "the same decisions"
 	}
 	var parts []string
 	say := func(outcome, format string, args ...any) {

@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
 
-// checkReplay decides a round again from what an arbiter would store of it. The outcome must be the same, byte for byte.
+// checkReplay decides a round again from what an arbiter would store of it. The outcome must be the same.
 func (w *World) checkReplay(d round.Decision) {
 	stored := d.Ended.Round()
 	got, err := round.Replay(stored, 0)

@@ -36,7 +36,7 @@ func (s *State) remove(c *check, now time.Time) {
 	if c.round != nil && !c.round.decided {
 		now = c.round.now(now)
 		c.round.tape.add(tapeInput{Removed: true}, now)
-		s.endDismissed(c, s.reasons.unconfigured(), now)
+		s.endDismissed(c, whyUnconfigured, now)
 	}
 	if c.pending != nil && !c.pending.writing && c.pending.published == 0 {
 		c.pending, c.round = nil, nil

@@ -8,16 +8,17 @@ import (
 )
 
 // Differs returns the first difference between a replay and what was stored: the round, and the event in the log that it led to,
-// or nil if it led to none. It is empty if both are the same, byte for byte.
+// or nil if it led to none. It is empty if both are the same, apart from the reason: another release may word it differently.
 func (o Outcome) Differs(stored events.Round, event []byte) string {
 	stored.Tape = ""
 	if o.Round == nil {
 		return fmt.Sprintf("then %s (%s), and now it does not end", stored.Verdict, stored.Reason)
 	}
-	if o.Round.Verdict != stored.Verdict || o.Round.Reason != stored.Reason {
+	if o.Round.Verdict != stored.Verdict {
 		return fmt.Sprintf("then %s (%s), and now %s (%s)", stored.Verdict, stored.Reason, o.Round.Verdict, o.Round.Reason)
 	}
 	again := *o.Round
+	again.Reason = stored.Reason
 	was, err := events.Encode(&stored)
 	if err != nil {
 		return err.Error()
@@ -37,6 +38,7 @@ func (o Outcome) Differs(stored events.Round, event []byte) string {
 		// These are no part of the decision. They follow from other checks, and from the nodes' versions.
 		proposed.Where = then.Where
 		proposed.Format = then.Format
+		proposed.Reason = then.Reason
 	}
 	if is, err = events.Encode(&proposed); err != nil {
 		return err.Error()

@@ -32,7 +32,7 @@
 // votes.
 //
 // How a round ended comes with the decision (Ended). It includes a tape of all inputs, so that Replay can decide the round
-// again. The same code has the same outcome, byte for byte. A round uses the clock as it was at its start.
+// again. The same code has the same outcome. A round uses the clock as it was at its start.
 //
 // The caller must accept this: a decision that could not be written is proposed again until it is written or another event
 // is, even if all sites vote UP by then. Two sites really saw the check down, so people are notified. The closed event

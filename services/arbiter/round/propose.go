@@ -37,7 +37,7 @@ func (s *State) open(c *check, now time.Time) {
 	r := c.round
 	s.decide(c, &events.Outage{
 		Event: events.Opened, Outage: events.OutageID(c.Check, r.id), Time: now, Opened: now,
-		Reason: s.reasons.opened(r),
+		Reason: whyOpened(r),
 	}, now)
 }
 
@@ -45,11 +45,11 @@ func (s *State) close(c *check, now time.Time) {
 	s.rounds.Closed++
 	o := &events.Outage{
 		Event: events.Closed, Outage: c.outage.Outage, Time: now, Opened: c.outage.Opened,
-		Reason: s.reasons.closed(s, c, now),
+		Reason: whyClosed(s, c, now),
 	}
 	o.Gap = c.gap(s.slept)
 	if o.Gap != nil {
-		o.Reason = s.reasons.delayed(o.Gap) + "; " + o.Reason
+		o.Reason = whyDelayed(o.Gap) + "; " + o.Reason
 	}
 	s.decide(c, o, now)
 }

@@ -14,27 +14,9 @@ import (
 
 // The sentences that people read in the log, on the page and in mails. Nothing is decided here.
 
-// reasons writes why a round ended as it did. A stored round has such a sentence, so each wording must stay for as long as
-// rounds are stored: Replay chooses the one with which the round was stored.
-type reasons interface {
-	opened(r *round) string
-	closed(s *State, c *check, now time.Time) string
-	// delayed is the beginning of the reason of a closing that may come late.
-	delayed(g *events.Gap) string
-	dismissed(s *State, c *check, r *round, now time.Time) string
-	// unconfigured is the reason for ending a round whose check was removed from the configuration.
-	unconfigured() string
-}
-
-// plainReasons is the present wording.
-type plainReasons struct {
-	// alwaysSites is for rounds of those releases that said "site" even if no node had one. See firstReasons for how long.
-	alwaysSites bool
-}
-
-// voter returns the word for what has one vote in a round.
-func (p plainReasons) voter(r *round) string {
-	return events.Voter(p.alwaysSites || events.HaveSites(r.votes) || slices.ContainsFunc(r.asked, (*node).hasSite))
+// roundVoter returns the word for what has one vote in a round.
+func roundVoter(r *round) string {
+	return events.Voter(events.HaveSites(r.votes) || slices.ContainsFunc(r.asked, (*node).hasSite))
 }
 
 // voter returns the word for what has one vote among the nodes that are up.
@@ -90,33 +72,34 @@ func firstLine(s string) string {
 	return events.CleanText(s, 120)
 }
 
-func (p plainReasons) opened(r *round) string {
+func whyOpened(r *round) string {
 	sites, together := events.Sites(r.votes, events.Down), ""
 	if len(sites) > 1 {
 		together = " at the same moment"
 	}
-	return report(sites, "DOWN") + together + "; " + needed(r.def.Agree, p.voter(r))
+	return report(sites, "DOWN") + together + "; " + needed(r.def.Agree, roundVoter(r))
 }
 
-func (p plainReasons) closed(s *State, c *check, now time.Time) string {
+func whyClosed(s *State, c *check, now time.Time) string {
 	up := report(events.Sites(c.round.votes, events.Up), "UP")
 	if doubts := c.possiblyDown(c.round, now); len(doubts) > 0 {
 		return fmt.Sprintf("%s; only %s could still report DOWN, and an outage needs %d %ss", up,
-			phrase.List(s.mark(doubts, " (not running)")), c.round.def.Agree, p.voter(c.round))
+			phrase.List(s.mark(doubts, " (not running)")), c.round.def.Agree, roundVoter(c.round))
 	}
-	return up + "; no other " + p.voter(c.round) + " could still report DOWN"
+	return up + "; no other " + roundVoter(c.round) + " could still report DOWN"
 }
 
-func (plainReasons) delayed(g *events.Gap) string {
+// whyDelayed is the beginning of the reason of a closing that may come late.
+func whyDelayed(g *events.Gap) string {
 	return fmt.Sprintf("no node ran the check from %s to %s, so it may have recovered during that time",
 		g.From.UTC().Format(clockLayout), g.To.UTC().Format(clockLayout))
 }
 
-func (plainReasons) unconfigured() string { return "the check was removed from the configuration" }
+const whyUnconfigured = "the check was removed from the configuration"
 
-func (p plainReasons) dismissed(s *State, c *check, r *round, now time.Time) string {
+func whyDismissed(s *State, c *check, r *round, now time.Time) string {
 	if r.closing {
-		return p.notClosed(s, c, r, now)
+		return whyNotClosed(s, c, r, now)
 	}
 	down, sites := r.nodes(events.Down), events.Sites(r.votes, events.Down)
 	why := "only " + report(down, "DOWN")
@@ -126,26 +109,26 @@ func (p plainReasons) dismissed(s *State, c *check, r *round, now time.Time) str
 	case len(down) > len(sites):
 		why += fmt.Sprintf(", which is %d of %d needed sites", len(sites), r.def.Agree)
 	case len(down) > 1:
-		why += ", " + needed(r.def.Agree, p.voter(r))
+		why += ", " + needed(r.def.Agree, roundVoter(r))
 	}
-	return strings.Join(append([]string{why}, p.others(r, events.Up, "UP")...), "; ")
+	return strings.Join(append([]string{why}, otherVotes(r, events.Up, "UP")...), "; ")
 }
 
-func (p plainReasons) notClosed(s *State, c *check, r *round, now time.Time) string {
+func whyNotClosed(s *State, c *check, r *round, now time.Time) string {
 	why := "no node reports UP any more"
 	if up := r.nodes(events.Up); len(up) > 0 {
-		enough := fmt.Sprintf("%d %ss are", r.def.Agree, p.voter(r))
+		enough := fmt.Sprintf("%d %ss are", r.def.Agree, roundVoter(r))
 		if r.def.Agree == 1 {
-			enough = "1 " + p.voter(r) + " is"
+			enough = "1 " + roundVoter(r) + " is"
 		}
 		why = fmt.Sprintf("only %s; %s could still report DOWN, and %s enough for an outage", report(up, "UP"),
-			cmp.Or(phrase.List(s.mark(c.possiblyDown(r, now), " (not running)")), "no "+p.voter(r)), enough)
+			cmp.Or(phrase.List(s.mark(c.possiblyDown(r, now), " (not running)")), "no "+roundVoter(r)), enough)
 	}
-	return strings.Join(append([]string{why}, p.others(r, events.Down, "DOWN")...), "; ")
+	return strings.Join(append([]string{why}, otherVotes(r, events.Down, "DOWN")...), "; ")
 }
 
 // others returns the nodes that voted v, those that abstained and those that didn't answer.
-func (plainReasons) others(r *round, v events.Vote, state string) []string {
+func otherVotes(r *round, v events.Vote, state string) []string {
 	var parts []string
 	if names := r.nodes(v); len(names) > 0 {
 		parts = append(parts, report(names, state))

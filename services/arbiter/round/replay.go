@@ -21,25 +21,10 @@ type Outcome struct {
 // Replay decides a stored round again, with the inputs that the arbiter had then. The same code has the same outcome, in every
 // byte that events.Encode writes. If agree is above 0, so many sites must agree instead. Then the round may start differently,
 // end earlier, or not end at all: inputs after its end were not recorded.
-//
-// An earlier release may have stored the round, with the same reason in other words. The outcome then has those words, too.
 func Replay(r events.Round, agree int) (Outcome, error) {
 	if r.Tape == "" {
 		return Outcome{}, ErrNoTape
 	}
-	o, err := replay(r, agree, plainReasons{})
-	if err != nil || agree > 0 || o.Round == nil || o.Round.Reason == r.Reason {
-		return o, err
-	}
-	for _, wording := range []reasons{plainReasons{alwaysSites: true}, firstReasons{}} {
-		if earlier, err := replay(r, agree, wording); err == nil && earlier.Round != nil && earlier.Round.Reason == r.Reason {
-			return earlier, nil
-		}
-	}
-	return o, nil
-}
-
-func replay(r events.Round, agree int, wording reasons) (Outcome, error) {
 	t, err := readTape(r.Tape, r.Check)
 	if err != nil {
 		return Outcome{}, fmt.Errorf("read the tape of round %s: %w", r.ID, err)
@@ -48,7 +33,6 @@ func replay(r events.Round, agree int, wording reasons) (Outcome, error) {
 		t.Def.Agree = agree
 	}
 	s := t.restore(r.By)
-	s.reasons = wording
 	def := t.Def
 	for _, in := range t.Inputs {
 		if in.Def != nil {

@@ -169,7 +169,7 @@ func (s *State) judge(c *check, now time.Time) {
 // the next round: longer each time.
 func (s *State) dismiss(c *check, now time.Time) {
 	r := c.round
-	s.endDismissed(c, s.reasons.dismissed(s, c, r, now), now)
+	s.endDismissed(c, whyDismissed(s, c, r, now), now)
 	if i, ok := c.find(r.starter); ok && c.results[i].vote == r.startingVote() {
 		w := c.results[i]
 		w.misses++
