@@ -27,12 +27,6 @@ type Cause struct {
 
 // Causes lists each cause once, the urgent ones first.
 func Causes(all []Report) (causes []Cause) {
-	all = slices.Clone(all)
-	var problems []*events.Problem
-	for i := range all {
-		problems = append(problems, &all[i].Problem)
-	}
-	problem.AdoptFacts(problems...)
 	for _, group := range Groups(all, Report.group) {
 		causes = append(causes, causeOf(group))
 	}

@@ -71,7 +71,6 @@ const (
 	DecidesAlone Code = "decides-alone"
 
 	NodeLacksFeatures Code = "node-lacks-features"
-	SafetyNetWaits    Code = "safety-net-waits" // Only nodes up to format 7 report it.
 
 	KeyUnusable Code = "key-unusable"
 	KeyLost     Code = "key-lost"

@@ -2,7 +2,6 @@
 //
 // A problem's facts are its code, its subject and its cause. Whatever groups problems or decides by them reads those, so a text or a remedy
 // can be reworded freely. A code that the table lacks is from a newer node: such a problem is shown, with a line for each subject.
-// Problems without a code are from older nodes; see legacy.go.
 package problem
 
 import (
@@ -33,9 +32,6 @@ func (c Code) Row() Row { return table[c] }
 
 // Same reports whether two reports are about one problem of one subject.
 func Same(a, b events.Problem) bool {
-	if isLegacy(a) || isLegacy(b) {
-		return legacySame(a, b)
-	}
 	return a.Code == b.Code && a.Subject == b.Subject && a.Cause == b.Cause
 }
 
@@ -47,9 +43,6 @@ type Group struct {
 
 // GroupOf returns the group of a problem.
 func GroupOf(p events.Problem) Group {
-	if isLegacy(p) {
-		return Group{cause: legacyCause(p)}
-	}
 	row := Code(p.Code).Row()
 	g := Group{code: cmp.Or(row.GroupedWith, Code(p.Code)), cause: p.Cause}
 	if row.GroupedWith == "" { // The other service knows no source.
@@ -80,25 +73,16 @@ const NoLeader = "no-leader"
 
 // FollowsLostMajority reports whether the bus has refused something in the way that it does without a majority.
 func FollowsLostMajority(p events.Problem) bool {
-	if isLegacy(p) {
-		return legacyFollowsLostMajority(p)
-	}
 	isLeaderless := strings.HasPrefix(p.Cause, NoLeader) || isUnavailable(p.Cause)
 	return isLeaderless && Code(p.Code).Row().NeedsMajority
 }
 
 // IsInNoFolder reports whether a problem is in a file that no node has, but an old or an applied source.
 func IsInNoFolder(p events.Problem) bool {
-	if isLegacy(p) {
-		return legacyIsInNoFolder(p)
-	}
 	return p.Source != ""
 }
 
 // IsSecretConflict reports whether the problem is that the copies of a file in secrets.d differ.
 func IsSecretConflict(p events.Problem, file string) bool {
-	if isLegacy(p) {
-		return legacyIsSecretConflict(p, file)
-	}
 	return Code(p.Code) == SecretDiffers && p.Subject == file
 }

@@ -68,7 +68,7 @@ func TestGroupsAndSameProblems(t *testing.T) {
 		"another cause":          {flaw, of(FileFlawed, "a", "wrong", ""), false, false},
 		"another code":           {flaw, of(FileInvalid, "a", "odd", ""), false, false},
 		"another source":         {flaw, of(FileFlawed, "b", "odd", "git"), false, false},
-		"each needs an upgrade":  {of(SafetyNetWaits, "fra", "", ""), of(SafetyNetWaits, "nyc", "", ""), false, false},
+		"each needs an upgrade":  {of(NodeLacksFeatures, "fra", "", ""), of(NodeLacksFeatures, "nyc", "", ""), false, false},
 		"mailers know no source": {of(FileLacksSecret, "a", "hook", "git"), of(ChannelLacksSecret, "a", "hook", ""), true, false},
 	} {
 		if grouped, same := GroupOf(c.a) == GroupOf(c.b), Same(c.a, c.b); grouped != c.grouped || same != c.same {

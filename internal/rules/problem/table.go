@@ -49,7 +49,6 @@ var table = map[Code]Row{
 	DecidesAlone: {Kind: KindAgree},
 
 	NodeLacksFeatures: {Kind: KindUpgrade},
-	SafetyNetWaits:    {Kind: KindUpgrade},
 
 	KeyUnusable: {Kind: KindKey},
 	KeyLost:     {Kind: KindKey},

@@ -30,7 +30,6 @@ func merge(all []events.Health) []Problem {
 			if i < 0 {
 				i, out = len(out), append(out, Problem{Problem: p})
 			}
-			problem.AdoptFacts(&out[i].Problem, &p)
 			if p.Since.Before(out[i].Since) {
 				out[i].Since = p.Since
 			}
