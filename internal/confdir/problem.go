@@ -16,6 +16,9 @@ type Problem struct {
 	Message string `json:"message"`          // what is wrong
 	Remedy  string `json:"remedy,omitempty"` // what to do about it
 
+	// Key is the entry of Lines that the problem is about, if whoever found it had only the values, and so knows no line.
+	Key string `json:"-"`
+
 	// Needs is the file that would say how to reach a recipient, in the problems of MissingRecipients.
 	Needs string `json:"-"`
 

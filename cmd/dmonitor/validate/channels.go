@@ -2,6 +2,7 @@ package validate
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"path"
 	"path/filepath"
@@ -39,12 +40,20 @@ func checkChannels(s confdir.Snapshot, e *proc.Env, secrets named.Secrets) (prob
 			problems = append(problems, unknownChannel(channel, slices.Concat(channels.Names(), installedChannels(dirs))))
 		default:
 			if err := checkChannel(channel, s.Settings[r.Address], secrets); err != nil {
-				message, remedy, _ := strings.Cut(err.Error(), "; ")
-				problems = append(problems, confdir.Problem{File: path.Join(confdir.AlertDir, r.Address), Message: message, Remedy: remedy})
+				problems = append(problems, channelProblem(r.Address, err))
 			}
 		}
 	}
 	return problems
+}
+
+func channelProblem(address string, err error) confdir.Problem {
+	p := confdir.Problem{File: path.Join(confdir.AlertDir, address)}
+	p.Message, p.Remedy, _ = strings.Cut(err.Error(), "; ")
+	if setting, ok := errors.AsType[*channels.SettingError](err); ok {
+		p.Key = "settings: " + setting.Key
+	}
+	return p
 }
 
 // checkChannel checks the settings of an included channel; only their names, if one of their secrets can't be read here.

@@ -16,7 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer"
 )
 
-// pageMail judges the status pages that people subscribe to by mail. Each message begins with a key, by which it gets its line.
+// pageMail judges the status pages that people subscribe to by mail.
 type pageMail struct {
 	folder  confdir.Snapshot
 	merged  *mergedFolder // nil: there is only the folder
@@ -55,7 +55,7 @@ func (j *pageMail) judge() (confdir.Problems, []string) {
 			continue
 		}
 		if j.keyless {
-			j.refuse(&p, "subscribe: mail needs a cluster key, to encrypt the addresses", "create one with dmonitor keygen")
+			j.refuse(&p, "subscribe", "mail needs a cluster key, to encrypt the addresses", "create one with dmonitor keygen")
 		}
 		j.server(&p)
 		j.sharing(&p)
@@ -69,8 +69,8 @@ func fileOfPage(p *events.StatusPage) string {
 	return path.Join(confdir.StatusDir, p.Name, confdir.PageFile)
 }
 
-func (j *pageMail) refuse(p *events.StatusPage, message, remedy string) {
-	j.problems = append(j.problems, confdir.Problem{File: fileOfPage(p), Message: message, Remedy: remedy})
+func (j *pageMail) refuse(p *events.StatusPage, key, message, remedy string) {
+	j.problems = append(j.problems, confdir.Problem{File: fileOfPage(p), Key: key, Message: key + ": " + message, Remedy: remedy})
 }
 
 func (j *pageMail) note(p *events.StatusPage, text string) {
@@ -93,7 +93,7 @@ func (j *pageMail) server(p *events.StatusPage) {
 		server = named.PageMailServerAsWritten(p.Mail)
 		server.Secret = events.NewSecretValue("not known here")
 	} else if err := mailer.CheckPageServer(server); err != nil {
-		j.refuse(p, "smtp_url: with its secrets: "+err.Error(), "")
+		j.refuse(p, "smtp_url", "with its secrets: "+err.Error(), "")
 	}
 	for _, note := range mailer.NotesOnServer(server, p.Mail.From) {
 		j.note(p, note)
@@ -103,14 +103,14 @@ func (j *pageMail) server(p *events.StatusPage) {
 // address checks where the links in the mails lead.
 func (j *pageMail) address(p *events.StatusPage) {
 	const (
-		missing = "subscribe: mail needs an address for the links in its mails"
+		missing = "mail needs an address for the links in its mails"
 		remedy  = "write public_url into " + confdir.ClusterFile + ", or url into this file"
 	)
 	switch address := customer.FormAddress(p, j.cluster()); {
 	case address == "" && j.scope == source.AllSources:
-		j.refuse(p, missing, remedy)
+		j.refuse(p, "subscribe", missing, remedy)
 	case address == "":
-		j.note(p, missing+"; unless another source has one, "+remedy)
+		j.note(p, "subscribe: "+missing+"; unless another source has one, "+remedy)
 	case !strings.HasPrefix(strings.ToLower(address), "https://"):
 		j.note(p, "subscribe: the links in the mails lead to "+address+", but mail programs unsubscribe with one click only by https; use an https address")
 	}

@@ -25,9 +25,9 @@ func (j *pageMail) sharing(p *events.StatusPage) {
 	onThisNode := smtp.Options{URL: cmp.Or(j.inEnv.URL, inFile.URL, mailer.DefaultSMTPURL)}
 	switch {
 	case smtp.SameAccount(own, inFile):
-		j.refuse(p, "smtp_url: "+confdir.ClusterFile+sameAccount, remedy)
+		j.refuse(p, "smtp_url", confdir.ClusterFile+sameAccount, remedy)
 	case smtp.SameAccount(own, j.inEnv):
-		j.refuse(p, "smtp_url: "+proc.Prefix+"SMTP_URL"+sameAccount, remedy)
+		j.refuse(p, "smtp_url", proc.Prefix+"SMTP_URL"+sameAccount, remedy)
 	case smtp.SameServer(own, inFile), smtp.SameServer(own, onThisNode):
 		j.note(p, sameServer)
 	}

@@ -113,18 +113,18 @@ func ValidateNames(channel string, s Settings) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Values)) {
 		if !slices.ContainsFunc(v.keys, func(k key) bool { return k.name == name }) {
-			return fmt.Errorf("settings: %s has no %q; %s", channel, events.Excerpt(name), v.known())
+			return &SettingError{name, fmt.Sprintf("%s has no %q; %s", channel, events.Excerpt(name), v.known())}
 		}
 		if s.Values[name] == trait.NoSingleValue && trait.IsDispensable(channel, name) {
-			return fmt.Errorf("settings: %s is empty or a list; write one value, in quotes if it starts with [ or {", name)
+			return wrongSetting(name, "is empty or a list; write one value, in quotes if it starts with [ or {")
 		}
 		if strings.ContainsFunc(s.Values[name], unicode.IsControl) {
-			return fmt.Errorf("settings: %s contains a line break or a control character; write it on one line", name)
+			return wrongSetting(name, "contains a line break or a control character; write it on one line")
 		}
 	}
 	for _, k := range v.keys {
 		if k.required && s.Values[k.name] == "" {
-			return fmt.Errorf("settings: %s is missing: %s", k.name, k.meaning)
+			return wrongSetting(k.name, fmt.Sprintf("is missing: %s", k.meaning))
 		}
 	}
 	return nil

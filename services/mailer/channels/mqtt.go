@@ -24,7 +24,7 @@ var mqtt = service{
 	keys:    []key{{"topic", true, "where to publish, such as dmonitor/outages"}},
 	check: func(s Settings) error {
 		if strings.ContainsAny(s.Values["topic"], "+#") {
-			return errors.New("settings: topic contains + or #; a message has one topic")
+			return wrongSetting("topic", "contains + or #; a message has one topic")
 		}
 		return nil
 	},

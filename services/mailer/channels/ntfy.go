@@ -30,10 +30,10 @@ var ntfy = service{
 			return errors.New("url lacks the topic; want something like https://ntfy.sh/your-topic")
 		}
 		if a := s.Values[keyAnswers]; a != "" && (!ntfyTopic.MatchString(a) || a == path.Base(s.URL)) {
-			return errors.New("settings: answers is not a second topic on the same server, such as your-topic-answers")
+			return wrongSetting("answers", "is not a second topic on the same server, such as your-topic-answers")
 		}
 		if p := s.Values["priority"]; p != "" && ntfyPriority(p) == 0 {
-			return errors.New("settings: priority is not one of 1 to 5, or min, low, default, high, max")
+			return wrongSetting("priority", "is not one of 1 to 5, or min, low, default, high, max")
 		}
 		return nil
 	},

@@ -1,7 +1,6 @@
 package channels
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -30,7 +29,7 @@ func ValidateNumbers(channel string, s Settings) error {
 	for _, key := range []string{"from", "to"} {
 		for _, text := range numbersIn(channel, key, trimmed(s).Values[key]) {
 			if why := notANumber(text); why != "" {
-				return fmt.Errorf("settings: %s %s; write the number with its country, such as +491701234567", key, why)
+				return wrongSetting(key, why+"; write the number with its country, such as +491701234567")
 			}
 		}
 	}

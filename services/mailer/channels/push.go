@@ -2,7 +2,6 @@ package channels
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -73,7 +72,7 @@ func (c *call) priority(outages, ends int) int {
 func between(s Settings, name string, low, high int) error {
 	if v := s.Values[name]; v != "" {
 		if i, err := strconv.Atoi(v); err != nil || i < low || i > high {
-			return errors.New("settings: " + name + " is not a number from " + strconv.Itoa(low) + " to " + strconv.Itoa(high))
+			return wrongSetting(name, "is not a number from "+strconv.Itoa(low)+" to "+strconv.Itoa(high))
 		}
 	}
 	return nil
@@ -82,7 +81,7 @@ func between(s Settings, name string, low, high int) error {
 // startsWith returns an error unless a setting begins like this.
 func startsWith(s Settings, name, prefix, meaning string) error {
 	if !strings.HasPrefix(s.Values[name], prefix) {
-		return errors.New("settings: " + name + " does not begin with " + prefix + "; want " + meaning)
+		return wrongSetting(name, "does not begin with "+prefix+"; want "+meaning)
 	}
 	return nil
 }
@@ -90,7 +89,7 @@ func startsWith(s Settings, name, prefix, meaning string) error {
 // oneOf returns an error unless a setting has one of these values.
 func oneOf(s Settings, name string, values ...string) error {
 	if v := s.Values[name]; v != "" && !slices.Contains(values, v) {
-		return errors.New("settings: " + name + " is not one of " + strings.Join(values, ", "))
+		return wrongSetting(name, "is not one of "+strings.Join(values, ", "))
 	}
 	return nil
 }

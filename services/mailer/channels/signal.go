@@ -2,7 +2,6 @@ package channels
 
 import (
 	"context"
-	"errors"
 	"strings"
 )
 
@@ -15,7 +14,7 @@ var signal = service{
 	},
 	check: func(s Settings) error {
 		if strings.Trim(s.Values["to"], ", ") == "" {
-			return errors.New("settings: to has neither a number nor a group")
+			return wrongSetting("to", "has neither a number nor a group")
 		}
 		return startsWith(s, "from", "+", "a number with the country, such as +491701234567")
 	},

@@ -25,13 +25,13 @@ var slack = service{
 		case s.Values["token"] == "" && s.URL == "":
 			return errors.New("want either url, the address of an incoming webhook (https://hooks.slack.com/services/...), or the settings token and channel")
 		case s.Values["token"] != "" && s.Values["channel"] == "":
-			return errors.New("settings: channel is missing: the id of the channel where the bot posts, such as C0123456789")
+			return wrongSetting("channel", "is missing: the id of the channel where the bot posts, such as C0123456789")
 		case s.Values["token"] == "" && s.Values["channel"] != "":
-			return errors.New("settings: channel needs the token of a bot; a webhook has its own channel")
+			return wrongSetting("channel", "needs the token of a bot; a webhook has its own channel")
 		case s.Values["token"] == "" && s.Values[keyAnswers]+s.Values[keyMention] != "":
-			return errors.New("settings: answers and mention don't work with a webhook; replace url by the settings token and channel of a bot")
+			return wrongSetting("answers", "and mention don't work with a webhook; replace url by the settings token and channel of a bot")
 		case !slices.Contains([]string{"", "no"}, s.Values[keyAnswers]) && !strings.HasPrefix(s.Values[keyAnswers], "xapp-"):
-			return errors.New("settings: answers is not an app-level token (xapp-...); create one under the app's Basic Information, with the scope connections:write")
+			return wrongSetting("answers", "is not an app-level token (xapp-...); create one under the app's Basic Information, with the scope connections:write")
 		}
 		return checkMention(s)
 	},

@@ -2,7 +2,6 @@ package channels
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -32,7 +31,7 @@ func memberIDs(values map[string]string) []string {
 func checkMention(s Settings) error {
 	for _, who := range mentionList(s.Values) {
 		if !isMemberID(who) && !mentions.IsTarget(who) {
-			return errors.New("settings: mention names neither a rota nor a person; write rota/NAME, person/NAME, a mail address, or a member's id such as U0123456789")
+			return wrongSetting("mention", "names neither a rota nor a person; write rota/NAME, person/NAME, a mail address, or a member's id such as U0123456789")
 		}
 	}
 	return nil

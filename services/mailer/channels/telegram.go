@@ -2,7 +2,6 @@ package channels
 
 import (
 	"context"
-	"errors"
 	"strconv"
 	"strings"
 	"time"
@@ -22,14 +21,14 @@ var telegram = service{
 	check: func(s Settings) error {
 		if t := s.Values["thread"]; t != "" {
 			if _, err := strconv.Atoi(t); err != nil {
-				return errors.New("settings: thread is not a number: it is the id of a topic in the chat")
+				return wrongSetting("thread", "is not a number: it is the id of a topic in the chat")
 			}
 		}
 		if err := oneOf(s, keyAnswers, "yes", "no"); err != nil {
 			return err
 		}
 		if !strings.Contains(s.Values["token"], ":") {
-			return errors.New("settings: token is incomplete; it is a number, a colon and letters")
+			return wrongSetting("token", "is incomplete; it is a number, a colon and letters")
 		}
 		return nil
 	},

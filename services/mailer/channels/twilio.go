@@ -3,7 +3,6 @@ package channels
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -38,10 +37,10 @@ var twilio = service{
 	}),
 	check: func(s Settings) error {
 		if !slices.Contains([]string{"", "sms", "no"}, s.Values[keyAnswers]) {
-			return errors.New("settings: answers is not sms or no; write sms if a reply with a code shall acknowledge")
+			return wrongSetting("answers", "is not sms or no; write sms if a reply with a code shall acknowledge")
 		}
 		if f := s.Values["from"]; !strings.HasPrefix(f, "MG") && f != "" && strings.Trim(f, "0123456789") == "" && len(f) > 6 {
-			return errors.New("settings: from lacks the + and the country")
+			return wrongSetting("from", "lacks the + and the country")
 		}
 		return cmp.Or(checkTwilioLogin(s), startsWith(s, "to", "+", "a number with the country, such as +491701234567"))
 	},

@@ -3,7 +3,6 @@ package channels
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -38,16 +37,16 @@ var twilioCall = service{
 	}),
 	check: func(s Settings) error {
 		if n, err := strconv.Atoi(cmp.Or(s.Values[keyPerHour], "1")); err != nil || n < 1 || n > mostPerHour {
-			return fmt.Errorf("settings: %s is not a number from 1 to %d; the default is %d", keyPerHour, mostPerHour, defaultPerHour)
+			return wrongSetting(keyPerHour, fmt.Sprintf("is not a number from 1 to %d; the default is %d", mostPerHour, defaultPerHour))
 		}
 		if n, err := strconv.Atoi(cmp.Or(s.Values[keyTries], "1")); err != nil || n < 1 || n > phone.MostTries {
-			return fmt.Errorf("settings: %s is not a number from 1 to %d; write for example tries: 2 to ring a second time", keyTries, phone.MostTries)
+			return wrongSetting(keyTries, fmt.Sprintf("is not a number from 1 to %d; write for example tries: 2 to ring a second time", phone.MostTries))
 		}
 		if !slices.Contains([]string{"", "key", "sms", "no"}, s.Values[keyAnswers]) {
-			return errors.New("settings: answers is not key, sms or no; without it, the address of the page decides")
+			return wrongSetting("answers", "is not key, sms or no; without it, the address of the page decides")
 		}
 		if s.Values[keyAnswers] == "key" && s.Values[keyUser] != "" {
-			return errors.New("settings: answers: key doesn't work with an API key, because Twilio signs a pressed key with the auth token; " +
+			return wrongSetting("answers", "is key, which doesn't work with an API key, because Twilio signs a pressed key with the auth token; "+
 				"write answers: sms, or remove user and write the auth token as token")
 		}
 		return cmp.Or(checkTwilioLogin(s), startsWith(s, "from", "+", "a number with the country: a name or a messaging service can't call"),

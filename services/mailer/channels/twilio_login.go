@@ -2,7 +2,6 @@ package channels
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"strings"
 
@@ -38,11 +37,11 @@ func checkTwilioLogin(s Settings) error {
 	user := s.Values[keyUser]
 	switch {
 	case isAPIKey(s.Values["account"]):
-		return errors.New("settings: account is an API key; write it as user, and the account SID (AC...) as account")
+		return wrongSetting("account", "is an API key; write it as user, and the account SID (AC...) as account")
 	case isAPIKey(s.Values["token"]):
-		return errors.New("settings: token is the SID of an API key; write it as user, and the key's secret as token")
+		return wrongSetting("token", "is the SID of an API key; write it as user, and the key's secret as token")
 	case user != "" && !isAPIKey(user):
-		return errors.New("settings: user is not the SID of an API key, which is SK and 32 more characters; with the auth token, leave user out")
+		return wrongSetting("user", "is not the SID of an API key, which is SK and 32 more characters; with the auth token, leave user out")
 	}
 	return nil
 }

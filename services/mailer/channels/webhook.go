@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
-	"errors"
 	"strconv"
 	"strings"
 	"time"
@@ -29,7 +28,7 @@ var webhook = service{
 	check: func(s Settings) error {
 		if h := s.Values["header"]; h != "" {
 			if name, _, ok := strings.Cut(h, ":"); !ok || !httpguts.ValidHeaderFieldName(name) {
-				return errors.New("settings: header is not a name and a value, such as X-Api-Key: KEY")
+				return wrongSetting("header", "is not a name and a value, such as X-Api-Key: KEY")
 			}
 		}
 		return nil
