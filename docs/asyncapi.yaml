@@ -866,6 +866,7 @@ components:
         reply: {type: string, maxLength: 1200, description: 'What a web server said with a failing status: up to 300 characters of its text, or a page''s title.'}
         failed_tries: {type: integer, minimum: 0, description: 'How many tries of this run failed, with the last one of a run that is down. Older nodes leave it out.'}
         failed_output: {type: string, maxLength: 4096, description: 'In a run that is up, the output of the latest failed try.'}
+        awaits_beat: {type: boolean, description: 'A heartbeat check whose job has never reported.'}
     Probe:
       type: object
       description: What an included plugin measured. It never decides a vote. Ignore a phase or a fault that you don't know.

@@ -81,6 +81,7 @@ func (r *Result) parseJSON(data []byte) bool {
 	if s.has(`,"failed_output":`) {
 		r.FailedOutput = s.text(``)
 	}
+	r.AwaitsBeat = s.has(`,"awaits_beat":true`)
 	return s.end()
 }
 

@@ -39,6 +39,10 @@ type Result struct {
 
 	FailedTries  int    `json:"failed_tries,omitempty"`  // how many tries of this run failed, with the last one of a run that is down
 	FailedOutput string `json:"failed_output,omitempty"` // in a run that is up, the output of the latest failed try
+
+	// AwaitsBeat is set for a heartbeat check whose job has never reported. It is up, because nothing is due yet, but nobody knows whether
+	// the job works.
+	AwaitsBeat bool `json:"awaits_beat,omitempty"`
 }
 
 // ConfirmedID returns the id of a node's answer to a confirmation. That answer can cause the next confirmation, so ids grow. An id that

@@ -240,12 +240,12 @@ func jobOwner(all map[events.Check]events.Definition, d *events.Definition) stri
 	return ""
 }
 
-// Judge is the plugin of heartbeat checks. It sets the status, the output and the performance data.
+// Judge is the plugin of heartbeat checks. It sets only what a beat.Verdict has.
 func (k *Keeper) Judge(ctx context.Context, run events.Run) events.Result {
 	ctx, stop := context.WithTimeout(ctx, min(answerWait, run.Timeout.Duration()*3/4))
 	defer stop()
 	v := k.judge(ctx, run.Check)
-	return events.Result{Status: v.Status, Output: v.Output, Perf: v.Perf}
+	return events.Result{Status: v.Status, Output: v.Output, Perf: v.Perf, AwaitsBeat: v.AwaitsBeat}
 }
 
 func (k *Keeper) judge(ctx context.Context, c events.Check) (v beat.Verdict) {

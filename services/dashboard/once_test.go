@@ -107,7 +107,10 @@ func TestAJobThatNeverReportedIsGrey(t *testing.T) {
 		s.define(job, events.BeatPlugin, "--expect=daily 03:00 UTC")
 		for _, node := range []string{"fra", "nyc"} {
 			must(t, s.bus.Publish(&events.Presence{Node: node, Site: node, Version: "test", Instance: "i", Plugins: []string{events.BeatPlugin}}))
-			s.result(job, node, events.OK, "first due 03:00 UTC; no run since the check was added 12:00 UTC")
+			now := time.Now()
+			must(t, s.bus.Publish(&events.Result{
+				ID: events.JobID(job, node, now), Node: node, Site: node, Check: job, Status: events.OK, Output: "first due 03:00 UTC", Started: now, AwaitsBeat: true,
+			}))
 		}
 		s.until("/check/db/backup", "first due")
 		for _, path := range []string{"/", "/?by=host", "/host/db", "/check/db/backup", "/status"} {

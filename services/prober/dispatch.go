@@ -95,7 +95,7 @@ func noAnswer(why string) plugin.Answer {
 func (p *Prober) result(o *admit.Request, a *plugin.Answer) events.Result {
 	return events.Result{
 		ID: o.ID, Confirms: o.Confirms, Node: p.o.Node, Site: p.o.Site, Check: o.Check,
-		Status: a.Status, Output: a.Output, Detail: a.Detail, Perf: a.Perf,
+		Status: a.Status, Output: a.Output, Detail: a.Detail, Perf: a.Perf, AwaitsBeat: a.AwaitsBeat,
 		Due: o.Due, Started: a.Started.UTC(), Elapsed: events.Millis(a.Elapsed), Response: a.Response(), Probe: a.Probe, Reply: a.Reply,
 	}
 }

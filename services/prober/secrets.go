@@ -43,7 +43,8 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	if run.Plugin == events.BeatPlugin && p.o.Beats != nil {
 		started := time.Now()
 		r := p.o.Beats(ctx, run)
-		return plugin.Answer{Verdict: plugin.Verdict{Status: r.Status, Output: r.Output, Perf: r.Perf}, Started: started, Elapsed: time.Since(started), Stopped: ctx.Err() != nil}
+		v := plugin.Verdict{Status: r.Status, Output: r.Output, Perf: r.Perf, AwaitsBeat: r.AwaitsBeat}
+		return plugin.Answer{Verdict: v, Started: started, Elapsed: time.Since(started), Stopped: ctx.Err() != nil}
 	}
 	if inner, _ := run.Unwrap(); inner.Plugin == events.RestrictedPlugin {
 		return p.runRestricted(ctx, run)

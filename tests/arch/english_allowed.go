@@ -29,7 +29,7 @@ var mayRead = map[string][]string{
 	"the output of a plugin, which has no fields": {
 		"internal/rules/alike/warnings.go OwnWarning", "internal/view/board/web_steps.go", "internal/view/graph/limits.go limitsOfConditions",
 		"pkg/events/result_address.go Address", "services/mailer/digest/digest.go expiry", "services/mailer/digest/digest.go whatExpires",
-		"services/prober/plugin/selftest.go", "internal/rules/firstbeat",
+		"services/prober/plugin/selftest.go",
 	},
 	"the fixed marks of a format or a protocol, which only look like English": {
 		"cmd/dmonitor/setup/edit.go removedIn", "cmd/dmonitor/setup/variables.go withoutAgree", "internal/bus/backup_file.go", "internal/bus/door.go mayRequest",
@@ -47,8 +47,8 @@ var mayRead = map[string][]string{
 		"internal/rules/history/report/customers.go ForCustomers", "internal/bus/embed/options.go guard", "internal/confdir/problem.go Missing",
 	},
 	"the parts of a mistake, KEY: MESSAGE; REMEDY, to show each in its place": {
-		"cmd/dmonitor/validate/channels.go checkChannels", "cmd/dmonitor/validate/key.go keyProblem", "demo/internal/shell/shell.go Run",
-		"internal/source/lines.go settingIn", "internal/confdir/inbound_rules.go labelMatch", "services/dashboard/edit_mistakes.go",
+		"cmd/dmonitor/validate/channels.go channelProblem", "cmd/dmonitor/validate/key.go keyProblem", "demo/internal/shell/shell.go Run",
+		"internal/confdir/inbound_rules.go labelMatch", "services/dashboard/edit_mistakes.go",
 	},
 	"it only shortens what is printed, or avoids saying something twice": {
 		"cmd/dmonitor/apply_remote.go refusal", "cmd/dmonitor/validate/flaws.go notesOnFlaws", "internal/confdir/inbound.go inboundKey",

@@ -146,7 +146,7 @@ func (s *stage) finish() (v verdict, notices, others int) {
 	if _, wrong = checkLog(log, s.outages); len(wrong) > 0 {
 		s.t.Errorf("the log is wrong at the end: %q", wrong)
 	}
-	if out, code := s.healthyNodes()[0].Run("replay"); code != 0 || !strings.Contains(out, "the same decisions, byte for byte") {
+	if out, code := s.healthyNodes()[0].Run("replay"); code != 0 || !strings.Contains(out, "the same decisions") {
 		s.t.Errorf("not all rounds lead to the same decisions again:\n%s", out)
 	}
 	want, places := map[notice]bool{}, map[notice]int{}

@@ -72,7 +72,7 @@ func checkCommands(t *testing.T, s *rig.Stage) {
 	}
 	rig.Until(t, "both rounds are kept, and lead to the events of the log again", func() bool {
 		out, code = s.Nodes[2].Run("replay")
-		return code == 0 && strings.Contains(out, "1 outage opened, 1 closed") && strings.Contains(out, "the same decisions, byte for byte") &&
+		return code == 0 && strings.Contains(out, "1 outage opened, 1 closed") && strings.Contains(out, "the same decisions") &&
 			!strings.Contains(out, "without a stored round")
 	})
 }

@@ -19,6 +19,8 @@ type Verdict struct {
 	Status events.Status
 	Output string
 	Perf   []events.Perf
+
+	AwaitsBeat bool // see events.Result
 }
 
 // trial has all that a verdict depends on.
@@ -181,7 +183,9 @@ func (t *trial) onTime(due Due) Verdict {
 		return t.failed(events.Warning, n)
 	}
 	next := "next due " + t.clock(due.At)
-	if start, ok := t.last(func(k Kind) bool { return k == Start }); ok && start.Time.After(end.Time) {
+	start, started := t.last(func(k Kind) bool { return k == Start })
+	isRunning := started && start.Time.After(end.Time)
+	if isRunning {
 		next = "running since " + t.clock(start.Time)
 	} else if !ran {
 		next = "first due " + t.clock(due.At)
@@ -189,7 +193,9 @@ func (t *trial) onTime(due Due) Verdict {
 	if end.Summary != "" && end.Summary != "OK" {
 		next = end.Summary + "; " + next
 	}
-	return t.say(cmp.Or(map[Kind]events.Status{Warned: events.Warning, Unsure: events.Unknown}[end.Kind], events.OK), "%s", next)
+	v := t.say(cmp.Or(map[Kind]events.Status{Warned: events.Warning, Unsure: events.Unknown}[end.Kind], events.OK), "%s", next)
+	v.AwaitsBeat = !ran && !isRunning
+	return v
 }
 
 func (t *trial) failed(status events.Status, n int) Verdict {

@@ -54,6 +54,8 @@ type lastResult struct {
 	elapsed  events.Millis
 	response events.Millis
 	turns    turns
+
+	awaitsBeat bool // see events.Result
 }
 
 // LastPresence is the latest message that a node sent about itself, with the time of its arrival.
@@ -123,6 +125,7 @@ func (b *Board) Result(r *events.Result, at time.Time) (turned bool) {
 		return false
 	}
 	now := lastResult{node: b.name(r.Node), status: known(r.Status), output: cutOutput(r.Output), at: at, elapsed: r.Elapsed, response: r.Response}
+	now.awaitsBeat = r.AwaitsBeat
 	all := b.results[r.Check]
 	i := slices.IndexFunc(all, func(s lastResult) bool { return s.node == r.Node })
 	if i < 0 {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/firstbeat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -173,7 +172,7 @@ func (b *Board) states(now time.Time) func(events.Check) events.CheckState {
 // awaitsFirstBeat reports whether a check's job has never reported, by the newest result.
 func (b *Board) awaitsFirstBeat(c events.Check) bool {
 	results := b.results[c]
-	return len(results) > 0 && firstbeat.Awaited(slices.MaxFunc(results, func(x, y lastResult) int { return x.at.Compare(y.at) }).output)
+	return len(results) > 0 && slices.MaxFunc(results, func(x, y lastResult) int { return x.at.Compare(y.at) }).awaitsBeat
 }
 
 // up lists the nodes that are up.

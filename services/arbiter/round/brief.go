@@ -4,7 +4,6 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/dmonitor/dmonitor/internal/rules/firstbeat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -27,7 +26,7 @@ func Briefs(s *State) iter.Seq2[events.Check, Brief] {
 }
 
 func (c *check) brief() Brief {
-	voted := slices.ContainsFunc(c.results, func(w *lastResult) bool { return w.vote != "" && !firstbeat.Awaited(w.output) })
+	voted := slices.ContainsFunc(c.results, func(w *lastResult) bool { return w.vote != "" && !w.awaitsBeat })
 	return Brief{Looked: voted, Open: c.outage != nil, Blind: c.blind}
 }
 

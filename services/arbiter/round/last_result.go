@@ -26,6 +26,7 @@ type lastResult struct {
 	measured   measured
 	arrived    time.Time // when the result arrived, by this arbiter's clock
 	live       bool      // it arrived since this arbiter started
+	awaitsBeat bool      // see events.Result
 	passedJob  bool      // it is up, and no answer to a confirmation
 
 	vote        events.Vote // the last that was up or down; empty: none so far
@@ -155,6 +156,7 @@ func (w *lastResult) adoptVote(v events.NodeVote) {
 
 func (w *lastResult) set(r *events.Result, at time.Time) {
 	w.site, w.id, w.status, w.output, w.elapsed, w.arrived = r.Site, r.ID, r.Status, shortOutput(r.Output), r.Elapsed, at
+	w.awaitsBeat = r.AwaitsBeat
 	w.measured.set(r.Status.Vote(), r.Response, r.Probe, at)
 }
 

@@ -123,6 +123,7 @@ func TestAJobThatNeverReportedIsNotLookedAt(t *testing.T) {
 		round.Changed(s)
 		result := probed(fmt.Sprint(i), "a", events.OK, nil)
 		result.Result.Output = output
+		result.Result.AwaitsBeat = i == 0
 		round.Apply(s, result, start)
 		changed, _ := round.Changed(s)
 		if brief, ok := changed[probedCheck]; !ok || brief.Looked != (i == 1) {

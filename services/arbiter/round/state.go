@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
-	"github.com/dmonitor/dmonitor/internal/rules/firstbeat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -33,7 +32,6 @@ type State struct {
 	allChanged bool
 	odd        uint64 // see UnusualChanges
 
-	reasons reasons // the wording
 }
 
 // node is a prober that is up.
@@ -66,7 +64,7 @@ type check struct {
 
 // New returns the state of an arbiter that has just started. Its proposals are signed with the name by.
 func New(by string) *State {
-	return &State{by: by, nodes: map[string]*node{}, checks: map[events.Check]*check{}, reasons: plainReasons{}}
+	return &State{by: by, nodes: map[string]*node{}, checks: map[events.Check]*check{}}
 }
 
 // Alone sets whether the arbiter publishes an event as uncommitted even if only one node has voted. Set it while the bus has a single
@@ -141,7 +139,7 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 		c.round.tape.add(tapeInput{Arrived: r}, now)
 	}
 	undecided := w.undecided()
-	isFirstBeat := firstbeat.Awaited(w.output) != firstbeat.Awaited(r.Output)
+	isFirstBeat := w.awaitsBeat != r.AwaitsBeat
 	if w.vote != events.Up || c.outage != nil || isFirstBeat {
 		s.change(c)
 	}

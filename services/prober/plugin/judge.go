@@ -47,6 +47,8 @@ type Verdict struct {
 	Probe  *events.Probe // only from an included plugin
 	Reply  string        // see events.Result.Reply
 
+	AwaitsBeat bool // see events.Result.AwaitsBeat
+
 	// Repeatable is set if the plugin has failed, and says that running it for the other addresses of the name is harmless.
 	Repeatable bool
 	// Retry says whether a run that has failed may be tried again.
