@@ -3,9 +3,6 @@ package bus
 import (
 	"context"
 	"iter"
-	"time"
-
-	"github.com/dmonitor/dmonitor/internal/base/sleep"
 )
 
 // A node may run each service as a process of its own, so no list says how many answers a question gets. But each member knows how many
@@ -13,9 +10,6 @@ import (
 
 // askListeners, followed by a subject, is the question that makes members count those clients.
 const askListeners = "listeners "
-
-// uncountedWait is how long a question stays open at least if a member of an older release doesn't count its clients.
-const uncountedWait = 500 * time.Millisecond
 
 // AskAll is Ask for a question that each listener answers once. It ends when all have answered, and after two seconds at the latest.
 // It doesn't wait for nodes that are down.
@@ -48,30 +42,13 @@ func (b *Bus) AskAll(ctx context.Context, subject string, question []byte) iter.
 
 // awaitListeners returns when there were as many answers as a subject has listeners, or when ctx ends.
 func (b *Bus) awaitListeners(ctx context.Context, subject string, answered <-chan struct{}) {
-	began := time.Now()
-	listeners, exact := countListeners(b.allReports(ctx, askListeners+subject))
-	for range listeners {
-		select {
-		case <-answered:
-		case <-ctx.Done():
-			return
+	for _, r := range b.allReports(ctx, askListeners+subject) {
+		for range r.Listeners {
+			select {
+			case <-answered:
+			case <-ctx.Done():
+				return
+			}
 		}
 	}
-	if !exact {
-		sleep.For(ctx, uncountedWait-time.Since(began))
-	}
-}
-
-// countListeners adds up the members' counts. A member of an older release probably has one listener.
-func countListeners(reports []memberReport) (listeners int, exact bool) {
-	exact = len(reports) > 0
-	for _, r := range reports {
-		if r.Listeners == nil {
-			exact = false
-			listeners++
-			continue
-		}
-		listeners += *r.Listeners
-	}
-	return listeners, exact
 }

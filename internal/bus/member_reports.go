@@ -47,15 +47,16 @@ type memberReport struct {
 	Former  former         `json:"former,omitempty"`  // names that it had before
 	diskReport
 
-	Reaches   []string `json:"reaches,omitempty"`   // see Member.Reaches
-	Listeners *int     `json:"listeners,omitempty"` // if the question was askListeners
+	Reaches   []string `json:"reaches,omitempty"` // see Member.Reaches
+	Listeners int      `json:"listeners"`         // if the question was askListeners
 
-	Positions positions `json:"positions,omitempty"` // of its copies, if the question was askPositions
-	Holders   holders   `json:"holders,omitempty"`   // of the streams, if the question was askHolders
-	Diverged  []string  `json:"diverged,omitempty"`  // the streams whose copies on this member differ from the others
-	Shortened []string  `json:"shortened,omitempty"` // those whose copies on this member have lost their beginning
-	Now       time.Time `json:"now,omitzero"`        // by its clock
-	Sum       string    `json:"sum,omitempty"`       // see headerHave
+	Positions  positions `json:"positions,omitempty"`   // of its copies, if the question was askPositions
+	Holders    holders   `json:"holders,omitempty"`     // of the streams, if the question was askHolders
+	InMajority []string  `json:"in_majority,omitempty"` // likewise; see Member.InMajority
+	Diverged   []string  `json:"diverged,omitempty"`    // the streams whose copies on this member differ from the others
+	Shortened  []string  `json:"shortened,omitempty"`   // those whose copies on this member have lost their beginning
+	Now        time.Time `json:"now,omitzero"`          // by its clock
+	Sum        string    `json:"sum,omitempty"`         // see headerHave
 
 	Ahead       time.Duration `json:"ahead,omitempty"`        // see Clock.Ahead
 	ClockBehind bool          `json:"clock_behind,omitempty"` // Now is earlier than when it last ran
@@ -87,7 +88,7 @@ func (m *member) answerMembers() error {
 		case strings.HasPrefix(question, askRepair):
 		case strings.HasPrefix(question, askListeners):
 			listeners := m.srv.Listeners(strings.TrimPrefix(question, askListeners))
-			m.answer(msg, memberReport{Name: r.Name, Reaches: r.Reaches, Listeners: &listeners})
+			m.answer(msg, memberReport{Name: r.Name, Reaches: r.Reaches, Listeners: listeners})
 		case question == askPositions && !r.diskFails():
 			go func() { // A disk that begins to hang must not block the next report, which says so.
 				r.Positions = m.srv.Positions()
@@ -96,6 +97,7 @@ func (m *member) answerMembers() error {
 		case question == askHolders && !r.diskFails():
 			go func() {
 				r.Holders = m.holders(r.Listed)
+				r.InMajority = m.inMajority()
 				m.answerWith(msg, r)
 			}()
 		case question == askCopies:
@@ -106,6 +108,16 @@ func (m *member) answerMembers() error {
 		}
 	})
 	return err
+}
+
+// inMajority returns the names of the members that count in the majority, sorted; nil unless this member leads them.
+func (m *member) inMajority() (names []string) {
+	peers, _ := m.srv.Peers()
+	for _, p := range peers {
+		names = append(names, p.Name)
+	}
+	slices.Sort(names)
+	return names
 }
 
 // ownReport returns the report of this member.
@@ -137,9 +149,6 @@ func allAnswered(nearest string, reports []memberReport) bool {
 	i := slices.IndexFunc(reports, named(nearest))
 	if i < 0 {
 		return false
-	}
-	if len(reports[i].Reaches) == 0 { // It is of an older release.
-		return len(reports) >= len(reports[i].Listed)
 	}
 	for _, name := range reports[i].Reaches {
 		if !slices.ContainsFunc(reports, named(name)) {

@@ -97,10 +97,12 @@ type Member struct {
 	Disk *events.Problem `json:"disk,omitempty"`
 	// Behind are the members that don't keep up with the logs that this one leads, each with the name of such a log.
 	Behind map[string]string `json:"behind,omitempty"`
-	// Holders says who has the copies of each stream. It is nil if the member is of an older release, or its disk fails.
+	// Holders says who has the copies of each stream. It is nil if the member's disk fails.
 	Holders map[string]embed.Holders `json:"-"`
-	// Reaches has the names of the members that it is connected to, and its own. It is nil if the member is of an older release.
+	// Reaches has the names of the members that it is connected to, and its own.
 	Reaches []string `json:"-"`
+	// InMajority has the members that count in the majority, also those that are down or no longer listed. Only their leader says it.
+	InMajority []string `json:"-"`
 }
 
 // AskMembers returns the members that answer, sorted by name. It waits up to two seconds for those that are connected, and not at all
@@ -113,7 +115,7 @@ func (b *Bus) AskMembers(ctx context.Context) ([]Member, error) {
 	for _, r := range b.allReports(ctx, askHolders) {
 		out = append(out, Member{
 			Name: r.Name, Site: r.Site, Version: r.Version, Listed: r.Listed, Known: r.Known, Dropped: r.Dropped, Former: r.Former,
-			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders, Reaches: r.Reaches,
+			Format: r.Format, Disk: r.Disk, Behind: r.Behind, Holders: r.Holders, Reaches: r.Reaches, InMajority: r.InMajority,
 		})
 	}
 	return out, nil

@@ -11,6 +11,12 @@ import (
 	"github.com/rs/zerolog"
 )
 
+// The status that systemd shows begins with one of these codes if the process is in no majority. setup reads them, so they never change.
+const (
+	StatusWaiting = "waiting"
+	StatusStuck   = "stuck"
+)
+
 // statusInterval is how often the service manager gets a status, unless its watchdog needs one more often.
 const statusInterval = 15 * time.Second
 
@@ -78,7 +84,7 @@ func (s *supervisor) feed(ctx context.Context, p *Process, parts []Part, ready <
 		s.notify(daemon.SdNotifyWatchdog, s.status(ctx, p, parts, ready))
 		return
 	}
-	s.notify("STATUS=stuck: " + err.Error())
+	s.notify("STATUS=" + StatusStuck + ": " + err.Error())
 	if !s.warned {
 		s.warned = true
 		s.log.Error().Err(err).Msg("a part of this process is stuck; if it stays so, the service manager's watchdog ends the process")
@@ -106,7 +112,7 @@ func (s *supervisor) status(ctx context.Context, p *Process, parts []Part, ready
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.every)
 	defer cancel()
-	return "STATUS=waiting for the log of outages: " + oneLine(p.Bus.WaitsFor(ctx))
+	return "STATUS=" + StatusWaiting + " for the log of outages: " + oneLine(p.Bus.WaitsFor(ctx))
 }
 
 // oneLine puts a text on one line, so that it isn't taken for several messages.

@@ -23,6 +23,10 @@ type Nodes struct {
 	Retired  []string `json:"retired"`  // nodes that are gone, but whose configuration still counts
 	Trouble  string   `json:"trouble,omitempty"`
 
+	// InMajority are the nodes that count in the majority. One that has left nodes.txt counts until the others have taken it out. It is
+	// left out while that isn't known, and for a single node.
+	InMajority []string `json:"in_majority,omitempty"`
+
 	Absent  []string     `json:"-"` // nodes that are in no other list, but whose site still counts
 	Links   copies.Links `json:"-"`
 	members []bus.Member // those that answered
@@ -64,6 +68,9 @@ func ReadNodes(ctx context.Context, b *bus.Bus) (Nodes, error) {
 		return Nodes{}, nodesErr
 	}
 	v := MergeNodes(members, present, holder)
+	for _, m := range members {
+		v.InMajority = append(v.InMajority, m.InMajority...)
+	}
 	if holderErr != nil {
 		v.Trouble = "the scheduler is not known, because the nodes have no leader; are more than half of the nodes in nodes.txt up?"
 		if v.isLone() {

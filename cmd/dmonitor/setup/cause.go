@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -56,5 +55,5 @@ func newScriptError(stderr string) (e scriptError) {
 // causeOf returns why a script has failed; empty if it hasn't, or for another reason.
 func causeOf(err error) Cause {
 	failed, _ := errors.AsType[scriptError](err)
-	return cmp.Or(failed.cause, legacyCause(failed.text))
+	return failed.cause
 }

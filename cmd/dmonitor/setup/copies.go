@@ -12,8 +12,7 @@ import (
 
 var errAdding = errors.New("the nodes are still adding replicas")
 
-// copies returns an error unless the copies of the data are complete wherever they are reported. It asks each node that is up,
-// because one of an older release reports none.
+// copies returns an error unless the copies of the data are complete wherever they are reported. It asks each node that is up.
 func (s *Setup) copies(ctx context.Context, p *plan.Plan, up []string) error {
 	reports, errs := make([]*plan.Copies, len(p.Nodes)), make([]error, len(p.Nodes))
 	each(p.Nodes, func(n *plan.Place) {
@@ -48,7 +47,7 @@ func (s *Setup) copies(ctx context.Context, p *plan.Plan, up []string) error {
 
 // awaitCopies waits until the copies are complete. At the end of a run it doesn't wait for those that need a node which is down.
 func (s *Setup) awaitCopies(ctx context.Context, p *plan.Plan, atTheEnd bool) error {
-	return await(ctx, 0, func() error {
+	return await(ctx, func() error {
 		up := s.up(ctx, p, p.List)
 		if len(up) == 0 {
 			return errors.New("no node answers with a majority")

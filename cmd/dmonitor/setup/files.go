@@ -11,18 +11,16 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
 )
 
-// relay shows what a command has printed on a machine, except that it has kept the list which setup has written.
+// relay shows what a command has printed on a machine.
 func (s *Setup) relay(out string) {
 	for line := range strings.Lines(printable(out)) {
-		if !isLegacyNodesNote(line) {
-			s.o.Progress("  " + strings.TrimRight(line, "\n"))
-		}
+		s.o.Progress("  " + strings.TrimRight(line, "\n"))
 	}
 }
 
 // restore waits for the source first: a replaced node publishes its old files under a new name when it has joined.
 func (s *Setup) restore(ctx context.Context, m *machine, source string) error {
-	err := await(ctx, 0, func() error {
+	err := await(ctx, func() error {
 		a, err := m.run(ctx, `echo '{}' | say nodes; tell sources dmonitor config list --json`)
 		if err == nil && !slices.ContainsFunc(readView(a).Sources, func(s plan.Source) bool { return s.Name == source }) {
 			return errors.New("dmonitor config list doesn't show " + source)
@@ -54,7 +52,7 @@ func (s *Setup) copyFiles(ctx context.Context, to, from *machine, source string)
 // writeBeatSecret asks the cluster first: it may not have answered when the plan was made, or somebody has applied a folder since.
 func (s *Setup) writeBeatSecret(ctx context.Context, m *machine) error {
 	var sources []plan.Source
-	err := await(ctx, 0, func() error {
+	err := await(ctx, func() error {
 		a, err := m.run(ctx, `view; tell sources timeout 30 dmonitor config list --json`)
 		if err != nil {
 			return err

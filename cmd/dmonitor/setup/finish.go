@@ -23,7 +23,7 @@ func pager(p *plan.Plan) *plan.Place {
 
 // Advice returns what a running node says about the checks that a new site might not be able to run; empty if the plan adds none.
 func (s *Setup) Advice(ctx context.Context, p *plan.Plan) string {
-	at := slices.IndexFunc(p.Nodes, func(n *plan.Place) bool { return n.View != nil && n.KnowsAuto && len(n.View.Sources) > 0 })
+	at := slices.IndexFunc(p.Nodes, func(n *plan.Place) bool { return n.View != nil && len(n.View.Sources) > 0 })
 	if at < 0 || !p.Grows() {
 		return ""
 	}
@@ -47,15 +47,15 @@ func (s *Setup) TestMail(ctx context.Context, p *plan.Plan) (rows []events.Trial
 		return err
 	})
 	// An earlier run has just sent these.
-	return slices.DeleteFunc(rows, isTooSoon), err
+	return slices.DeleteFunc(rows, func(r events.TrialRow) bool { return r.TooSoon }), err
 }
 
 // awaitFiles gives the nodes the time to read and share a change. They say nothing when they have.
 func (s *Setup) awaitFiles(ctx context.Context, p *plan.Plan) error {
-	return await(ctx, 5*time.Second, func() error {
+	return await(ctx, steadily(5*time.Second, func() error {
 		_, err := s.state(ctx, pager(p))
 		return err
-	})
+	}))
 }
 
 // ErrNoPerson means that the cluster has people, and none with the name that setup has guessed.

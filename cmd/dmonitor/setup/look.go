@@ -163,8 +163,7 @@ func (m *machine) read(a answer, o Options) error {
 		m.Creds = &plan.Creds{Name: c.Name, Key: c.KeyID, Site: c.Site}
 	}
 	m.View = readView(a)
-	m.Older = a["older"] != ""
-	m.KnowsAuto = a["auto"] != ""
+	m.TooOld = m.Version != "" && plan.IsTooOld(m.Version)
 	return m.readFiles(a, o)
 }
 
@@ -242,13 +241,13 @@ func readView(a answer) *plan.View {
 	if json.NewDecoder(strings.NewReader("{"+text)).Decode(&nodes) != nil {
 		return nil
 	}
-	v := &plan.View{Trouble: printable(nodes.Trouble)}
+	v := &plan.View{Trouble: printable(nodes.Trouble), InMajority: nodes.InMajority}
 	for _, n := range nodes.Nodes {
 		v.Nodes = append(v.Nodes, plan.Peer{
 			Name: printable(n.Node), Address: n.Address, Up: n.Up, Member: n.Member, Site: n.Site, OnlyBus: n.Up && n.Member && !n.RunsChecks,
 		})
 	}
-	_ = json.Unmarshal([]byte(a["sources"]), &v.Sources) // Without a majority, and before format 4, they aren't known.
+	_ = json.Unmarshal([]byte(a["sources"]), &v.Sources) // Without a majority they aren't known.
 	for i := range v.Sources {
 		v.Sources[i].NoFiles = printable(v.Sources[i].NoFiles)
 	}

@@ -4,8 +4,7 @@
 //   - It writes only the files that people write by hand, each at once and with its owner and mode.
 //   - Scripts, their arguments and all secrets travel as the input of ssh. The remote command line has none of them.
 //   - It leaves the check of host keys to ssh and the user's configuration.
-//   - What is missing follows from the next look. Its only state is two marks on the machines: a comment above the line DMONITOR_AGREE=1 that
-//     it writes for 1.2 (variables.go), and the file "restored" in the data folder after a restore.
+//   - What is missing follows from the next look. Its only state is the file "restored" in the data folder after a restore.
 package setup
 
 import (

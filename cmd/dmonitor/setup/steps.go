@@ -99,10 +99,8 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 		return m.edit(ctx, defaultsFile, func(text string) string { return withVariables(text, step.Values) })
 	case plan.CopyVariables:
 		return m.copyVariables(ctx, s.at(step.From), step.Values)
-	case plan.SetAgree:
-		return m.setAgree(ctx, withAgree)
 	case plan.SetAuto:
-		return m.setAgree(ctx, withoutAgree)
+		return m.edit(ctx, defaultsFile, withAuto)
 	case plan.UnsetAgree:
 		return m.edit(ctx, defaultsFile, withoutAgree)
 	case plan.CopyFiles:
@@ -233,7 +231,7 @@ func (s *Setup) revoke(ctx context.Context, on *plan.Place, name string) error {
 	if _, err := s.at(on).run(ctx, `dmonitor creds revoke --because "removed by dmonitor setup" prober "$1"`, name); err != nil {
 		return err
 	}
-	return await(ctx, 0, func() error {
+	return await(ctx, func() error {
 		now, err := s.state(ctx, on)
 		if err == nil && slices.ContainsFunc(now.Nodes, func(n plan.Peer) bool { return n.Name == name && n.Up }) {
 			return errors.New(name + " is still connected")
@@ -244,7 +242,7 @@ func (s *Setup) revoke(ctx context.Context, on *plan.Place, name string) error {
 
 // forget has no --yes, so the node refuses a change that does damage. It tries again, because the copied files may not be in force yet.
 func (s *Setup) forget(ctx context.Context, m *machine, name string, prober bool) error {
-	return await(ctx, 0, func() error {
+	return await(ctx, func() error {
 		a, err := m.run(ctx, `out=$(dmonitor nodes forget -- "$1" 2>&1) || { printf '%s\n' "$out" >&2; exit 1; }
 			printf %s "$out" | say out`, name)
 		s.relay(a["out"])

@@ -12,7 +12,7 @@ import (
 // defaultsFile has the variables of the services. It is systemd's, so a comment needs a line of its own.
 const defaultsFile = "/etc/default/dmonitor"
 
-// agreeMark stands above the line that setup writes for 1.2, which lacks auto. If people change that line or remove the mark, the line is theirs.
+// agreeMark stands above the line that setup wrote for 1.2, which lacked auto. If people change that line or remove the mark, the line is theirs.
 const (
 	agreeMark = "# dmonitor setup wrote the next line for one machine, and removes it when it adds a second site."
 	agreeLine = plan.AgreeVar + "=1"
@@ -50,26 +50,9 @@ func withCopies(text, other string, names []string) string {
 	return strings.Join(lines, "")
 }
 
-// withAgree appends the marked line.
-func withAgree(text string) string {
-	return strings.Join(split(withoutAgree(text)), "") + agreeMark + "\n" + agreeLine + "\n"
-}
-
 // withAuto puts the line for auto in place of the marked line.
 func withAuto(text string) string {
 	return strings.Join(split(withoutAgree(text)), "") + plan.AgreeVar + "=" + plan.Auto + "\n"
-}
-
-// setAgree writes auto. A program that doesn't know it gets another change. The plan can't tell, because an earlier step may install one.
-func (m *machine) setAgree(ctx context.Context, forOlder func(string) string) error {
-	a, err := m.run(ctx, `if knows_auto; then echo yes | say auto; fi`)
-	if err != nil {
-		return err
-	}
-	if a["auto"] == "" {
-		return m.edit(ctx, defaultsFile, forOlder)
-	}
-	return m.edit(ctx, defaultsFile, withAuto)
 }
 
 // withoutAgree removes the marked line and its mark.

@@ -23,7 +23,7 @@ func TestWithCopies(t *testing.T) {
 // Only the line that setup has written, as it has written it, is setup's.
 func TestMarkedAgree(t *testing.T) {
 	t.Parallel()
-	marked := withAgree("#DMONITOR_AGREE=2")
+	marked := "#DMONITOR_AGREE=2\n" + agreeMark + "\n" + agreeLine + "\n"
 	for _, c := range []struct {
 		rule, file, unit string
 		marked           bool
@@ -45,7 +45,7 @@ func TestMarkedAgree(t *testing.T) {
 	if got := withAuto(marked + "X=1"); got != "#DMONITOR_AGREE=2\nX=1\nDMONITOR_AGREE=auto\n" {
 		t.Errorf("with auto: %q", got)
 	}
-	if got := withoutAgree(agreeLine + "\n" + withAgree(marked) + "X=1\n"); got != agreeLine+"\n#DMONITOR_AGREE=2\nX=1\n" {
+	if got := withoutAgree(agreeLine + "\n" + marked + "X=1\n"); got != agreeLine+"\n#DMONITOR_AGREE=2\nX=1\n" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Two sites must agree on an outage, so one machine alone would be blind. Setup gives it AgreeVar=auto, which stays. Release 1.2 gets
-// AgreeVar=1 in a marked line instead, which must go when there is a second site. Setup never touches a line that people have written.
+// Two sites must agree on an outage, so one machine alone would be blind. Setup gives it AgreeVar=auto, which stays. A machine that began with 1.2 may
+// still have AgreeVar=1 in a marked line, which must go when there is a second site. Setup never touches a line that people have written.
 
 // oneMachine reports whether the cluster surely ends as one machine. A node that doesn't answer may have remote probers if it lets them in.
 func (m *maker) oneMachine() bool {
@@ -38,24 +38,19 @@ func (m *maker) needsAuto(p *Place) bool {
 	return len(m.after) == 1 && m.sites() > 1 && p.Service == NodeUnit && p.OwnAgree == ""
 }
 
-// turnsAuto reports whether a node gets auto before its next start. One of 1.2 must be upgraded first.
-func (m *maker) turnsAuto(p *Place) bool { return m.needsAuto(p) && (p.KnowsAuto || m.installs(p)) }
+// getsAuto reports whether a node gets auto before its next start.
+func (m *maker) getsAuto(p *Place) bool { return m.needsAuto(p) || m.decidesAlone(p) && !p.MarkedAgree }
 
-// lacksAgree reports whether a running node must start again to get auto or the marked line.
+// lacksAgree reports whether a running node must start again to get auto.
 func (m *maker) lacksAgree(p *Place) bool {
-	if p.OwnAgree == Auto || m.turnsAuto(p) {
-		return p.Running[AgreeVar] != Auto
-	}
-	return m.decidesAlone(p) && p.Running[AgreeVar] != "1"
+	return (p.OwnAgree == Auto || m.getsAuto(p)) && p.Running[AgreeVar] != Auto
 }
 
 // prepareAgree has the changes that take effect with a start or a restart that comes anyway.
 func (m *maker) prepareAgree(p *Place) {
 	switch {
-	case m.turnsAuto(p):
+	case m.getsAuto(p):
 		m.add(SetAuto, p)
-	case m.decidesAlone(p) && !p.MarkedAgree:
-		m.add(SetAgree, p)
 	case p.MarkedAgree && m.outgrown(p) && m.joins(p):
 		m.add(UnsetAgree, p)
 	}
@@ -64,22 +59,14 @@ func (m *maker) prepareAgree(p *Place) {
 // unsetAgree comes last for a running node. Before the second site is up, all checks would be blind, and the operators would be notified.
 func (m *maker) unsetAgree() {
 	for _, p := range m.nodes {
-		switch {
-		case m.turnsAutoLast(p):
-			m.add(SetAuto, p).AfterProbers = true
-		case p.MarkedAgree && m.outgrown(p) && !m.joins(p) && !m.turnsAuto(p):
+		if p.MarkedAgree && m.outgrown(p) && !m.joins(p) && !m.getsAuto(p) {
 			m.add(UnsetAgree, p).AfterProbers = true
 		}
 	}
 	m.oneByOne(func(p *Place) (Do, bool) {
 		runsWithIt := p.Running[AgreeVar] == "1" && p.OwnAgree != "1" && !m.lacksAgree(p)
-		return Restart, m.turnsAutoLast(p) || runsWithIt && m.outgrown(p) && !m.joins(p)
+		return Restart, runsWithIt && m.outgrown(p) && !m.joins(p)
 	})
-}
-
-// turnsAutoLast reports whether a running node of 1.2 gets auto after this plan has upgraded it.
-func (m *maker) turnsAutoLast(p *Place) bool {
-	return m.needsAuto(p) && !m.turnsAuto(p) && !m.joins(p) && m.Has(Upgrade)
 }
 
 // ownAgree returns the names of the nodes on which people's AgreeVar=1 is in force at the end.

@@ -14,6 +14,7 @@ func oneSite(t *testing.T) *world {
 		w.at(name).Env[siteVar] = "rack"
 	}
 	mustCarryOut(t, w, "a b c")
+	marked("a", "b", "c")(w)
 	return w
 }
 
@@ -72,7 +73,8 @@ func TestReplaceAtOneSite(t *testing.T) {
 			}
 			mustCarryOut(t, w, line)
 			for name, m := range w.machines {
-				if m.Running[AgreeVar] != "1" || !m.MarkedAgree || m.Running[siteVar] != "rack" {
+				decidesAlone := m.Running[AgreeVar] == Auto || m.Running[AgreeVar] == "1" && m.MarkedAgree
+				if !decidesAlone || m.Running[siteVar] != "rack" {
 					t.Errorf("%s, interrupted after %d steps: %s runs with %v", line, steps, name, m.Running)
 				}
 			}
@@ -113,39 +115,37 @@ func TestSiteOfLostNode(t *testing.T) {
 	}
 }
 
-// A program of 1.3 gets auto, which new nodes inherit. The marked line of an upgraded node must go before a second site can vote.
+// One machine gets auto, which new nodes inherit. The marked line of a node that began with 1.2 must go before a second site can vote.
 func TestAuto(t *testing.T) {
 	t.Parallel()
-	upgraded := func(w *world) { w.at("a").KnowsAuto = true }
-	written := func(w *world) {
-		upgraded(w)
-		w.take(w.at("a"), Step{Do: SetAgree}, Want{})
-	}
-	hasAuto := all(written, func(w *world) { w.at("a").Running[AgreeVar] = Auto })
+	written := func(w *world) { w.at("a").Running[AgreeVar] = "" }
 	wantPlans(t, []scene{
-		{rule: "one machine keeps its marked line", before: "a", change: upgraded, line: "a"},
+		{rule: "one machine keeps its marked line", before: "a", change: marked("a"), line: "a"},
 		{
-			rule: "it gets auto before its prober starts", before: "a", change: upgraded, line: "a +p",
+			rule: "it gets auto before its prober starts", before: "a", change: marked("a"), line: "a +p",
 			steps: "set:a auto:a restart:a! install:p creds:p set:p start:p",
 		},
 		{
-			rule: "or last, if that run upgrades it", before: "a", line: "a +p", want: upgrade("2"),
-			steps: "set:a upgrade:a! install:p creds:p set:p start:p auto:a restart:a!",
-		},
-		{
 			rule: "or before its start, if it is stopped", before: "a", line: "a +p", want: upgrade("2"),
-			change: stop("a"), steps: "install:a set:a auto:a start:a install:p creds:p set:p start:p",
+			change: all(marked("a"), stop("a")), steps: "install:a set:a auto:a start:a install:p creds:p set:p start:p",
 		},
-		{rule: "also if the prober is there already", before: "a +p", change: upgraded, line: "a +p", steps: "auto:a restart:a!"},
-		{rule: "and if both are upgraded", before: "a +p", line: "a +p", want: upgrade("2"), steps: "upgrade:a! upgrade:p auto:a restart:a!"},
-		{rule: "several nodes get the usual default", before: "a", change: upgraded, line: "a b", steps: anySteps, says: "remove setup's line"},
+		{rule: "also if the prober is there already", before: "a +p", change: marked("a"), line: "a +p", steps: "auto:a restart:a!"},
+		{rule: "several nodes get the usual default", before: "a", change: marked("a"), line: "a b", steps: anySteps, says: "remove setup's line"},
 		{rule: "an interrupted run still restarts it", before: "a", change: written, line: "a", steps: "restart:a!"},
-		{rule: "then nothing is left", before: "a", change: hasAuto, line: "a"},
-		{rule: "new nodes get it, too", before: "a", change: hasAuto, line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a", not: "remove"},
+		{rule: "then nothing is left", before: "a", line: "a"},
+		{rule: "new nodes get it, too", before: "a", line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a", not: "remove"},
 		{
 			rule: "people's line takes over from the marked one", before: "a", line: "a", steps: "unagree:a restart:a!",
-			change: all(upgraded, func(w *world) { w.at("a").OwnAgree = "2" }),
+			change: all(marked("a"), func(w *world) { w.at("a").OwnAgree = "2" }),
 		},
+	})
+}
+
+// marked gives machines the line that setup wrote for 1.2.
+func marked(names ...string) func(*world) {
+	return on(names, func(m *Machine) {
+		m.Env[AgreeVar], m.Running[AgreeVar] = "1", "1"
+		m.MarkedAgree, m.OwnAgree = true, ""
 	})
 }
 
@@ -157,12 +157,12 @@ func TestWhatCountsAsASecondSite(t *testing.T) {
 		return inViews(func(v *View) { v.Nodes[2] = q })
 	}
 	silent := func(machines []Machine) { machines[0].View = nil }
-	withoutLine := func(w *world) { w.at("a").MarkedAgree, w.at("a").Running[AgreeVar] = false, "" }
+	withoutLine := func(w *world) { w.at("a").OwnAgree, w.at("a").Running[AgreeVar] = "", "" }
 	const unset = "unagree:a unagree:b restart:a restart:b"
 	wantPlans(t, []scene{
 		{rule: "a node that isn't named, and says another site", change: inOneRack, seen: unnamedC(Peer{Site: "cloud"}), line: "a b", steps: unset},
 		{rule: "not if it runs no checks", change: inOneRack, seen: unnamedC(Peer{Site: "cloud", OnlyBus: true}), line: "a b"},
-		{rule: "a remote prober that isn't named", before: "a", seen: withPeer(Peer{Name: "p", Up: true}), line: "a", steps: "unagree:a restart:a!"},
+		{rule: "a remote prober that isn't named", before: "a", change: marked("a"), seen: withPeer(Peer{Name: "p", Up: true}), line: "a", steps: "auto:a restart:a!"},
 		{
 			rule: "not a node that has left the list", change: inOneRack,
 			seen: withPeer(Peer{Name: "x", Up: true, Member: true, Site: "cloud"}), line: "a b c",
@@ -173,7 +173,7 @@ func TestWhatCountsAsASecondSite(t *testing.T) {
 		},
 		{
 			rule: "a silent node that lets no remote prober in is alone", before: "a", change: withoutLine, seen: silent, line: "a",
-			steps: "agree:a restart:a!",
+			steps: "auto:a restart:a!",
 		},
 		{rule: "one that does may have some", before: "a", change: all(withoutLine, setEnv(ClientVar, ":4222", "a")), seen: silent, line: "a"},
 		{rule: "people's line is left alone", before: "a", change: func(w *world) { byPeople(w, "a") }, line: "a", not: AgreeVar},

@@ -102,9 +102,8 @@ func (m *maker) beatSecret() {
 			return
 		}
 	}
-	cantAsk := !m.knowsSources && m.olderNode() != nil
 	inBackup := m.Backup != nil && MayHaveBeatSecret(m.Backup.Sources)
-	if m.keyless() || cantAsk || inBackup {
+	if m.keyless() || inBackup {
 		return
 	}
 	m.add(WriteBeatSecret, m.home())

@@ -55,11 +55,8 @@ func TestWhenTheSecretOfJobsIsCreated(t *testing.T) {
 		w.at("a").Files = nil
 		w.publish(w.at("a"))
 	}
-	older := func(w *world) { w.at("b").Older = true }
 	wantPlans(t, []scene{
 		{rule: "if the sources are unknown, the step asks again", before: three, change: all(lacks, noSources), line: three, steps: "ping:a"},
-		{rule: "an older node can't be asked", before: three, change: all(lacks, noSources, older), line: three},
-		{rule: "it needn't be if the sources are known", before: three, change: all(lacks, older), line: three, steps: "ping:a"},
 		{
 			rule: "without a key, nodes can't share it", before: three,
 			change: all(lacks, on([]string{"a", "b", "c"}, func(m *Machine) { m.Keys = nil })), line: three,

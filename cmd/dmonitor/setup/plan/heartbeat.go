@@ -36,7 +36,7 @@ func (m *maker) noteMissingHeartbeat(obstacle Refusal, blocked bool) {
 	case m.hasHeartbeat():
 	case !blocked:
 		m.LacksHeartbeat = true
-	case m.knowsSources && m.olderNode() == nil:
+	case m.knowsSources:
 		m.note("the cluster has no outgoing heartbeat, and setup can't add one, because %s; %s", obstacle.Why, obstacle.Remedy)
 	}
 }
@@ -73,9 +73,6 @@ func (m *maker) hasHeartbeat() bool {
 // must not hide another that has the mail server.
 func (m *maker) heartbeatObstacle(home *Place) (obstacle Refusal, blocked bool) {
 	const byHand = `add heartbeat_url: "{{secret.heartbeat}}" to that file`
-	if older := m.olderNode(); older != nil {
-		return Refusal{Why: older.Name + " has an older dmonitor", Remedy: "upgrade first, and then run setup again"}, true
-	}
 	if !m.knowsSources && slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.Member }) {
 		return Refusal{Why: "no node says which source has cluster.yaml", Remedy: "run setup again when the cluster works"}, true
 	}
@@ -97,12 +94,4 @@ func (m *maker) willHaveFilesOf(p *Place, s Source) bool {
 		return p.Mail != nil || m.lostFiles(p) != ""
 	}
 	return slices.ContainsFunc(m.Steps, restored)
-}
-
-func (m *maker) olderNode() *Place {
-	i := slices.IndexFunc(m.nodes, func(p *Place) bool { return p.Older })
-	if i < 0 {
-		return nil
-	}
-	return m.nodes[i]
 }

@@ -41,7 +41,6 @@ func TestHeartbeat(t *testing.T) {
 		{rule: "a cluster that doesn't answer can be repaired", change: written(func(w *world) { w.noSources = true })},
 		{rule: "a replaced node gets its address back", change: replaced(true), given: "copy:a list:a start:a heartbeat:a"},
 		{rule: "a replaced node gets its file before the new line", change: replaced(false), asks: true, given: "copy:a list:a start:a heartbeat:a"},
-		{rule: "an older node would refuse the file", change: func(w *world) { w.at("c").Older = true }, given: "c has an older dmonitor"},
 		{rule: "unknown sources may have the file", change: func(w *world) { w.noSources = true }, given: "no node says which source"},
 		{rule: "the address must reach all nodes", note: "without a cluster key", given: "without a cluster key", change: func(w *world) {
 			for _, m := range w.machines {
@@ -99,10 +98,6 @@ func TestWhereTheHeartbeatIsWritten(t *testing.T) {
 		{
 			rule: "the files of one that leaves don't stand for those of one that isn't there", before: "a b c d", change: inForce("x"), line: "a b c d",
 			want: Want{Heartbeat: true, Remove: []string{"a"}}, refusal: "cluster.yaml is in the source x",
-		},
-		{
-			rule: "the first node may be the older one", before: "a b c", change: func(w *world) { w.at("a").Older = true }, line: "a b c",
-			want: beat, refusal: "a has an older dmonitor",
 		},
 		{
 			rule: "a node's variable wins over it", before: "a b c", change: setEnv(HeartbeatVar, "x", "b"), line: "a b c", want: beat,

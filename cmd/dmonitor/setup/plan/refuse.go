@@ -143,6 +143,9 @@ func (c *cluster) checkMachine(p *Place) error {
 		}
 	}
 	if p.Version != "" && !c.Upgrade {
+		if p.TooOld {
+			return refuse("upgrade it first: see docs/operations/upgrading.md", "%s has %s, which can't read what setup writes", p.Target, p.Version)
+		}
 		return nil
 	}
 	f, ok := c.program(p)

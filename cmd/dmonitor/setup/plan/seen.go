@@ -55,6 +55,7 @@ type Machine struct {
 	Systemd, Dpkg bool
 	NoTar         bool
 	Version       string // of the package, or else of the program; empty: not installed
+	TooOld        bool   // see IsTooOld
 	Packaged      bool
 	Sum           string // of the program, if it is from no package
 
@@ -62,9 +63,8 @@ type Machine struct {
 	Active, Enabled bool
 	Stale           bool              // the process runs a program that has been replaced
 	Env, Running    map[string]string // in /etc/default/dmonitor, and in the process
-	MarkedAgree     bool              // the file has the line AgreeVar=1 that setup writes for 1.2
+	MarkedAgree     bool              // the file has the line AgreeVar=1 that setup wrote for 1.2
 	OwnAgree        string            // the value of AgreeVar without that line, in the file or in the unit
-	KnowsAuto       bool              // its program is of 1.3 or later
 
 	Keys       []string // the names of its cluster keys, the one in use first
 	OwnKey     string   // the name of the key that it has made for itself; empty: it has none
@@ -84,7 +84,6 @@ type Machine struct {
 	Creds      *Creds   // nil: it has none that can be used
 	View       *View    // nil: it doesn't answer
 
-	Older         bool // its program doesn't know heartbeat_url
 	HasHeartbeat  bool // its cluster.yaml has heartbeat_url
 	SameHeartbeat bool // and that is the wanted address
 
@@ -127,6 +126,8 @@ type View struct {
 	Sources []Source // nil: not known
 	Trouble string   // why it has no majority
 	Copies  *Copies  // nil: not known
+
+	InMajority []string // the nodes that count in the majority; nil: not known
 }
 
 // Copies is what "dmonitor status" says about the copies of the data.

@@ -29,13 +29,12 @@ const (
 	ForgetProber              // [remote prober], which without auto works only when it has been reported as gone
 	WriteHeartbeat            // heartbeat_url in cluster.yaml, and its secret
 	CopyVariables             // [NAME…]: their lines on Step.From
-	SetAgree                  // AgreeVar=auto; for 1.2 the marked line
 	UnsetAgree                // only the marked line
 	CopyFiles                 // [source]: Step.From reads its files in the cluster, for a node that hasn't started yet
 	WriteBeatSecret           // unless a source has it by then
 	RestoreFiles              // [source]: from the backup
 	RestoreData               // [the time of the backup]
-	SetAuto                   // AgreeVar=auto; for 1.2 no line
+	SetAuto                   // AgreeVar=auto, in place of the marked line
 )
 
 // A Step changes one machine.
@@ -79,7 +78,7 @@ func (s Step) String() string {
 		return fmt.Sprintf("upgrade from %s to %s, and wait until it is back", s.On.Version, s.Program.Version)
 	case CopyVariables:
 		return "copy " + strings.Join(s.Values, ", ") + " from " + s.From.Name
-	case SetAgree, SetAuto:
+	case SetAuto:
 		return "set " + AgreeVar + ", so that one site decides where no other can"
 	case UnsetAgree:
 		return "remove setup's line " + AgreeVar + "=1, so that two sites must agree"

@@ -9,6 +9,11 @@ import (
 // versionRun matches a text and the number after it, without its leading zeros. Both may be empty.
 var versionRun = regexp.MustCompile(`^(\D*)0*(\d*)`)
 
+// IsTooOld reports whether a program is from before 1.3. It would not start with AgreeVar=auto.
+func IsTooOld(version string) bool {
+	return compareVersions(strings.TrimPrefix(version, "v"), "1.3~") < 0
+}
+
 // compareVersions orders the versions of two packages as dpkg does, which the machine that runs setup may lack.
 func compareVersions(a, b string) int {
 	epochA, upstreamA, revisionA := splitVersion(a)

@@ -62,3 +62,17 @@ func TestAReleaseDowngradesNothing(t *testing.T) {
 		},
 	})
 }
+
+func TestAProgramBefore13IsUpgradedFirst(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[string]bool{"0.4.0": true, "v1.2.0": true, "1.3.0~git20270101.gabc": false, "v1.3.0": false, "1.10.0": false} {
+		if IsTooOld(version) != want {
+			t.Errorf("%s: want %t", version, want)
+		}
+	}
+	old := on([]string{"a"}, func(m *Machine) { m.TooOld = true })
+	wantPlans(t, []scene{
+		{rule: "it is refused", before: "a", change: old, line: "a +p", refusal: "can't read what setup writes"},
+		{rule: "unless this run upgrades it", before: "a", change: old, line: "a", want: upgrade("2"), steps: "upgrade:a!"},
+	})
+}

@@ -153,17 +153,8 @@ func (w *world) take(m *Machine, s Step, want Want) {
 			m.Env[name] = s.From.Env[name]
 		}
 		m.OwnAgree = m.Env[AgreeVar]
-	case SetAgree:
-		m.Env[AgreeVar], m.MarkedAgree = "1", true
-		if m.KnowsAuto {
-			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
-		}
 	case SetAuto:
-		delete(m.Env, AgreeVar)
-		m.MarkedAgree = false
-		if m.KnowsAuto {
-			m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
-		}
+		m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
 	case UnsetAgree:
 		delete(m.Env, AgreeVar)
 		m.MarkedAgree = false

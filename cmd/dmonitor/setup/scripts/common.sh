@@ -83,9 +83,3 @@ view() { timeout 30 dmonitor nodes --json 2>&1 </dev/null | say nodes; }
 
 # copies says the node's status, which has the copies of the data.
 copies() { tell copies timeout 30 dmonitor status --json; }
-
-# knows_heartbeat reports whether the installed program accepts heartbeat_url. An older one would refuse all of cluster.yaml.
-knows_heartbeat() { dmonitor setup --help 2>&1 </dev/null | grep -q -e --heartbeat-url-file; }
-
-# knows_auto reports whether the installed program accepts DMONITOR_AGREE=auto, which came with this command. An older one would not start.
-knows_auto() { dmonitor nodes --help 2>&1 </dev/null | grep -q "nodes advice"; }

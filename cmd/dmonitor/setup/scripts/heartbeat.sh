@@ -1,8 +1,4 @@
 # usage: heartbeat ADDRESS CLUSTER.YAML. It writes the secret first, so that the file never names one that is missing.
-if ! knows_heartbeat; then
-    echo "the installed dmonitor is too old for heartbeat_url" >&2
-    exit 1
-fi
 secret=$etc/secrets.d/heartbeat
 if [ -e $secret ] && [ "$(cat $secret)" != "$1" ] && ! grep -qs '^heartbeat_url:.*secret\.heartbeat *}}' $etc/cluster.yaml; then
     echo "$secret has another value, which a check may use; rename or remove that file" >&2

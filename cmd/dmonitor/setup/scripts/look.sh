@@ -10,8 +10,6 @@ tell package dpkg-query -W -f '${db:Status-Status} ${Version}' dmonitor
 if [ -x /usr/bin/dmonitor ]; then
     tell version dmonitor version
     tell sum sha256sum /usr/bin/dmonitor
-    knows_heartbeat || echo yes | say older
-    if knows_auto; then echo yes | say auto; fi
 fi
 file default /etc/default/dmonitor
 file key $etc/cluster.key
