@@ -40,11 +40,8 @@ func (in *Intake) Ask(ctx context.Context, q alert.Question) (alert.Known, error
 	arbiters := 0
 	for reply := range in.bus.Ask(ctx, events.SubjectAlerts, data) {
 		r, err := decode[AlertReceipt](reply)
-		if err != nil {
+		if err != nil || r.Answer == nil {
 			continue
-		}
-		if r.Answer == nil {
-			r.Answer, r.Enough = &AlertAnswer{Known: alert.Known{Older: true}}, false
 		}
 		answers = append(answers, r.Answer.Known)
 		arbiters = max(arbiters, r.Answer.Arbiters)

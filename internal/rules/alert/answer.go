@@ -7,7 +7,7 @@ import (
 
 // Answer returns what the book knows. Nobody may change the texts.
 func (b *Book) Answer(q Question) Known {
-	known := Known{Older: b.oldest < exactFormat, Refused: map[string][]string{}}
+	known := Known{Refused: map[string][]string{}}
 	texts := 0
 	for _, group := range q.Groups {
 		if e := b.entries[group]; e != nil {

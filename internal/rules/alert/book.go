@@ -16,7 +16,6 @@ type Book struct {
 	entries map[string]*entry
 	waiting map[string]*entry            // those that have a job
 	members map[string]map[string]*entry // by group and id
-	oldest  int                          // format among the nodes
 	sources map[lane]*source
 	peers   map[string]peer
 	catalog events.Catalog // without Inbound, it isn't known yet
@@ -40,7 +39,7 @@ type peer struct {
 func NewBook(node string, limits Limits) *Book {
 	return &Book{
 		node: node, limits: limits, entries: map[string]*entry{}, waiting: map[string]*entry{}, sources: map[lane]*source{},
-		peers: map[string]peer{}, members: map[string]map[string]*entry{}, oldest: events.Format,
+		peers: map[string]peer{}, members: map[string]map[string]*entry{},
 	}
 }
 
@@ -50,9 +49,6 @@ func (b *Book) Peer(node string, arbiter bool, now time.Time) {
 		b.peers[node] = peer{arbiter, now}
 	}
 }
-
-// Oldest sets the oldest format among the nodes.
-func (b *Book) Oldest(format int) { b.oldest = format }
 
 // Configure sets the files in inbound.d and alert.d.
 func (b *Book) Configure(c events.Catalog) {
@@ -69,7 +65,7 @@ func (b *Book) Take(reports []Report, hurry bool, now time.Time) (journal []Reco
 	overflows := map[lane]surplus{}
 	for _, report := range reports {
 		r := &report
-		if b.oldest >= exactFormat && !r.Alert.Manual {
+		if !r.Alert.Manual {
 			r.format = exactFormat
 		}
 		isFromPerson := r.Alert.Manual || r.Action == Close

@@ -14,17 +14,14 @@ func TestAnOutageSaysWhyItBeganAndEnded(t *testing.T) {
 	paused := resolve("a")
 	paused.Reason = "has paused it"
 	for _, c := range []struct {
-		format        int
 		end           alert.Report
 		event, reason string
 	}{
-		{6, resolve("a"), "closed", "resolved by prom"},
-		{6, paused, "removed", "prom has paused it"},
-		{6, alert.Report{Action: alert.Close, Check: alert.CheckOf(fire("a")), By: "ann"}, "removed", "closed by ann"},
-		{5, warn("a"), "removed", "prom now reports it as a warning"},
+		{resolve("a"), "closed", "resolved by prom"},
+		{paused, "removed", "prom has paused it"},
+		{alert.Report{Action: alert.Close, Check: alert.CheckOf(fire("a")), By: "ann"}, "removed", "closed by ann"},
 	} {
 		a := newArbiter(t, small)
-		a.Oldest(c.format)
 		a.commit(fire("a"), c.end)
 		opened, ended := a.last("opened").Outage, a.last(c.event).Outage
 		a.want(opened.Reason, "reported by prom")

@@ -176,37 +176,6 @@ func TestAnOverflowBeginsAnewForFurtherTeams(t *testing.T) {
 	want(5, "rota/dns", "rota/h", "rota/mail", "rota/ops", "rota/web")
 }
 
-// The text of such a group has only its members' summaries.
-func TestANewMemberWithTheSameSummaryAfterTheUpgrade(t *testing.T) {
-	t.Parallel()
-	for _, timed := range []bool{true, false} {
-		w, starts := newWorld(t, 1, alert.DefaultLimits), map[string]time.Time{}
-		group := func(hosts ...string) {
-			var all []object
-			for _, host := range hosts {
-				if timed && starts[host].IsZero() {
-					starts[host] = w.now
-				}
-				all = append(all, object{"labels": critical(host).labels(), "annotations": object{"summary": "Host is down"}, "startsAt": starts[host]})
-			}
-			w.say(w.pagerDuty(len(all), all))
-		}
-		w.older = true
-		group("a", "b")
-		w.upgrade()
-		group("a", "b")
-		w.wantHosts("prom", 1)
-		if timed {
-			group("a", "c")
-			group("a", "c")
-			w.wantHosts("c prom", 2)
-		} else { // Nothing says which one is new.
-			group("a", "b", "c")
-			w.wantHosts("a b c", 4)
-		}
-	}
-}
-
 // A member that is silenced or inhibited in Alertmanager leaves the list, too. Only one that is listed as resolved is up.
 func TestAMemberThatOnlyLeavesTheListIsNotUp(t *testing.T) {
 	t.Parallel()

@@ -299,11 +299,14 @@ func TestOnlyTheNewestRecordLowersAnOutage(t *testing.T) {
 		{6, resolve("a"), "closed record"},
 	} {
 		a, other := newArbiter(t, small), newArbiter(t, small)
-		other.Oldest(c.format)
 		other.jump(time.Second)
 		a.seq = 2
 		a.Logged(opened, 1, a.now)
-		a.Stored(other.take(c.report)[0], 2, a.now)
+		stored := other.take(c.report)[0]
+		if c.format < 6 {
+			stored.Marks[0].Format = 0
+		}
+		a.Stored(stored, 2, a.now)
 		a.wantAfter(3*time.Second, c.want)
 	}
 }

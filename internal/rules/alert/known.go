@@ -59,7 +59,6 @@ func (s State) isWarningWithoutText() bool { return s.Open && s.Warning && s.Ale
 // Known is the answer to a Question.
 type Known struct {
 	Alerts []State `json:"alerts,omitempty"` // also those that have ended within Memory
-	Older  bool    `json:"older,omitempty"`  // some node takes all alerts of a key for one
 	Unsure bool    `json:"unsure,omitempty"` // the records couldn't be read, so alerts may be missing
 
 	Refused map[string][]string `json:"refused,omitempty"` // by group: the members that fire, but for which an overflow stands
@@ -141,7 +140,6 @@ func Combine(answers []Known) Known {
 	var states []State
 	for _, k := range answers {
 		states = append(states, k.Alerts...)
-		all.Older = all.Older || k.Older
 		all.Unsure = all.Unsure && k.Unsure
 		for group, members := range k.Refused {
 			all.Refused[group] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(all.Refused[group], members))))

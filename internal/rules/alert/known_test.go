@@ -105,7 +105,7 @@ func TestTheArbiterWithTheLatestReportIsRight(t *testing.T) {
 	text := &events.Alert{Title: "full"}
 	later := start.Add(time.Second)
 	got := alert.Combine([]alert.Known{
-		{Older: true, Unsure: true, Refused: map[string][]string{"g": {"x", "z"}}, Alerts: []alert.State{
+		{Unsure: true, Refused: map[string][]string{"g": {"x", "z"}}, Alerts: []alert.State{
 			{Group: "g", Member: "ended", Latest: start, Fired: true, Open: true, Host: "db", Alert: text},
 			{Group: "g", Member: "open", Latest: start, Fired: true, Open: true, Host: "old"},
 			{Group: "g", Member: "over", Latest: later, Fired: true},
@@ -117,7 +117,7 @@ func TestTheArbiterWithTheLatestReportIsRight(t *testing.T) {
 			{Group: "g", Member: "over", Latest: start},
 		}},
 	})
-	want := alert.Known{Older: true, Refused: map[string][]string{"g": {"x", "y", "z"}}, Alerts: []alert.State{
+	want := alert.Known{Refused: map[string][]string{"g": {"x", "y", "z"}}, Alerts: []alert.State{
 		{Group: "g", Member: "ended", Latest: later, Fired: true, Disputed: true, Host: "db", Alert: text},
 		{Group: "g", Member: "open", Latest: later, Fired: true, Open: true, Host: "new"},
 		{Group: "g", Member: "over", Latest: later, Fired: true},
@@ -162,17 +162,6 @@ func TestInquireAsksAgainForMissingTexts(t *testing.T) {
 		})
 		if got := fmt.Sprintf("%s; asked %d, unsure %t", membersIn(k), asked, k.Unsure); got != c.want || err != nil {
 			t.Errorf("%s: %s, %v", name, got, err)
-		}
-	}
-}
-
-func TestAnAnswerSaysIfANodeIsOlder(t *testing.T) {
-	t.Parallel()
-	a := newArbiter(t, small)
-	for format, want := range map[int]bool{5: true, 6: false} {
-		a.Oldest(format)
-		if got := a.Answer(alert.Question{}).Older; got != want {
-			t.Errorf("format %d: %t", format, got)
 		}
 	}
 }

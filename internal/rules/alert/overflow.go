@@ -185,7 +185,7 @@ func (b *Book) Remarked(r *events.Remark, now time.Time) {
 func (b *Book) widen(e *entry, now time.Time) {
 	first, m := e.state.first, e.state.last
 	isDue := m.Reach > first.Reach && now.Sub(first.At).Abs() >= widenEvery
-	if !isDue || b.oldest < exactFormat {
+	if !isDue {
 		return
 	}
 	m.Node = b.node

@@ -140,18 +140,12 @@ func forTeam(key string) alert.Report {
 
 func TestAnOverflowBeginsAnewForFurtherRecipientsAfterAMinute(t *testing.T) {
 	t.Parallel()
-	for format, want := range map[int]string{5: "record", 6: "record removed opened"} {
-		a := overflowing(t)
-		a.Oldest(format)
-		a.take(via("b", forTeam("db")))
-		a.jump(time.Minute - alert.Tick - 1)
-		a.want(a.work(), "")
-		a.jump(1)
-		if format < 6 {
-			a.jump(time.Minute)
-		}
-		a.want(a.work(), want)
-	}
+	a := overflowing(t)
+	a.take(via("b", forTeam("db")))
+	a.jump(time.Minute - alert.Tick - 1)
+	a.want(a.work(), "")
+	a.jump(1)
+	a.want(a.work(), "record removed opened")
 }
 
 func TestAnOverflowNamesEachRecipientOnce(t *testing.T) {

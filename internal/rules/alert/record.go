@@ -40,8 +40,8 @@ type Mark struct {
 	// Of an overflow, too: how many recipients it names, and whether it is to begin anew if it began with fewer.
 	Reach  int  `json:"reach,omitempty"`
 	Widens bool `json:"widens,omitempty"`
-	// Format is exactFormat if all nodes had that format when the report came. Otherwise the report means what it means to older nodes:
-	// a late firing is dropped, and a warning ends an outage. So all arbiters judge a record alike, and an upgrade changes no past.
+	// Format is exactFormat, or zero if a person has raised the alert or a release up to 0.4 has stored the mark. Then a late firing is
+	// dropped, and a warning ends an outage. So an upgrade changes no past.
 	Format int `json:"format,omitempty"`
 	// Waited is when a late firing was received, if this mark says that no further resolve has followed it.
 	Waited time.Time `json:"waited,omitzero"`
@@ -92,7 +92,7 @@ func (r *Report) record() Record {
 		if !r.Starts.IsZero() { // It ends the firing that it names, also one that took no time.
 			m.Said = moment.Later(r.Ends, r.Starts.Add(1))
 		}
-		if r.format >= exactFormat { // An older node would make another event of it.
+		if r.format >= exactFormat {
 			m.Reason = r.Reason
 		}
 	case Acknowledge:

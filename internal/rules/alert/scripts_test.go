@@ -1,7 +1,6 @@
 package alert_test
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
@@ -42,18 +41,6 @@ func TestAScriptsAlertOutlastsAnEditOfHostLabels(t *testing.T) {
 			say("1", "resolved")
 			w.wantHosts(c.other, 2)
 		})
-	}
-}
-
-func TestAResolveWithoutAHostDoesNotPreferTheAlertFromBeforeTheUpgrade(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, 1, alert.DefaultLimits)
-	w.older = true
-	w.say(w.script("mail", "firing"))
-	w.upgrade()
-	w.say(w.script("db", "firing"))
-	if err := w.deliver(w.script("", "resolved")); !errors.Is(err, inbound.ErrAmbiguous) {
-		t.Error(err)
 	}
 }
 

@@ -54,7 +54,6 @@ func (w *world) ask(q alert.Question) (alert.Known, error) {
 	var answers []alert.Known
 	for _, n := range w.nodes {
 		if n.there() && n.hasRead {
-			n.book.Oldest(w.oldest())
 			answers = append(answers, copied(n.book.Answer(q)))
 		}
 	}

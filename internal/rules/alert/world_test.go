@@ -24,7 +24,6 @@ type world struct {
 	nodes  []*node
 	faulty bool // writes are slow, fail, or lose their reply; events get lost on the way
 	gaps   bool // nodes may miss reports
-	older  bool // a node of format 5 is among them
 	lost   bool // there is no majority
 
 	seq       uint64
@@ -97,13 +96,6 @@ func (w *world) start(n *node) {
 	}
 }
 
-func (w *world) oldest() int {
-	if w.older {
-		return 5
-	}
-	return events.Format
-}
-
 func (w *world) majority() bool {
 	return !w.lost && len(slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return !n.there() })) > 1
 }
@@ -130,7 +122,6 @@ func (w *world) send(to *node, reports ...alert.Report) bool {
 				continue
 			}
 			own := reports
-			n.book.Oldest(w.oldest())
 			if late := n.book.Behind(reports, w.clock(n)); !again && len(late) > 0 {
 				maps.Copy(behind, late)
 				own = slices.DeleteFunc(slices.Clone(own), func(r alert.Report) bool { return !late[r.ID()].IsZero() })

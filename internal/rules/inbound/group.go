@@ -32,15 +32,14 @@ func countOf(title, apart string) string {
 
 // message returns what a firing in a vendor's format says. If it lists the members of a group, each is an alert.
 func (f firing) message(l list) Message {
-	whole := f.whole(l).report()
-	m := Message{ID: f.key, reports: []alert.Report{whole}}
 	if len(l.members) == 0 {
-		return m
+		if l.text != "" {
+			f.description = l.described()
+		}
+		return Message{ID: f.key, reports: []alert.Report{f.report()}}
 	}
 	complete, lost := l.extent()
-	m.whole = m.reports
-	m.reports = nil
-	m.scope = &listScope{list: l, complete: complete}
+	m := Message{ID: f.key, scope: &listScope{list: l, complete: complete}}
 	group := f
 	f.title = events.Cut(f.title, longestGroupTitle)
 	if l.isMixed(f.severity, lost != "") {
@@ -182,22 +181,6 @@ func severityRank(severity string) int {
 		return 1
 	}
 	return 0
-}
-
-// whole returns the group as one alert. What all members have becomes the labels, and the rest the description. A summary that they share
-// replaces the template's title.
-func (f firing) whole(l list) firing {
-	if l.text == "" {
-		return f
-	}
-	common := l.shared(func(a member) fields { return a.Labels })
-	f.description = l.described(common)
-	if countInTitle.MatchString(f.title) {
-		f.title = cmp.Or(l.shared(func(a member) fields { return a.Annotations })["summary"], f.title)
-	}
-	maps.Copy(common, f.labels)
-	f.labels = common
-	return f
 }
 
 // identity is the same for a member in each list, whatever the form of the list.

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -103,35 +102,6 @@ func TestAMemberHasWhatItsGroupSaysUnlessItSaysOtherwise(t *testing.T) {
 		r := stored(t, opsgenie, jsonOf(object{"message": "The team's title", "entity": "shop", "details": details, "description": list}), from)
 		if got := fmt.Sprint(r.Host, " ", r.Alert.Labels); got != c.want || r.Alert.Title != "The team's title" || len(r.Alert.Values("wiki")) != 1 {
 			t.Errorf("%s: %+v", rule, r)
-		}
-	}
-}
-
-func TestAnOlderNodeGetsAGroupAsOneAlert(t *testing.T) {
-	t.Parallel()
-	one := func(host, summary string) string {
-		return "Labels:\n - host = " + host + "\n - job = node\nAnnotations:\n - summary = " + summary + "\nSource: \n"
-	}
-	inJSON := func(host string) object {
-		return object{"labels": object{"host": host, "job": "node"}, "annotations": object{"summary": host, "description": "is down"}}
-	}
-	for rule, c := range map[string]struct {
-		title string
-		list  any
-		want  string
-	}{
-		"what differs is the description": {
-			"[FIRING:2] Down", "See the wiki\nAlerts Firing:\n" + one("a", "A") + one("b", "B"), `Down "See the wiki\n\nhost: a\nsummary: A\n\nhost: b\nsummary: B"`,
-		},
-		"a common summary is the title": {"[FIRING:2] Down", one("a", "S") + one("b", "S"), `S "host: a\nsummary: S\n\nhost: b\nsummary: S"`},
-		"unless the team has a title":   {"Ours", one("a", "S") + one("b", "S"), `Ours "host: a\nsummary: S\n\nhost: b\nsummary: S"`},
-		"JSON becomes texts":            {"Down", []object{inJSON("a"), inJSON("b")}, `Down "a\nis down\n\nb\nis down"`},
-	} {
-		body := object{"event_action": "trigger", "payload": object{"summary": c.title, "custom_details": object{"firing": c.list, "team": "ops"}}}
-		all, _ := parsed(t, pagerDuty, jsonOf(body)).Addressed(tool, alert.Known{Older: true})
-		a := all[0].Alert
-		if got := fmt.Sprintf("%s %q", a.Title, a.Description); got != c.want || fmt.Sprint(a.Labels) != "[{job node} {team ops}]" {
-			t.Errorf("%s: %s %v", rule, got, a.Labels)
 		}
 	}
 }

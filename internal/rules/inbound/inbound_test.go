@@ -310,8 +310,6 @@ func fuzz(f *testing.F, parse func([]byte) (Message, error)) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		m, err := parse(body)
 		reports, _ := m.Addressed(events.Inbound{Name: "tool"}, alert.Known{})
-		whole, _ := m.Addressed(events.Inbound{Name: "tool"}, alert.Known{Older: true})
-		reports = append(reports, whole...)
 		p, _ := decode[plain](body) // Any other body isn't pending.
 		if (err == nil) != (len(reports) > 0) && !p.isIn(statePending) {
 			t.Fatalf("%d reports, and %v", len(reports), err)

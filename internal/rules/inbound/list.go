@@ -117,21 +117,15 @@ func (l list) shared(of func(member) fields) fields {
 	return common
 }
 
-// described returns a list without its headings, and without the labels that all of its alerts have.
-func (l list) described(common fields) string {
-	var b strings.Builder
+// described returns a list in which no member could be read, without its headings.
+func (l list) described() string {
 	if l.isJSON {
-		for _, a := range l.members {
-			one := a.report("").Alert
-			if b.Len() <= events.MaxAlertDescription {
-				b.WriteString(strings.TrimSpace(one.Title+"\n"+one.Description) + "\n\n")
-			}
-		}
-		return b.String()
+		return ""
 	}
+	var b strings.Builder
 	for line := range strings.SplitSeq(l.text, "\n") {
 		switch name, value, ok := pairIn(line); {
-		case ok && common[name] != value:
+		case ok && value != "":
 			b.WriteString(name + ": " + value + "\n")
 		case line == "Labels:":
 			b.WriteString("\n")

@@ -3,7 +3,6 @@ package inbound
 import (
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,13 +18,11 @@ func (m *Message) Mask(key string) {
 		}
 	}
 	mask(&m.Ignored, &m.unclear)
-	var all []*alert.Report
-	for _, reports := range [][]alert.Report{m.reports, m.whole} {
-		for i := range reports {
-			all = append(all, &reports[i])
-		}
+	if strings.Contains(m.oldKey, key) {
+		m.oldKey = hash(m.oldKey)
 	}
-	for _, r := range all {
+	for i := range m.reports {
+		r := &m.reports[i]
 		a := &r.Alert
 		if strings.Contains(r.Key, key) {
 			r.Key = hash(r.Key)

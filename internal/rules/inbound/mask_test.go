@@ -23,8 +23,7 @@ func TestNoReportHasTheSendersKey(t *testing.T) {
 		m := parsed(t, c.parse, strings.ReplaceAll(c.body, "KEY", madeUpKey))
 		m.Mask(madeUpKey)
 		reports, _ := m.Addressed(tool, alert.Known{})
-		whole, _ := m.Addressed(tool, alert.Known{Older: true})
-		if all := fmt.Sprint(reports, whole, m.Hint(), m.Unclear(reports, alert.Known{})); strings.Contains(all, madeUpKey) {
+		if all := fmt.Sprint(reports, m.Hint(), m.Unclear(reports, alert.Known{})); strings.Contains(all, madeUpKey) {
 			t.Errorf("%s: %s", c.body, all)
 		}
 	}

@@ -32,8 +32,8 @@ type Message struct {
 	Elsewhere string // what Missed has said, for the reply
 
 	reports []alert.Report
-	whole   []alert.Report // what an older node makes of it, if that may differ
-	scope   scope          // nil: the reports name their alerts themselves
+	oldKey  string // of a script's alert: the key that releases up to 0.4 gave it
+	scope   scope  // nil: the reports name their alerts themselves
 
 	unclear     string
 	endsByTitle bool // it is in another tool's words, whose title may differ from the firing's

@@ -85,12 +85,11 @@ func readPlain(body []byte) (Message, error) {
 	if p.isIn(statePaused) {
 		r.Reason = "has paused it"
 	}
-	whole := r
-	whole.Member = ""
-	if p.Title != "" { // An older node ignores alert_uid.
-		whole.Key = cmp.Or(string(p.ID), byTitle)
+	oldKey := r.Key
+	if p.Title != "" { // Releases up to 0.4 ignored alert_uid.
+		oldKey = cmp.Or(string(p.ID), byTitle)
 	}
-	m := Message{ID: r.Key, reports: []alert.Report{r}, whole: []alert.Report{whole}, scope: scriptScope{}, namesHost: hostIn(string(p.Host)) != ""}
+	m := Message{ID: r.Key, reports: []alert.Report{r}, oldKey: oldKey, scope: scriptScope{}, namesHost: hostIn(string(p.Host)) != ""}
 	m.endsByTitle = r.Key == byTitle && byStatus == "" && byState == alert.Resolve && r.Reason == ""
 	m.noteIgnored(body, byState == action, byStatus != "" || byState != "")
 	return m, nil

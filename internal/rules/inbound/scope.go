@@ -13,8 +13,7 @@ import (
 // Several alerts may share the key of a request: those of a script on several hosts, or the members of a group. Which of them a request
 // means depends on which are open.
 //
-// An older node takes them all for one, the key's own alert. While there is such a node, every node does. An own alert that is still
-// open after the upgrade goes on standing for the host or the members that it had, so nobody is notified of them again: see upgrade.go.
+// Releases up to 0.4 took them all for one, the key's own alert. If that is still open, the others are notified beside it, and it ends with them.
 
 // scope finds the alerts that a request means.
 type scope interface {
@@ -32,11 +31,13 @@ func (m Message) Question(sender string) (q alert.Question) {
 		return q
 	}
 	q = m.scope.question(m)
-	for _, r := range slices.Concat(m.reports, m.whole) {
-		r.Sender = sender
-		r.Key = storedKey(r.Key)
-		if !slices.Contains(q.Groups, r.Group()) {
-			q.Groups = append(q.Groups, r.Group())
+	reports := slices.Clone(m.reports)
+	if m.oldKey != "" {
+		reports = append(reports, alert.Report{Key: m.oldKey})
+	}
+	for _, r := range reports {
+		if group := groupOf(r, events.Inbound{Name: sender}); !slices.Contains(q.Groups, group) {
+			q.Groups = append(q.Groups, group)
 		}
 	}
 	return q
@@ -45,11 +46,8 @@ func (m Message) Question(sender string) (q alert.Question) {
 // Addressed returns a report for each alert that the message means. If there may be more that can't be known now, it returns
 // alert.ErrUnsafe beside them: an end would be lost for good, so its sender has to try again. A firing is at worst a double.
 func (m Message) Addressed(from events.Inbound, k alert.Known) ([]alert.Report, error) {
-	switch {
-	case m.scope == nil:
+	if m.scope == nil {
 		return m.Reports(from), nil
-	case k.Older && m.reports[0].Action == alert.Fire && m.whole != nil:
-		return m.with(m.whole).Reports(from), nil
 	}
 	return m.scope.address(m, from, k)
 }
@@ -193,11 +191,8 @@ type listScope struct {
 func (l *listScope) question(Message) alert.Question { return alert.Question{Members: true} }
 
 func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]alert.Report, error) {
-	end := alert.Report{Sender: from.Name, Key: storedKey(m.whole[0].Key), Action: alert.Resolve}
+	end := alert.Report{Sender: from.Name, Key: storedKey(m.reports[0].Key), Action: alert.Resolve}
 	all := m.Reports(from)
-	if own := k.Own(end.Group()); own.Open && own.Alert != nil {
-		all = l.withOwn(all, own, k.Open(end.Group()))
-	}
 	if !l.complete {
 		return all, nil
 	}
@@ -206,6 +201,7 @@ func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]al
 		fires[r.Member] = true
 	}
 	resolved := l.resolvedSet()
+	delete(resolved, "") // The members take the place of the key's own alert, which is no recovery.
 	for _, member := range k.Unended(end.Group()) {
 		if !fires[member] {
 			all = append(all, resolved.about(end, member))

@@ -1,11 +1,9 @@
 package inbound
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -101,8 +99,8 @@ func TestWhichMembersARequestAboutAGroupMeans(t *testing.T) {
 		want  string
 	}{
 		"each listed member fires":           {duty("trigger", 2, listOfHosts("a", "b"), ""), knowing(a), "fire g/a, fire g/b"},
-		"an older node takes them for one":   {duty("trigger", 2, listOfHosts("a", "b"), ""), alert.Known{Older: true}, "fire g/"},
-		"without a list, the key fires":      {duty("trigger", 2, "", ""), alert.Known{Older: true}, "fire g/"},
+		"they replace the key's own alert":   {duty("trigger", 1, onlyA, ""), knowing(open("g", "", "a")), "fire g/a, resolve g/?"},
+		"without a list, the key fires":      {duty("trigger", 2, "", ""), knowing(), "fire g/"},
 		"a complete list ends the others":    {duty("trigger", 1, onlyA, listOfHosts("b")), knowing(a, b), "fire g/a, resolve g/b"},
 		"who has only left it is not up":     {duty("trigger", 1, onlyA, listOfHosts("b")), knowing(a, c), "fire g/a, resolve g/c?"},
 		"it ends what stood for the missing": {duty("trigger", 1, onlyA, ""), knowing(open("g", missingMember, "tool")), "fire g/a, resolve g/missing"},
@@ -215,96 +213,5 @@ func TestANewPriorityRaisesTheOpenWarnings(t *testing.T) {
 	got := fmt.Sprintf("%s %s %s/%s %s %t %v %v", r.Action, r.Member, r.Host, r.Name, r.Alert.Severity, r.Warning, r.Alert.Fields, r.Expire)
 	if want := "fire w web/Slow P1 false [{priority P1} {tag eu}] 1h0m0s"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
-	}
-}
-
-// groupBeforeUpgrade returns the alert that an older node has made of a request about the group g.
-func groupBeforeUpgrade(t *testing.T, body string) alert.State {
-	t.Helper()
-	all, _ := parsed(t, pagerDuty, body).Addressed(tool, alert.Known{Older: true})
-	own := open("g", "", all[0].Host)
-	own.Alert = &all[0].Alert
-	own.Latest = now
-	return own
-}
-
-func TestAGroupFromBeforeTheUpgradeStandsForItsMembers(t *testing.T) {
-	t.Parallel()
-	text := func(hosts ...string) string { return duty("trigger", len(hosts), listOfHosts(hosts...), "") }
-	titled := func(title string, starts time.Time, hosts ...string) string {
-		var all []object
-		for _, host := range hosts {
-			all = append(all, object{"labels": object{"host": host}, "annotations": object{"summary": cmp.Or(title, host)}, "startsAt": starts})
-		}
-		return duty("trigger", len(all), all, "")
-	}
-	later := now.Add(time.Second)
-	for rule, c := range map[string]struct {
-		before, after string
-		apart         []alert.State
-		want          string
-	}{
-		"the same members":             {text("a", "b"), text("a", "b"), nil, "fire g/"},
-		"fewer of them":                {text("a", "b"), text("b"), nil, "fire g/"},
-		"a new one is its own alert":   {text("a", "b"), text("b", "c"), nil, "fire g/c, fire g/"},
-		"it ends with its last member": {text("a", "b"), text("c"), nil, "fire g/c, resolve g/"},
-		"its labels say who it was":    {text("a"), text("a", "b"), nil, "fire g/b, fire g/"},
-		"one that is open stays apart": {text("a", "b"), text("a", "b"), []alert.State{open("g", onHost("a"), "a")}, "fire g/a, fire g/"},
-		"it stands for the missing":    {text("a", "b"), duty("trigger", 2, listOfHosts("a"), ""), nil, "fire g/"},
-		"JSON has left the titles":     {titled("", now, "a", "b"), titled("", now, "b", "c"), nil, "fire g/c, fire g/"},
-		"one that began later is new":  {titled("", now, "a", "b"), titled("", later, "b"), nil, "fire g/b, resolve g/"},
-		"as many with the same title":  {titled("x", now, "a", "b"), titled("x", now, "a", "b"), nil, "fire g/"},
-		"one more, so any may be new":  {titled("x", now, "a", "b"), titled("x", now, "a", "b", "c"), nil, "fire g/a, fire g/b, fire g/c, resolve g/"},
-	} {
-		known := knowing(append(c.apart, groupBeforeUpgrade(t, c.before))...)
-		if got := addressed(parsed(t, pagerDuty, c.after), tool, known); got != c.want {
-			t.Errorf("%s: got %q, want %q", rule, got, c.want)
-		}
-	}
-	textless := knowing(open("g", "", "a"))
-	if got := addressed(parsed(t, pagerDuty, text("a")), tool, textless); got != "fire g/a, resolve g/" {
-		t.Errorf("without its text: %q", got)
-	}
-}
-
-func TestAGroupFromBeforeTheUpgradeKeepsItsTextAndGetsTheWorstSeverity(t *testing.T) {
-	t.Parallel()
-	for severities, want := range map[string]string{"info warning": "info", "warning error critical": "error", "critical warning": "critical"} {
-		var list string
-		for i, severity := range strings.Fields(severities) {
-			list += fmt.Sprintf("Labels:\n - host = h%d\n - severity = %s\nAnnotations:\nSource: http://p/\n", i, severity)
-		}
-		body := duty("trigger", len(strings.Fields(severities)), list, "")
-		own := groupBeforeUpgrade(t, body)
-		all, _ := parsed(t, pagerDuty, body).Addressed(tool, knowing(own))
-		if r := all[0]; len(all) != 1 || r.Alert.Severity != want || r.Host != own.Host || r.Alert.Description != own.Alert.Description {
-			t.Errorf("%s: %+v", severities, all)
-		}
-	}
-}
-
-func TestWhatTheTextOfAWholeGroupHasOfAMember(t *testing.T) {
-	t.Parallel()
-	job := []events.AlertLabel{labelOf("job", "node")}
-	whole := events.Alert{Labels: job, Links: []events.AlertLink{{URL: "http://wiki/"}}}
-	cut := events.Alert{Labels: job, Description: "host: a…"}
-	full := events.Alert{Labels: slices.Repeat(job, events.MaxAlertLabels)}
-	for rule, c := range map[string]struct {
-		whole  events.Alert
-		labels fields
-		want   string
-	}{
-		"the labels that aren't common":     {whole, fields{"job": "node", "c": "3", "b": "2", "a": "1", "d": "4"}, `["a: 1" "b: 2" "c: 3" "d: 4"] true`},
-		"nothing if all are common":         {whole, fields{"job": "node"}, `[] true`},
-		"another value doesn't fit":         {whole, fields{"job": "web", "a": "1"}, `[] false`},
-		"some labels are never written":     {whole, fields{"empty": "", "__id": "1", "text": "a\nb", "wiki": "http://wiki/"}, `[] false`},
-		"a cut text needs a common label":   {cut, fields{"job": "node", "a": "1"}, `[] true`},
-		"and without one, nothing fits":     {cut, fields{"a": "1"}, `[] false`},
-		"labels that may be cut do as well": {full, fields{"job": "node", "a": "1"}, `[] true`},
-	} {
-		lines, fits := member{Labels: c.labels}.linesIn(&c.whole, false)
-		if got := fmt.Sprintf("%q %t", lines, fits); got != c.want {
-			t.Errorf("%s: got %s, want %s", rule, got, c.want)
-		}
 	}
 }

@@ -51,8 +51,8 @@ func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]ale
 	for _, member := range members {
 		all = append(all, about(r, member))
 	}
-	// An older node ignores alert_uid, so it may have opened the alert under another key.
-	older := m.asOnOlderNode(r)
+	older := about(r, "") // A release up to 0.4 may have opened the alert under another key.
+	older.Key = storedKey(m.oldKey)
 	own := k.Own(older.Group())
 	hostsAgree := r.Member == "" || isOnHost(own, r, from) || hasNoHost(own, from)
 	if older.Key != r.Key && own.NeedsEnd() && hostsAgree {
@@ -61,24 +61,14 @@ func (scriptScope) address(m Message, from events.Inbound, k alert.Known) ([]ale
 	return all, nil
 }
 
-// meantFiring returns a script's firing as a repetition, if its alert is open under another identity: an older node has opened it, or
-// host_labels were edited since. Otherwise it returns the firing as it is.
+// meantFiring returns a script's firing as a repetition, if its alert is open under another identity, because host_labels were
+// edited since. Otherwise it returns the firing as it is.
 func (m Message) meantFiring(r alert.Report, from events.Inbound, k alert.Known) alert.Report {
-	older := m.asOnOlderNode(r)
-	if own := k.Own(older.Group()); own.Open && isOnHost(own, r, from) {
-		return older
-	}
 	same := m.sameAlerts(from, k)
 	if len(same) > 0 && !slices.Contains(same, r.Member) {
 		return about(r, same[0])
 	}
 	return r
-}
-
-// asOnOlderNode returns a script's report about the alert that an older node makes of the message: the own alert of that node's key.
-func (m Message) asOnOlderNode(r alert.Report) alert.Report {
-	r.Key = storedKey(m.whole[0].Key)
-	return about(r, "")
 }
 
 // possibleMembers returns the member that a parser has given a report, and those that any host_labels could give it.
@@ -143,7 +133,7 @@ func meantMembers(r alert.Report, same []string, from events.Inbound, k alert.Kn
 			members = []string{r.Member}
 		}
 		isOwn := own.NeedsEnd() && (isOnHost(own, r, from) || hasNoHost(own, from))
-		if k.Older || isOwn {
+		if isOwn {
 			members = append(members, "")
 		}
 		slices.Sort(members)

@@ -34,15 +34,11 @@ func TestWhichAlertAScriptMeans(t *testing.T) {
 		"an alert is known by id and host":         {firesOnDB, knowing(web), "fire x/db"},
 		"without a host it is the key's own":       {fires, knowing(db), "fire x/"},
 		"an invalid host tells machines apart":     {`{"id":"x","host":"My Laptop"}`, knowing(), "fire x/" + hash("my laptop")},
-		"an older node knows only the id":          {firesOnDB, alert.Known{Older: true}, "fire x/"},
-		"what it has opened goes on":               {firesOnDB, knowing(ownOnDB), "fire x/"},
-		"but only while it is open":                {firesOnDB, knowing(disputed(ownOnDB)), "fire x/db"},
-		"and only on its host":                     {firesOnDB, knowing(hostless), "fire x/db"},
+		"also beside what 0.4 has opened":          {firesOnDB, knowing(ownOnDB), "fire x/db"},
 		"a resolve ends its host's alert":          {endsOnDB, knowing(db, web), "resolve x/db"},
 		"and what an older node has opened there":  {endsOnDB, knowing(ownOnDB), "resolve x/, resolve x/db"},
 		"and what has fired without a host":        {endsOnDB, knowing(hostless), "resolve x/, resolve x/db"},
 		"but not what it has opened elsewhere":     {endsOnDB, knowing(open("x", "", "web")), "resolve x/db"},
-		"beside an older node, it ends both":       {endsOnDB, alert.Known{Older: true}, "resolve x/, resolve x/db"},
 		"without a host, it ends the one without":  {ends, knowing(hostless, db), "resolve x/"},
 		"or else the only one":                     {ends, knowing(db), "resolve x/db"},
 		"also one that an older node has opened":   {ends, knowing(ownOnDB), "resolve x/"},
@@ -72,7 +68,7 @@ func TestAnAlertUIDFindsWhatAnOlderNodeHasOpened(t *testing.T) {
 		state, host, openOn string
 		want                string
 	}{
-		"a firing repeats it":            {"alerting", "db", "db", "fire OLD/"},
+		"a firing opens it once more":    {"alerting", "db", "db", "fire u/db"},
 		"a resolve ends both":            {"ok", "db", "db", "resolve u/db, resolve OLD/"},
 		"also if it had no host":         {"ok", "db", "tool", "resolve u/db, resolve OLD/"},
 		"also if the resolve names none": {"ok", "", "db", "resolve u/, resolve OLD/"},
@@ -122,7 +118,6 @@ func TestAScriptFindsItsAlertWhateverHostLabelsSaid(t *testing.T) {
 		"nor one on another host by today":     {"pod", fires, knowing(began("n1", "n1", "node", "n1", "pod", "p2")), "fire x/p1"},
 		"nor one of another machine":           {"", fires, knowing(began("n2", "n2", "node", "n2")), "fire x/"},
 		"the label was added":                  {"node", fires, knowing(hostless), "fire x/"},
-		"an older node has opened it":          {"pod", fires, knowing(began("", "n1", "node", "n1", "pod", "p1")), "fire x/"},
 		"but not on another machine":           {"", ends, knowing(began("", "n2", "node", "n2", "pod", "p1"), byPod), "resolve x/p1"},
 		"a resolve ends the open alert":        {"pod", ends, knowing(byNode), "resolve x/n1"},
 		"also if its end is disputed":          {"pod", ends, knowing(disputed(byNode)), "resolve x/n1"},

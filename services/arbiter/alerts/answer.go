@@ -47,7 +47,6 @@ func (k *Keeper) hasRead() {
 
 // receiptFor returns the answer to a question. The caller holds the lock.
 func (k *Keeper) receiptFor(q alert.Question, now time.Time) store.AlertReceipt {
-	k.book.Oldest(k.o.Formats.Oldest())
 	answer := store.AlertAnswer{Known: k.book.Answer(q), Arbiters: 1 + k.meetPeers(now)}
 	answer.Unsure = !k.read
 	return store.AlertReceipt{Node: k.o.Node, Enough: k.o.Bus.Alone(), Answer: &answer}

@@ -34,7 +34,7 @@ func TestAnArbiterReadsBeforeItAnswers(t *testing.T) {
 			n.locked(func(time.Time) { some = len(answers) > 0 })
 			return some
 		})
-		if open := answers[0].Open(member.Group()); len(open) != 1 || open[0].Host != "db1" || answers[0].Unsure || answers[0].Older {
+		if open := answers[0].Open(member.Group()); len(open) != 1 || open[0].Host != "db1" || answers[0].Unsure {
 			t.Errorf("answer: %+v", answers[0])
 		}
 	})

@@ -88,7 +88,6 @@ func (k *Keeper) unsaved() (all []alert.Record) {
 func (k *Keeper) take(all []request, noJournal bool) (lines []alert.Record) {
 	k.change(func(now time.Time) {
 		hurry := k.meetPeers(now) == 0 && !k.o.Bus.Alone() || noJournal // No second journal will answer, so the intake waits for the bus.
-		k.book.Oldest(k.o.Formats.Oldest())
 		for i := range all {
 			r := &all[i]
 			r.receipt.Node = k.o.Node

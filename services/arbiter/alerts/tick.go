@@ -48,7 +48,6 @@ func (k *Keeper) tick(ctx context.Context) {
 			var uncommitted []events.Uncommitted
 			k.locked(func(now time.Time) {
 				k.meetPeers(now)
-				k.book.Oldest(k.o.Formats.Oldest())
 				uncommitted, s = k.book.Tick(k.majority.Load(), now), k.book.Summary(now)
 				k.waiting.Store(nil)
 				if s.Late == 0 && k.majority.Load() {
