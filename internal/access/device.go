@@ -70,7 +70,6 @@ func (g *Guard) LogOutOthers(w http.ResponseWriter, r *http.Request, p Person) (
 		return "", err
 	}
 	g.ledger.spend(r.Context(), store.Spent{ID: rand.Text(), Until: now.Add(LongSessionLife), LoggedOut: p.claim.Name})
-	g.ledger.spend(r.Context(), store.Spent{ID: rand.Text(), Until: now.Add(SessionLife), Person: p.claim.Name}) // for nodes of format 8
 	g.Record(store.AuditEntry{Kind: store.AuditLogin, By: p.Name, Action: "logged out all other devices", Target: p.Name})
 	return cookie, nil
 }

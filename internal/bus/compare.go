@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -42,6 +43,29 @@ func (m *member) compare(reports []memberReport, now time.Time) (again bool) {
 	m.mu.Unlock()
 	m.setProblem("history", divergedProblem(m.o.Node, streams))
 	return m.tendShortCopies(reports, now) || again
+}
+
+// tendShortCopies finds this member's copies that have lost their beginning. It makes others lead in their place.
+// It returns true if it should be called again soon.
+func (m *member) tendShortCopies(reports []memberReport, now time.Time) (again bool) {
+	m.mu.Lock()
+	again = m.shortening.see(m.o.Node, reports, now)
+	found, streams := maps.Clone(m.shortening.found), m.shortening.streams()
+	m.mu.Unlock()
+	if len(found) == 0 {
+		m.setProblem("copy", nil)
+		return again
+	}
+	for stream, holder := range found {
+		if !isShort(positionsOf(m.o.Node, reports)[stream].Leader, stream, reports) {
+			continue
+		}
+		if err := callAPI(m.closing, m.stores, apiStreamStepDown+stream, preferred(holder), nil); err != nil {
+			m.log.Debug().Err(err).Msgf("%s can't lead stream %s yet; trying again", holder, stream)
+		}
+	}
+	m.setProblem("copy", shortenedProblem(m.o.Node, streams))
+	return true
 }
 
 // setProblem reports a problem, or its end if p is nil, and logs each change. Only maintainMembers calls it.
@@ -90,11 +114,6 @@ func (m *member) repair(request *nats.Msg) {
 	m.log.Warn().Msg("an operator asked to repair this node: it sets its copy of the history aside, and gets a new one from the others")
 	m.answer(request, repaired{Repairs: true})
 	sleep.For(m.closing, readyTry) // The answer is on its way.
-	m.startAgainEmpty()
-}
-
-// startAgainEmpty makes this member set its copies aside, and start again.
-func (m *member) startAgainEmpty() {
 	m.srv.Discard()
 	m.srv.Fail(ErrStartAgain)
 }

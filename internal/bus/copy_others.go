@@ -86,13 +86,12 @@ func (m *member) readBeginning(ctx context.Context, stream string, req directReq
 // current copy answers. While the stream has no leader there is none, and the longest copy answers. With an error, readElsewhere
 // returns the messages that came before it.
 func (m *member) readElsewhere(ctx context.Context, p *pace, stream string, req directReq, have uint64) ([]*nats.Msg, error) {
-	longest, anyOlder := m.o.Node, false
+	longest := m.o.Node
 	var silence error
 	for _, other := range nearestFirst(m.srv.RoundTrips()) {
 		page, err := m.readPaced(ctx, p, m.nc, replica.IfCurrent(other, stream), req)
 		switch {
-		case errors.Is(err, nats.ErrNoResponders):
-			anyOlder = true
+		case errors.Is(err, nats.ErrNoResponders): // That member is still starting.
 		case len(page) == 0:
 			silence = err
 		case page[0].Header.Get(headerBehind) == "":
@@ -107,7 +106,7 @@ func (m *member) readElsewhere(ctx context.Context, p *pace, stream string, req 
 	switch {
 	case silence != nil: // That member may be the only one that has everything.
 		return nil, silence
-	case anyOlder, have == 0: // The copies of an older release have no address, so the server chooses one.
+	case have == 0: // No member has said that it has a copy, so the server chooses one.
 		return m.readPaced(ctx, p, m.stores, apiDirectGet+stream, req)
 	case longest == m.o.Node:
 		return collect(m.askDirect(ctx, m.stores, replica.Address(longest, stream), req, pageWait))

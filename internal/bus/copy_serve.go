@@ -31,7 +31,7 @@ func (c client) direct(ctx context.Context, stream string, req directReq) direct
 	}
 	return func(yield func(*nats.Msg, error) bool) {
 		for msg, err := range c.askDirect(ctx, c.stores, replica.Best(node, stream), req, wait) {
-			if errors.Is(err, nats.ErrNoResponders) { // The member is of an older release.
+			if errors.Is(err, nats.ErrNoResponders) { // The member is still starting.
 				usual(yield)
 				return
 			}

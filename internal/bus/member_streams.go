@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func (m *member) prepare(ctx context.Context) error {
@@ -33,7 +31,7 @@ func (m *member) prepare(ctx context.Context) error {
 			return err
 		}
 		if !m.alone() {
-			want = forMembers(info.Config, want, nil)
+			want.Replicas = info.Config.Replicas // maintainMembers sets it.
 		}
 		if _, differs := updated(info.Config, want); differs {
 			stale = true
@@ -105,8 +103,8 @@ func (m *member) consumer(ctx context.Context, want durable) (jetstream.Consumer
 	return have, nil
 }
 
-// widen lets a consumer of an older version hand out more messages at the same time. Its other settings stay, and older members
-// don't reset the new limit. If this fails, the consumer works as before, and the next call of consumer tries again.
+// widen lets a consumer of an older version hand out more messages at the same time. Its other settings stay.
+// If this fails, the consumer works as before, and the next call of consumer tries again.
 func (m *member) widen(ctx context.Context, stream string, have jetstream.ConsumerConfig, most int) {
 	ctx, stop := context.WithTimeout(ctx, callWait)
 	defer stop()
@@ -131,7 +129,8 @@ func (m *member) change() {
 	}
 }
 
-// changed makes one attempt, and reports whether all streams are as they should be. See forMembers for members.
+// changed makes one attempt, and reports whether all streams are as they should be. members are the reports of all members,
+// which only maintainMembers has. Without them, the number of copies stays.
 func (m *member) changed(members []memberReport) bool {
 	all := true
 	for _, want := range streams(len(members)) {
@@ -150,32 +149,6 @@ func (m *member) changed(members []memberReport) bool {
 	return all
 }
 
-// agelessFormat is the first format whose members leave the logs without a MaxAge. Older ones set theirs again whenever they look.
-const agelessFormat = 6
-
-// roomyFormat is the first format whose members give RECORDS its present size. Older ones would shrink it again whenever they look.
-const roomyFormat = 6
-
-// forMembers returns the settings that a stream of a cluster should have now. members are the reports of all members, which only
-// maintainMembers has. Without them, what depends on the members stays as it is.
-func forMembers(have, want jetstream.StreamConfig, members []memberReport) jetstream.StreamConfig {
-	if len(members) == 0 {
-		want.Replicas = have.Replicas
-	}
-	if want.MaxAge == 0 && !allHaveFormat(members, agelessFormat) {
-		want.MaxAge = have.MaxAge
-	}
-	if want.Name == events.StreamRecords && !allHaveFormat(members, roomyFormat) {
-		want.MaxBytes = have.MaxBytes
-	}
-	return want
-}
-
-// allHaveFormat reports whether the members are known, and none is older than a format.
-func allHaveFormat(members []memberReport, format int) bool {
-	return len(members) > 0 && !slices.ContainsFunc(members, func(r memberReport) bool { return r.Format < format })
-}
-
 // changeStream gives a stream the settings it should have and returns its number of copies, 0 if nothing had to be changed.
 func (m *member) changeStream(ctx context.Context, want jetstream.StreamConfig, members []memberReport) (copies int, err error) {
 	s, err := m.js.Stream(ctx, want.Name)
@@ -185,8 +158,8 @@ func (m *member) changeStream(ctx context.Context, want jetstream.StreamConfig, 
 	if err != nil {
 		return 0, err
 	}
-	if !m.alone() {
-		want = forMembers(s.CachedInfo().Config, want, members)
+	if !m.alone() && len(members) == 0 {
+		want.Replicas = s.CachedInfo().Config.Replicas
 	}
 	next, differs := updated(s.CachedInfo().Config, want)
 	if !differs {

@@ -13,7 +13,8 @@ import (
 )
 
 // While a log has a MaxAge, a member that boots with a fast clock expires its own copy. The server still calls that copy current, and never
-// fills it again. So the members compare where their copies begin. This file decides, and shortened_repair.go acts.
+// fills it again. So the members compare where their copies begin. Only releases up to 0.4 set one, but their damage stays
+// until somebody runs dmonitor nodes repair.
 
 // agingLogs are the streams that older versions gave a MaxAge. The copies of other streams may begin at different messages for a while.
 var agingLogs = []string{
@@ -86,11 +87,11 @@ func shorter(p, other embed.Position) bool {
 // settled reports whether a copy follows a leader, and has applied all that it knows of.
 func settled(p embed.Position) bool { return p.Leader != "" && p.Idle }
 
-// longestCopy returns the member whose copy begins earliest; "" if there is none. Among equals it prefers the newest format. A member
+// longestCopy returns the member whose copy begins earliest; "" if there is none. A member
 // whose clock is behind keeps what should have expired, so its copy counts only if most members have that time. A copy that has diverged, or
 // ends before mine, can't stand in for mine.
 func longestCopy(stream string, mine embed.Position, reports []memberReport) (holder string, longest embed.Position) {
-	wrongHere, format := outvoted(len(reports), reports) != 0, 0
+	wrongHere := outvoted(len(reports), reports) != 0
 	for _, r := range reports {
 		p := positionsOf(r.Name, reports)[stream]
 		behind := r.offset > clockSlack && !wrongHere
@@ -98,8 +99,8 @@ func longestCopy(stream string, mine embed.Position, reports []memberReport) (ho
 		if p.Msgs == 0 || !settled(p) || behind || !standsIn {
 			continue
 		}
-		if holder == "" || p.First < longest.First || p.First == longest.First && r.Format > format {
-			holder, longest, format = r.Name, p, r.Format
+		if holder == "" || p.First < longest.First {
+			holder, longest = r.Name, p
 		}
 	}
 	return holder, longest
@@ -113,11 +114,6 @@ func isShort(name, stream string, reports []memberReport) bool {
 	its := positionsOf(name, reports)[stream]
 	holder, longest := longestCopy(stream, its, reports)
 	return holder != "" && shorter(its, longest)
-}
-
-// hasShortCopy reports whether that holds for any stream.
-func hasShortCopy(name string, reports []memberReport) bool {
-	return slices.ContainsFunc(agingLogs, func(stream string) bool { return isShort(name, stream, reports) })
 }
 
 // keepsBeginnings returns nil if the member called me would get the longest copy of each log back after discarding its own.
@@ -139,61 +135,12 @@ func keepsBeginnings(me string, reports []memberReport) error {
 	return nil
 }
 
-// mayRepairItself returns nil if the member called me may discard its copies without being asked. That needs more than mayRepair: the
-// others must be a majority that has everything, and only one member may go at a time.
-func mayRepairItself(me string, reports []memberReport) error {
-	if err := mayRepair(me, reports); err != nil {
-		return err
-	}
-	members, _ := agreed(me, reports)
-	if len(members) < 3 {
-		return fmt.Errorf("with two nodes, that stops the history for a moment; run: dmonitor nodes repair %s", me)
-	}
-	for _, r := range members {
-		goesFirst := r.Name < me && r.Format >= agelessFormat && hasShortCopy(r.Name, reports)
-		switch {
-		case r.offset.Abs() > clockSlack: // Beside an older member, the new copy would expire, too.
-			return fmt.Errorf("the clocks of %s and %s must agree first", me, r.Name)
-		case len(r.Diverged) > 0:
-			return fmt.Errorf("%s must be repaired by hand first", r.Name)
-		case goesFirst:
-			return fmt.Errorf("%s is repaired first", r.Name)
-		}
-	}
-	for stream, mine := range positionsOf(me, reports) {
-		if upToDate(stream, mine, members) < replicasFor(len(members)) {
-			return fmt.Errorf("all copies of %s must be up to date first", stream)
-		}
-	}
-	return nil
-}
-
-// upToDate counts the copies of a stream that lack nothing at their end, compared with mine. Streams other than the logs may be too busy to say.
-func upToDate(stream string, mine embed.Position, reports []memberReport) (copies int) {
-	for _, r := range reports {
-		p := positionsOf(r.Name, reports)[stream]
-		lags := p.Last < mine.Last && (p.Last == 0 || slices.Contains(agingLogs, stream))
-		if settled(p) && !lags {
-			copies++
-		}
-	}
-	return copies
-}
-
-// shortenedProblem returns the problem of a node whose copies of these streams have lost their beginning; nil if there are none. obstacle is
-// why it doesn't repair them now.
-func shortenedProblem(streams []string, obstacle error) *events.Problem {
-	if len(streams) == 0 {
-		return nil
-	}
-	remedy := "none: the node restarts now, and gets a new copy from the others"
-	if obstacle != nil {
-		remedy = "the node gets a new copy by itself when that is safe: " + obstacle.Error()
-	}
+// shortenedProblem returns the problem of a node whose copies of these streams have lost their beginning.
+func shortenedProblem(me string, streams []string) *events.Problem {
 	return new(problem.New(problem.HistoryShortened, events.Problem{
-		Cause:  problem.Facts(streams, obstacle),
-		Remedy: remedy,
+		Subject: me, Cause: strings.Join(streams, ", "),
 		Text: fmt.Sprintf("this node's copy of the history has lost its beginning (%s), so other nodes answer in its place; "+
-			"that happens after a start with a clock that was far ahead", strings.Join(streams, ", ")),
+			"that happened if 0.4 or earlier started with a clock that was far ahead", strings.Join(streams, ", ")),
+		Remedy: "with all nodes up, run: dmonitor nodes repair " + me,
 	}))
 }

@@ -54,7 +54,7 @@ func TestACopyWithoutItsBeginningIsAvoidedAndRepaired(t *testing.T) {
 
 	// While n2 is down, n1 is needed for the majority.
 	c.Start(1)
-	eventually(t, "n1 says what it waits for", func() bool { return strings.Contains(c.Log(), "when that is safe: all nodes in nodes.txt must be up") })
+	eventually(t, "n1 asks for a repair", func() bool { return strings.Contains(c.Log(), "dmonitor nodes repair n1") })
 	for i := range 2 {
 		eventually(t, "only n0 answers "+c.Name(i), func() bool { return alwaysReads(t, c.Bus(i), 3) })
 	}
@@ -63,13 +63,12 @@ func TestACopyWithoutItsBeginningIsAvoidedAndRepaired(t *testing.T) {
 		return err == nil && strings.Contains(string(answer.Data), `"success":true`)
 	})
 	eventually(t, "n0 leads again", func() bool { return leaderOf(t, c, events.StreamOutages) == 0 })
-	select {
-	case err := <-c.Bus(1).Failed():
-		t.Fatalf("n1 gives up its copies although n2 is down: %v", err)
-	default:
+	if err := c.Bus(0).Repair(within(t), "n1"); err == nil {
+		t.Fatal("n1 gives up its copies although n2 is down")
 	}
 
 	c.Start(2)
+	eventually(t, "n1 accepts the repair", func() bool { return c.Bus(0).Repair(within(t), "n1") == nil })
 	if err := receive(t, "n1 starts again", c.Bus(1).Failed()); !errors.Is(err, bus.ErrStartAgain) {
 		t.Fatal(err)
 	}

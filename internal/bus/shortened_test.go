@@ -78,12 +78,8 @@ func TestShortening(t *testing.T) {
 	}
 }
 
-func TestMayRepairItself(t *testing.T) {
+func TestARepairLosesNoBeginning(t *testing.T) {
 	t.Parallel()
-	older := beginning(5, 1, 5)
-	older[0].Format = 5
-	diverged := beginning(1, 1, 5)
-	diverged[0].Diverged = list("S")
 	onlyHere := beginning(1, 1, 5)
 	for i, first := range []uint64{4, 4, 1} {
 		onlyHere[i].Positions[events.StreamAudit] = beginning(first)[0].Positions[events.StreamOutages]
@@ -93,17 +89,12 @@ func TestMayRepairItself(t *testing.T) {
 		want    string // about c
 	}{
 		"safe":                     {beginning(1, 1, 5), "<nil>"},
-		"an older one can't go":    {older, "<nil>"},
 		"a node is down":           {beginning(1, 1, 5)[1:], "must be up"},
 		"the leader is short":      {beginning(1, 5, 5), "b leads OUTAGES"},
-		"one at a time":            {beginning(5, 1, 5), "a is repaired first"},
-		"one is being repaired":    {changeCopy(beginning(1, 1, 5), 0, func(p *embed.Position) { p.Last, p.Msgs = 3, 3 }), "up to date"},
-		"a wrong clock":            {aheadOf(beginning(1, 1, 5), 0, 1), "clocks"},
-		"a copy has diverged":      {diverged, "by hand"},
 		"only this node has a log": {onlyHere, "the beginning of AUDIT"},
 	} {
 		c.reports[len(c.reports)-1].Shortened = list(events.StreamOutages)
-		if got := fmt.Sprint(mayRepairItself("c", c.reports)); !strings.Contains(got, c.want) {
+		if got := fmt.Sprint(mayRepair("c", c.reports)); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

@@ -45,48 +45,6 @@ func TestUpdated(t *testing.T) {
 	}
 }
 
-// A copy on disk never expires by its own clock. But the age that an older member has set stays while there may be one.
-func TestLogsLoseTheirAgeWithTheLastOlderMember(t *testing.T) {
-	today, older := memberReport{Format: events.Format}, memberReport{Format: 5}
-	for _, want := range streams(3) {
-		if isCache(want) {
-			continue
-		}
-		have := want
-		have.MaxAge = time.Hour
-		for name, c := range map[string]struct {
-			members []memberReport
-			age     time.Duration
-		}{
-			"unknown members": {nil, time.Hour},
-			"one is older":    {[]memberReport{today, older, today}, time.Hour},
-			"none is older":   {[]memberReport{today, today, today}, 0},
-		} {
-			if got := forMembers(have, want, c.members).MaxAge; got != c.age {
-				t.Errorf("stream %s, %s: the age is %v, want %v", want.Name, name, got, c.age)
-			}
-		}
-	}
-}
-
-// An older member would shrink the stream again.
-func TestRecordsGrowAfterTheLastOlderMember(t *testing.T) {
-	have := jetstream.StreamConfig{Name: events.StreamRecords, MaxBytes: 1 << 30}
-	want := jetstream.StreamConfig{Name: events.StreamRecords, MaxBytes: recordsBytes}
-	for name, c := range map[string]struct {
-		members []memberReport
-		mib     int64
-	}{
-		"unknown members": {nil, 1024},
-		"one is older":    {[]memberReport{{Format: 6}, {Format: 5}}, 1024},
-		"none is older":   {[]memberReport{{Format: 6}, {Format: 6}}, 1056},
-	} {
-		if got, _ := updated(have, forMembers(have, want, c.members)); got.MaxBytes != c.mib<<20 {
-			t.Errorf("%s: %d bytes, want %d MiB", name, got.MaxBytes, c.mib)
-		}
-	}
-}
-
 // The pauses before a message comes again grow to a minute. A process that stops gives it back at once.
 func TestLaterBy(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())

@@ -26,8 +26,7 @@ const homeName = "home"
 
 // state is the content of stateFile. The zero value stands for a node without that file.
 type state struct {
-	Node  string `json:"node"`
-	Grown bool   `json:"grown,omitempty"` // It has known another site. Only 1.2 uses this, and needs it after a downgrade.
+	Node string `json:"node"`
 }
 
 func (s state) exists() bool { return s.Node != "" }

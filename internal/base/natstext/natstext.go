@@ -29,7 +29,6 @@ var (
 	ClientHandshake = Phrase{"client.go", "TLS handshake error: "}
 	NotAuthorized   = Phrase{"errors.go", "authentication error"}
 	RoutePort       = Phrase{"errors.go", "route port"}
-	PublishRefused  = Phrase{"client.go", "Permissions Violation for Publish to %q"}
 
 	// A store has failed for good.
 	StoreWriteError  = Phrase{"filestore.go raft.go", "Critical write error: "}

@@ -99,9 +99,6 @@ func TestVerbs(t *testing.T) {
 	if got := FromMember.Value("10.0.0.1:2929 - rid:12 - Route Error"); got != "10.0.0.1:2929" {
 		t.Errorf("the address is %q", got)
 	}
-	if got := PublishRefused.Value(`nats: permissions violation: Permissions Violation for Publish to "a.b"`); got != "a.b" {
-		t.Errorf("the subject is %q", got)
-	}
 	if line := "10.0.0.1:4222 - cid:12 - Error"; FromMember.In(line) || FromMember.Value(line) != "" {
 		t.Error("a client counts as a member")
 	}

@@ -67,9 +67,6 @@ func TestCount(t *testing.T) {
 		{"a firewall", with(cluster("abc", "abc", "ab", 3), func(m []bus.Member) { m[1].Listed[2].Name = "" }), 0, 2, "b can't connect to c:2929"},
 		{"one direction is enough", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[1].Listed[2].Name = "" }), 1, 3, ""},
 		{"two can't reach each other", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[1].Listed[2].Name, m[2].Listed[1].Name = "", "" }), 0, 3, ""},
-		{"older nodes behind NAT", with(cluster("abc", "abc", "ab", 3), func(m []bus.Member) {
-			m[0].Holders, m[1].Holders, m[0].Listed[0].Name = nil, nil, ""
-		}), 0, 2, "a can't reach its own address"},
 		{"an older node leads", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[0].Holders = nil }), 1, 3, ""},
 		{"a copy is not complete", with(cluster("abc", "abc", "cab", 3), func(m []bus.Member) {
 			m[2].Holders["OUTAGES"] = embed.Holders{Want: 3, On: []string{"c", "a", "b"}, Leads: true, Lacking: []string{"a"}}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/bus/embed"
 )
 
 // Links says which running nodes can't reach each other. Nodes forward no messages. So if the line between fra and tokyo fails, each
@@ -72,7 +71,7 @@ func (n *nodes) findLinks() (l Links) {
 
 // runs reports whether a node has answered, or one that reaches it.
 func (n *nodes) runs(node string) bool {
-	return slices.ContainsFunc(n.up, func(m bus.Member) bool { return m.Name == node || reaches(&m, node) })
+	return slices.ContainsFunc(n.up, func(m bus.Member) bool { return m.Name == node || slices.Contains(m.Reaches, node) })
 }
 
 // apart reports whether one of two nodes has answered, and none says that it reaches the other one.
@@ -81,23 +80,9 @@ func (n *nodes) apart(a, b string) bool {
 	second := n.member(b)
 	switch {
 	case first == nil:
-		return second != nil && n.misses(second, a)
+		return second != nil && !slices.Contains(second.Reaches, a)
 	case second == nil:
-		return n.misses(first, b)
+		return !slices.Contains(first.Reaches, b)
 	}
-	return n.misses(first, b) && n.misses(second, a)
-}
-
-// reaches reports whether a member is connected to a node. One of an older release says only who answers at the lines of its list.
-func reaches(m *bus.Member, node string) bool {
-	if m.Reaches != nil {
-		return slices.Contains(m.Reaches, node)
-	}
-	return slices.ContainsFunc(m.Listed, func(l embed.Listed) bool { return l.Name == node })
-}
-
-// misses is the opposite, except that an older member says nothing about a node that isn't in its list.
-func (n *nodes) misses(m *bus.Member, node string) bool {
-	knows := m.Reaches != nil || slices.Contains(n.list(*m), node)
-	return knows && !reaches(m, node)
+	return !slices.Contains(first.Reaches, b) && !slices.Contains(second.Reaches, a)
 }

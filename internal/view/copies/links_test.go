@@ -8,13 +8,11 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 )
 
-// answering returns reports from a cluster of a, b and c. "ab" stands for a, which reaches b. Older members have only their lists.
-func answering(older string, reports ...string) (all []bus.Member) {
+// answering returns reports from a cluster of a, b and c. "ab" stands for a, which reaches b.
+func answering(reports ...string) (all []bus.Member) {
 	for _, reached := range reports {
 		m := cluster("abc", reached, "abc", 3)[0]
-		if !strings.Contains(older, m.Name) {
-			m.Reaches = strings.Split(reached, "")
-		}
+		m.Reaches = strings.Split(reached, "")
 		all = append(all, m)
 	}
 	return all
@@ -33,12 +31,10 @@ func TestLinks(t *testing.T) {
 		{"a cut, seen from the third node", "abc ba ca", nil, "3 of 3); " + cut + ": open port 2929 between them"},
 		{"a cut, seen from one end", "abc ba", []string{"c"}, "3 of 3); " + cut + ": open port 2929 between them"},
 	} {
-		for _, older := range []string{"", "a", "b", "abc"} {
-			members := answering(older, strings.Fields(c.reports)...)
-			hidden := LinksOf(members).Hidden
-			if got := Of(members).Sentence(); !strings.HasSuffix(got, c.sentence) || !slices.Equal(hidden, c.hidden) {
-				t.Errorf("%s, older nodes %q: %q, hidden: %v", c.name, older, got, hidden)
-			}
+		members := answering(strings.Fields(c.reports)...)
+		hidden := LinksOf(members).Hidden
+		if got := Of(members).Sentence(); !strings.HasSuffix(got, c.sentence) || !slices.Equal(hidden, c.hidden) {
+			t.Errorf("%s: %q, hidden: %v", c.name, got, hidden)
 		}
 	}
 }

@@ -128,8 +128,6 @@ func (n *nodes) why() (cause, remedy string, stuck bool) {
 			case l.Name != "":
 			case n.names[l.Addr] != m.Name:
 				return m.Name + " can't connect to " + l.Addr, "open port 2929 between all nodes, in both directions", false
-			case m.Holders == nil:
-				return m.Name + " can't reach its own address, " + l.Addr + ", and its release needs that", "upgrade " + m.Name, false
 			}
 		}
 	}

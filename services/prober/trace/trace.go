@@ -4,18 +4,14 @@ package trace
 
 import (
 	"context"
-	"errors"
 	"runtime"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/rs/zerolog"
 
-	"github.com/dmonitor/dmonitor/internal/base/natstext"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
@@ -121,9 +117,6 @@ func (t *Tracer) decide(ctx context.Context, input func(now time.Time) when.Step
 
 // trace returns what a job finds; nil if it fails.
 func (t *Tracer) trace(ctx context.Context, job *when.Job) *events.Trace {
-	if t.refused() {
-		return nil
-	}
 	a := t.o.Run(ctx, runOf(job))
 	found := parse(a.Verdict)
 	switch {
@@ -141,15 +134,8 @@ func (t *Tracer) trace(ctx context.Context, job *when.Job) *events.Trace {
 func (t *Tracer) publish(traces []events.Trace) {
 	for _, trace := range traces {
 		trace.Node = t.o.Node
-		if t.refused() || t.o.Bus.Publish(&trace) != nil { // The bus logs that it has no connection.
+		if t.o.Bus.Publish(&trace) != nil { // The bus logs that it has no connection.
 			return
 		}
 	}
-}
-
-// refused reports whether the member at the other end has refused a trace, as one of an older release does. It logs each attempt, so
-// there are no more until the next connection.
-func (t *Tracer) refused() bool {
-	err := t.o.Bus.Conn().LastError()
-	return errors.Is(err, nats.ErrPermissionViolation) && strings.HasPrefix(natstext.PublishRefused.Value(err.Error()), events.SubjectTraces)
 }

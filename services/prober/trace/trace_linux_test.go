@@ -5,11 +5,8 @@ import (
 	"net/netip"
 	"reflect"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
@@ -62,35 +59,6 @@ func TestNoCheckCanNameTheTracer(t *testing.T) {
 	t.Parallel()
 	if events.ValidatePlugin(frames.Trace) == nil {
 		t.Errorf("%s is a valid name of a plugin", frames.Trace)
-	}
-}
-
-func TestNoMoreTracesForAMemberThatRefusesThem(t *testing.T) {
-	t.Parallel()
-	member, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, NoSigs: true, NoAuthUser: "tokyo", Users: []*server.User{{
-		Username: "tokyo", Permissions: &server.Permissions{Publish: &server.SubjectPermission{Deny: []string{events.AllTraces}}},
-	}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	member.Start()
-	t.Cleanup(member.Shutdown)
-	testkit.Eventually(t, "the member listens", func() bool { return member.Addr() != nil })
-	b, err := bus.Open(t.Context(), bus.Options{Node: "tokyo", URL: member.ClientURL()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = b.Close(context.Background()) })
-	testkit.Eventually(t, "the prober is connected", b.Conn().IsConnected)
-	var runs atomic.Int64
-	tracer := start(t, b, func(context.Context, events.Run) plugin.Answer { runs.Add(1); return printed })
-	tracer.Result(t.Context(), ssh, &unreached)
-	testkit.Eventually(t, "the member refuses the trace", tracer.refused)
-	other, p := ssh, unreached
-	other.Test, p.Port = "http", 80
-	tracer.Result(t.Context(), other, &p)
-	if tracer.Close(); runs.Load() != 1 || !b.Conn().IsConnected() {
-		t.Errorf("%d traces, connected: %v", runs.Load(), b.Conn().IsConnected())
 	}
 }
 
