@@ -101,15 +101,11 @@ func TestRestore(t *testing.T) {
 	}
 	next := opened(check("next.example.com"), "n0")
 	propose(t, again, next, 0)
-	for _, consume := range []func(context.Context, func(events.Outage) bool, func(context.Context, bus.Committed) error) error{
-		again.ConsumeOutages, again.ConsumeOutagesForChannels,
-	} {
-		ctx, stop := context.WithCancel(within(t))
-		first := ""
-		_ = consume(ctx, nil, func(_ context.Context, e bus.Committed) error { first = e.ID; stop(); return nil })
-		if stop(); first != next.ID {
-			t.Errorf("a mailer first gets event %q, want the new one", first)
-		}
+	ctx, stop := context.WithCancel(within(t))
+	first := ""
+	_ = again.ConsumeOutages(ctx, nil, func(_ context.Context, e bus.Committed) error { first = e.ID; stop(); return nil })
+	if stop(); first != next.ID {
+		t.Errorf("a mailer first gets event %q, want the new one", first)
 	}
 }
 

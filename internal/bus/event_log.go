@@ -128,14 +128,14 @@ func (l *eventLog[K, C]) subscribe(b *Bus, handle func(C)) (*Subscription, error
 	})
 }
 
-// consume calls handle for each event in one of all processes that use the same durable consumer. An event comes again if handle returns an
+// consume calls handle for each event in one of all processes that call it. An event comes again if handle returns an
 // error, and if only a newer version can read it: until a member of that version gets it.
-func (l *eventLog[K, C]) consume(ctx context.Context, b *Bus, consumer string, slow func(C) bool, handle func(context.Context, C) error) error {
+func (l *eventLog[K, C]) consume(ctx context.Context, b *Bus, slow func(C) bool, handle func(context.Context, C) error) error {
 	isSlow := func(msg jetstream.Msg, meta *jetstream.MsgMetadata) bool {
 		c, known, err := l.decode(b, stored{subject: msg.Subject(), data: msg.Data(), seq: meta.Sequence.Stream})
 		return err == nil && known && slow(c)
 	}
-	return b.consume(ctx, consumerOf(l.stream, consumer), isSlow, func(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, _ *ownership) {
+	return b.consume(ctx, consumerOf(l.stream, events.ConsumerFanOut), isSlow, func(ctx context.Context, msg jetstream.Msg, meta *jetstream.MsgMetadata, _ *ownership) {
 		m := stored{subject: msg.Subject(), data: msg.Data(), seq: meta.Sequence.Stream, time: meta.Timestamp}
 		c, known, err := l.decode(b, m)
 		switch {

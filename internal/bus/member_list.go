@@ -161,10 +161,14 @@ func (m *member) scale(reports []memberReport, k *maintenance, now time.Time) bo
 	}
 	if list := names(members); k.lookDue(m.srv.Links(), now) || list != k.scaled {
 		k.looked, k.scaled = now, list
-		if members[0].Name == m.o.Node && !m.changed(members) {
+		if members[0].Name != m.o.Node {
+			return true
+		}
+		if !m.changed(members) {
 			k.scaled = ""
 			return false
 		}
+		m.tidyConsumers(members)
 	}
 	return true
 }

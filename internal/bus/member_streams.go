@@ -42,6 +42,9 @@ func (m *member) prepare(ctx context.Context) error {
 			return err
 		}
 	}
+	if m.alone() { // In a cluster, scale does that.
+		m.tidyConsumers(nil)
+	}
 	m.srv.Formed()
 	m.reportOutside(nil)
 	m.maintainingResults.Do(func() { m.background(m.maintainResults) })

@@ -107,17 +107,6 @@ func (b *Bus) SubscribeOutages(handle func(Committed)) (*Subscription, error) {
 // slow to handle (nil: none), which get a goroutine of their own. ConsumeOutages blocks until ctx ends; handle's context ends
 // with it.
 func (b *Bus) ConsumeOutages(ctx context.Context, slow func(events.Outage) bool, handle func(context.Context, Committed) error) error {
-	return b.consumeOutages(ctx, events.ConsumerFanOut, slow, handle)
-}
-
-// ConsumeOutagesForChannels is ConsumeOutages for notifying recipients that are no mail addresses. Each event goes to one of all processes
-// that call it, beside the one that gets it from ConsumeOutages. It begins with the first event after a member of this version has
-// started.
-func (b *Bus) ConsumeOutagesForChannels(ctx context.Context, slow func(events.Outage) bool, handle func(context.Context, Committed) error) error {
-	return b.consumeOutages(ctx, events.ConsumerChannels, slow, handle)
-}
-
-func (b *Bus) consumeOutages(ctx context.Context, consumer string, slow func(events.Outage) bool, handle func(context.Context, Committed) error) error {
 	isSlow := func(c Committed) bool { return slow != nil && slow(c.Outage) }
-	return outageLog.consume(ctx, b, consumer, isSlow, handle)
+	return outageLog.consume(ctx, b, isSlow, handle)
 }

@@ -170,5 +170,5 @@ func skipEvents(ctx context.Context, b *Bus) error {
 			return fmt.Errorf("consumer %s of stream %s: %w", c.Durable, c.stream, err)
 		}
 	}
-	return nil
+	return b.deleteSecondConsumers(ctx)
 }

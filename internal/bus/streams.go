@@ -175,20 +175,12 @@ func consumers() []durable {
 			AckWait: ackWait, MaxDeliver: -1, MaxAckPending: maxAckPending,
 		}}
 	}
-	const fanOut, fanOutToChannels = "committed events, to be made into notices", "the same, for recipients that are no mail addresses"
+	const fanOut = "committed events, to be made into notices"
 	send := of(events.StreamNotices, events.ConsumerSend, "notices, to be sent")
 	send.MaxAckPending = maxInHands
 	// Consumers of older versions lack this. They accept the same pull requests, and serve them in the order of arrival.
 	send.PriorityPolicy, send.PriorityGroups = jetstream.PriorityPolicyPrioritized, []string{senders}
-	all := []durable{
-		of(events.StreamOutages, events.ConsumerFanOut, fanOut), of(events.StreamTroubles, events.ConsumerFanOut, fanOut), send,
-	}
-	for _, stream := range []string{events.StreamOutages, events.StreamTroubles} {
-		c := of(stream, events.ConsumerChannels, fanOutToChannels)
-		c.DeliverPolicy = jetstream.DeliverNewPolicy // In an upgraded cluster the log may hold a year of events.
-		all = append(all, c)
-	}
-	return all
+	return []durable{of(events.StreamOutages, events.ConsumerFanOut, fanOut), of(events.StreamTroubles, events.ConsumerFanOut, fanOut), send}
 }
 
 // consumerOf returns one of them.

@@ -87,10 +87,5 @@ func (b *Bus) SubscribeTroubles(handle func(CommittedTrouble)) (*Subscription, e
 
 // ConsumeTroubles is ConsumeOutages for troubles.
 func (b *Bus) ConsumeTroubles(ctx context.Context, handle func(context.Context, CommittedTrouble) error) error {
-	return troubleLog.consume(ctx, b, events.ConsumerFanOut, func(CommittedTrouble) bool { return false }, handle)
-}
-
-// ConsumeTroublesForChannels is ConsumeOutagesForChannels for troubles.
-func (b *Bus) ConsumeTroublesForChannels(ctx context.Context, handle func(context.Context, CommittedTrouble) error) error {
-	return troubleLog.consume(ctx, b, events.ConsumerChannels, func(CommittedTrouble) bool { return false }, handle)
+	return troubleLog.consume(ctx, b, func(CommittedTrouble) bool { return false }, handle)
 }

@@ -83,10 +83,8 @@ const (
 	BucketConfig     = "CONFIG"     // one Contribution per node, by ConfigKey
 	BucketLeases     = "LEASES"     // one key per lease, with a time to live
 
-	ConsumerFanOut = "fan-out" // on OUTAGES and on TROUBLES: turns committed events into notices for mail addresses
-	// ConsumerChannels does the same for all other recipients.
-	ConsumerChannels = "fan-out-channels"
-	ConsumerSend     = "send" // on NOTICES: sends notices as mail
+	ConsumerFanOut = "fan-out" // on OUTAGES and on TROUBLES: turns committed events into notices
+	ConsumerSend   = "send"    // on NOTICES: sends them
 
 	LeaseScheduler = "scheduler" // key in BucketLeases
 	LeaseAnswers   = "answers"   // likewise, of the mailer that reads the answers to notifications

@@ -3,7 +3,6 @@ package mailer
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
@@ -18,11 +17,10 @@ const (
 	lookAgain    = 250 * time.Millisecond
 )
 
-// intake paces the events of the consumers.
+// intake paces the events of the consumer.
 type intake struct {
-	turn    chan struct{} // has room for one
-	taken   int           // only who has the turn uses it
-	backlog atomic.Bool   // see outbox.State.HasBacklog
+	turn  chan struct{} // has room for one
+	taken int           // only who has the turn uses it
 }
 
 // awaitRoom returns when this mailer may take another event.
@@ -51,11 +49,4 @@ func (m *Mailer) isBusy(ctx context.Context) bool {
 		busy = busy || s.HasHandsFull() || m.slots.waiting() > mostUnderWay
 	})
 	return busy
-}
-
-// awaitBacklog returns when no events are parked. The second consumer only repeats the work of the first one, so it lets that one finish.
-func (m *Mailer) awaitBacklog(ctx context.Context) {
-	for m.intake.backlog.Load() && ctx.Err() == nil {
-		sleep.For(ctx, lookAgain)
-	}
 }

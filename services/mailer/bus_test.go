@@ -247,7 +247,7 @@ func TestEventComesAgain(t *testing.T) {
 		}
 		other, _ := startMailer(t, defaultTiming, b, "mailer-2", transportTo(t, "smtp://localhost", in.Addr), io.Discard)
 		for range 3 {
-			if err := other.handOutage(t.Context(), last); err != nil {
+			if err := other.hand(t.Context(), ofOutage(last)); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -100,33 +100,16 @@ func hasRecipients(c events.Catalog) bool {
 	return false
 }
 
+// handOutage takes an event from the consumer. Usually the node that has committed it is queueing its notices already. Then this mostly
+// repeats that work, so it lets the first notification go ahead.
 func (m *Mailer) handOutage(ctx context.Context, o bus.Committed) error {
-	return m.hand(ctx, ofOutage(o))
-}
-
-// handOutageFirst takes an event from the first consumer. Usually the node that has committed it is queueing its notices already.
-func (m *Mailer) handOutageFirst(ctx context.Context, o bus.Committed) error {
 	m.awaitRoom(ctx)
 	underWay := false
 	m.ask(func(s *outbox.State, _ time.Time) { underWay = s.UnderWay(ofOutage(o)) })
 	if underWay {
-		return m.handOutageAgain(ctx, o)
+		sleep.For(ctx, m.timing.secondHand)
 	}
-	return m.handOutage(ctx, o)
-}
-
-// handOutageSecond takes an event from the second consumer.
-func (m *Mailer) handOutageSecond(ctx context.Context, o bus.Committed) error {
-	m.awaitBacklog(ctx)
-	m.awaitRoom(ctx)
-	return m.handOutageAgain(ctx, o)
-}
-
-// handOutageAgain takes an event that a mailer has handled before, perhaps with an older version or configuration. That mostly repeats its
-// work, so it lets the first notification go ahead.
-func (m *Mailer) handOutageAgain(ctx context.Context, o bus.Committed) error {
-	sleep.For(ctx, m.timing.secondHand)
-	return m.handOutage(ctx, o)
+	return m.hand(ctx, ofOutage(o))
 }
 
 func (m *Mailer) handTrouble(ctx context.Context, t bus.CommittedTrouble) error {

@@ -54,7 +54,7 @@ func TestNothingIsFannedOutBlindly(t *testing.T) {
 		m, _ := idle(t, c.Bus(0), "127.0.0.1:1")
 		m.timing.call = m.timing.Courtesy / 2 // After that, the configuration that this node knows would count.
 		c.Stop(0)
-		if err := m.handOutage(t.Context(), bus.Committed{Outage: longAgo(events.Opened, "r1")}); err == nil || len(m.steps) > 0 {
+		if err := m.hand(t.Context(), ofOutage(bus.Committed{Outage: longAgo(events.Opened, "r1")})); err == nil || len(m.steps) > 0 {
 			t.Errorf("got %v, and %d steps", err, len(m.steps))
 		}
 	})
@@ -76,7 +76,7 @@ func TestOnlyRepeatedWorkWaits(t *testing.T) {
 		m.input(outbox.Queued{Notice: noticeFor(begun, "ops@example.com")})
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
-		if err := m.handOutageFirst(ctx, bus.Committed{Outage: begun}); err == nil {
+		if err := m.handOutage(ctx, bus.Committed{Outage: begun}); err == nil {
 			t.Error("an event was handled at once, although another mailer is queueing its notices")
 		}
 	})

@@ -88,7 +88,6 @@ func (m *Mailer) decide(ctx context.Context) error {
 		for _, e := range s.Ready() {
 			m.carryOut(work, e)
 		}
-		m.intake.backlog.Store(s.HasBacklog())
 		if stop == nil && s.Idle() {
 			return nil
 		}

@@ -84,7 +84,7 @@ type timing struct {
 	grace   time.Duration // for the reply to a mail when the mailer is stopped: less than proc.StopTimeout
 
 	configured time.Duration // how long a message waits for the first configuration
-	secondHand time.Duration // how long an event waits before it is handled once more
+	secondHand time.Duration // how long an event waits whose notices a mailer is queueing already
 	due        time.Duration // between two readings of answers, two steps of a call, and the first questions about an SMS
 	gather     time.Duration // how long a call waits for more outages
 	answers    time.Duration // how often to check whose answers to read, and how soon to read again after a failure
@@ -205,14 +205,9 @@ func (m *Mailer) Run(ctx context.Context) error {
 	}
 	part("decide", m.decide)
 	part("follow the configuration", func(ctx context.Context) error { return m.bus.FollowCatalog(ctx, m.takeCatalogs()) })
-	// Each log has two consumers, and a mailer does everything for both. Mailers of the last release read both, too, so neither may fall behind.
 	beside := func(events.Outage) bool { return true }
-	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutageFirst) })
-	part("read outages for channels", func(ctx context.Context) error {
-		return m.bus.ConsumeOutagesForChannels(ctx, func(events.Outage) bool { return !m.intake.backlog.Load() }, m.handOutageSecond)
-	})
+	part("read outages", func(ctx context.Context) error { return m.bus.ConsumeOutages(ctx, beside, m.handOutage) })
 	part("read problems", func(ctx context.Context) error { return m.bus.ConsumeTroubles(ctx, m.handTrouble) })
-	part("read problems for channels", func(ctx context.Context) error { return m.bus.ConsumeTroublesForChannels(ctx, m.handTrouble) })
 	part("take notifications", m.takeNotices)
 	part("watch the mail server", m.watchMail)
 	part("watch the channels", func(ctx context.Context) error { m.channels.watch(ctx); return nil })

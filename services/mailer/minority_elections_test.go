@@ -73,7 +73,7 @@ func TestWithoutMajority(t *testing.T) {
 	own := t.TempDir()
 	stranger, leave := startMailer(t, quick(), c.Bus(1), "n7", transportTo(t, "smtp://localhost", in.Addr), io.Discard, func(o *Options) { o.Data = own })
 	testkit.Eventually(t, "the stranger knows whom the others have notified", onDisk(own))
-	testkit.Eventually(t, "the stranger has handled the event", func() bool { return stranger.handOutage(t.Context(), last) == nil })
+	testkit.Eventually(t, "the stranger has handled the event", func() bool { return stranger.hand(t.Context(), ofOutage(last)) == nil })
 	leave()
 
 	commitSoon(t, c.Bus(0), outageOf(ssh, "r2", events.Closed, rival.Time, time.Now()), seq)

@@ -302,7 +302,7 @@ func TestWithheld(t *testing.T) {
 		o := outageOf(ssh, "r1", events.Opened, now, now)
 		event := bus.Committed{Outage: o, Seq: commit(t, b, o, 0)}
 		for range 2 { // A second time it is known what was done.
-			if err := m.handOutage(t.Context(), event); err != nil {
+			if err := m.hand(t.Context(), ofOutage(event)); err != nil {
 				t.Error(err)
 			}
 		}

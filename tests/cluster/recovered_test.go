@@ -106,7 +106,7 @@ func (a *actor) recovering(t testing.TB) error {
 // replicated lists the streams and consumers on which a notification depends. Each has its own leader and copies.
 var replicated = []string{
 	"KV_" + events.BucketConfig, events.StreamOutages, events.StreamNotices, events.StreamDeliveries, events.StreamRecords, events.StreamRemarks,
-	events.StreamOutages + "/" + events.ConsumerFanOut, events.StreamOutages + "/" + events.ConsumerChannels,
+	events.StreamOutages + "/" + events.ConsumerFanOut,
 	events.StreamNotices + "/" + events.ConsumerSend,
 }
 
