@@ -4,7 +4,6 @@ package upgrade
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"time"
 
@@ -33,23 +32,17 @@ func logsWithAge(t *testing.T, js jetstream.JetStream) (n int) {
 	return n
 }
 
-// Nodes of format 5 give the logs an age whenever they look. Today's leave it until the last of those is upgraded.
-func TestLogsLoseTheirAgeAfterTheLastUpgrade(t *testing.T) {
+// Format 5 gave the logs an age.
+func TestStoredLogsLoseTheirAge(t *testing.T) {
 	t.Parallel()
 	s := quick(t, format5).start(t, "web.example")
 	s.down("web.example", 1)
-	s.replace(0, "") // The first node is the one that changes the streams.
-	s.replace(1, "")
 	_, js := s.connect(0)
-	s.up("web.example", 1)
 	rig.Until(t, "all logs have their age", func() bool { return logsWithAge(t, js) == 7 })
-	for _, n := range s.nodes[:2] {
-		if log := n.Log(); strings.Contains(log, "has its new settings") {
-			t.Errorf("a stream was changed beside an older node:\n%s", log)
-		}
-	}
 
-	s.replace(2, "")
+	s.upgradeAll()
+	s.up("web.example", 1)
+	_, js = s.connect(0)
 	rig.Until(t, "no log has an age", func() bool { return logsWithAge(t, js) == 0 })
 	if got := s.history(2); len(got) != 2 {
 		t.Errorf("want the beginning and the end of the outage: %+v", got)

@@ -49,39 +49,29 @@ func TestInterfacesOfRunningNodes(t *testing.T) {
 	s, todaysOutage := story(t, c)
 	s.storeMixedHour(events.Check{Host: "past.example", Test: "tcp"})
 	today := s.nodes[2] // It has no configuration files of its own.
-	eachFormat(t, func(t *testing.T, commit string) {
-		c := quick(t, commit)
-		s, oldOutage := story(t, c)
-		old := s.nodes[2]
-		outages := map[*rig.Node]string{old: oldOutage, today: todaysOutage}
+	c = quick(t, lastRelease)
+	s, oldOutage := story(t, c)
+	old := s.nodes[2]
+	outages := map[*rig.Node]string{old: oldOutage, today: todaysOutage}
 
-		lines, addresses := commandLines, slices.Concat(paths, []string{"/outage/ID", "/api/outage/ID"})
-		if hasAllOf(commit, format2) {
-			lines = slices.Concat(lines, commandLines2, []string{"report --json --month THIS-MONTH"})
-		}
-		if hasAllOf(commit, format3) {
-			lines, addresses = slices.Concat(lines, commandLines3), slices.Concat(addresses, paths3)
-		}
-		if hasAllOf(commit, format7) {
-			lines = slices.Concat(lines, commandLines7)
-		}
-		for _, line := range lines {
-			answersAlike(t, line, old, today, func(n *rig.Node) (string, int) {
-				return n.Run(strings.Fields(strings.Replace(line, "THIS-MONTH", thisMonth(), 1))...)
-			})
-		}
-		for _, path := range addresses {
-			answersAlike(t, "GET "+path, old, today, func(n *rig.Node) (string, int) {
-				return get("http://" + n.Addr + ":8080" + strings.Replace(path, "ID", outages[n], 1))
-			})
-		}
-		absent := rig.NewNodes(t, 3, map[string]string{rig.KeyFile: ""})[0]
-		_, is := absent.Run("status")
-		absent.Use(c.binary)
-		if _, was := absent.Run("status"); is != was {
-			t.Errorf("status without a node: exit code %d, want %d", is, was)
-		}
-	})
+	lines := slices.Concat(commandLines, commandLines2, commandLines3, commandLines7, []string{"report --json --month THIS-MONTH"})
+	addresses := slices.Concat(paths, paths3, []string{"/outage/ID", "/api/outage/ID"})
+	for _, line := range lines {
+		answersAlike(t, line, old, today, func(n *rig.Node) (string, int) {
+			return n.Run(strings.Fields(strings.Replace(line, "THIS-MONTH", thisMonth(), 1))...)
+		})
+	}
+	for _, path := range addresses {
+		answersAlike(t, "GET "+path, old, today, func(n *rig.Node) (string, int) {
+			return get("http://" + n.Addr + ":8080" + strings.Replace(path, "ID", outages[n], 1))
+		})
+	}
+	absent := rig.NewNodes(t, 3, map[string]string{rig.KeyFile: ""})[0]
+	_, is := absent.Run("status")
+	absent.Use(c.binary)
+	if _, was := absent.Run("status"); is != was {
+		t.Errorf("status without a node: exit code %d, want %d", is, was)
+	}
 }
 
 // The questions about what came with format 5. TestInterfacesOfATeam asks them as ann.
@@ -101,13 +91,10 @@ var (
 	}
 )
 
-// The same for alerts, calls, swaps and applied folders, which older formats lack.
+// The same for alerts, calls, swaps and applied folders.
 func TestInterfacesOfATeam(t *testing.T) {
 	t.Parallel()
-	eachFormatSince(t, format5, func(t *testing.T, commit string) {
-		// The questions change things, so each release gets a team of today for itself.
-		teamsAnswerAlike(t, busyTeam(t, rig.ReleasedBinary(t, commit)), busyTeam(t, ""), commandLines5, requests5)
-	})
+	teamsAnswerAlike(t, busyTeam(t, rig.ReleasedBinary(t, lastRelease)), busyTeam(t, ""), commandLines5, requests5)
 }
 
 // teamsAnswerAlike is answersAlike for each command and each request.

@@ -13,43 +13,28 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// A node of format 5 takes a group for one alert, and so does every node while it is there. Alerts that are open during the upgrade
-// begin no second outage, and end with their senders' resolves. Hosts that fail after it get their own.
-func TestAlertsKeepTheirIdentity(t *testing.T) {
+// Format 5 took a group for one alert, and knew a script's alert without its host. After the upgrade, such an alert that fires again is
+// notified once more. Each outage gets its end.
+func TestStoredAlertsGetTheirEnd(t *testing.T) {
 	t.Parallel()
 	c := quick(t, format5)
 	c.keyed = true
 	s := c.start(t, "all.example")
 	write(t, s.nodes[0], "inbound.d/tools", "key: "+senderKey+"\n", 0o600)
-	repeat := func() {
-		for i := range s.nodes {
-			s.reportScript(i, "backup", "mail", "firing")
-			s.reportGroup(i, "db1", "db2")
-		}
-	}
 	s.reportGroup(0, "db1")
-	repeat()
-	s.awaitAlerts("db1 opened", "mail opened")
-
-	s.replace(0, "")
-	s.replace(1, "")
-	repeat()
+	s.reportScript(0, "backup", "mail", "firing")
 	s.reportScript(0, "export", "shop", "firing")
-	s.reportScript(2, "export", "shop", "firing")
-	s.reportScript(2, "export", "", "resolved")
-	s.awaitAlerts("db1 opened", "mail opened", "shop closed", "shop opened")
+	s.awaitAlerts("db1 opened", "mail opened", "shop opened")
 
-	s.replace(2, "")
-	rig.Until(t, "the script's second host has its own outage", func() bool {
-		s.reportScript(0, "backup", "www", "firing")
-		return slices.Contains(s.alertEvents(), "www opened")
-	})
-	repeat()
-	s.reportGroup(0, "db2", "db3")
-	s.reportScript(1, "backup", "www", "resolved")
-	s.reportScript(1, "backup", "", "resolved")
-	s.reportGroup(1)
-	s.awaitAlerts("db1 closed", "db1 opened", "db3 closed", "db3 opened", "mail closed", "mail opened", "shop closed", "shop opened", "www closed", "www opened")
+	s.upgradeAll()
+	s.reportScript(1, "export", "shop", "resolved")
+	s.reportScript(1, "backup", "mail", "firing")
+	s.reportGroup(1, "db2")
+	s.awaitAlerts("db1 opened", "db1 removed", "db2 opened", "mail opened", "mail opened", "shop closed", "shop opened")
+	s.reportScript(2, "backup", "mail", "resolved")
+	s.reportGroup(2)
+	s.awaitAlerts("db1 opened", "db1 removed", "db2 closed", "db2 opened",
+		"mail closed", "mail closed", "mail opened", "mail opened", "shop closed", "shop opened")
 }
 
 func (s *stage) post2xx(i int, path, body string) {

@@ -11,12 +11,12 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// One node of three is upgraded. With credentials that the release has made, a reader finds that node, and gets the stored events. The
-// release's commands work on it, although operators no longer share an account there.
+// One node of three is upgraded. With credentials that the last release has made, a reader gets the stored events from any node. That
+// release's commands work on the upgraded one.
 func TestAReaderDuringAnUpgrade(t *testing.T) {
 	t.Parallel()
 	s := rig.SetStage(t, 3, time.Second)
-	released := rig.ReleasedBinary(t, format6)
+	released := rig.ReleasedBinary(t, lastRelease)
 	var urls []string
 	for i, n := range s.Nodes {
 		if i < 2 {
@@ -42,7 +42,6 @@ func TestAReaderDuringAnUpgrade(t *testing.T) {
 
 	creds := filepath.Join(t.TempDir(), "tickets.creds")
 	await(s.Nodes[0], "creds reader tickets -o "+creds, "wrote")
-	await(rig.NewRemote(t, urls[0], creds), "outages --json", "upgrade it")
 	tool := rig.NewRemote(t, strings.Join(urls, ","), creds)
 	for range 4 { // It begins with any of the nodes.
 		if out, code := tool.Run("outages", "--json"); code != 0 || !strings.Contains(out, `"opened"`) {

@@ -24,7 +24,7 @@ const (
 	format9 = "d9764724"
 )
 
-// lastRelease is the only one whose nodes run beside today's. Of the others, today's program keeps the data and the interfaces.
+// lastRelease is the only one whose nodes run beside today's. Of the others, today's program keeps the data.
 const lastRelease = format9
 
 // formats has the number of each of them.

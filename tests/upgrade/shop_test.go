@@ -145,7 +145,5 @@ func TestInterfacesOfAShop(t *testing.T) {
 		"GET /api/incidents", "GET /api/overview", "GET /api/v1/silences", "GET /api/v1/subscribers", "GET /api/v1/subscribers/shop",
 		"GET /api/v1/subscribers/nowhere", "POST /status/shop/subscribe",
 	}
-	eachFormatSince(t, format6, func(t *testing.T, commit string) {
-		teamsAnswerAlike(t, busyShop(t, rig.ReleasedBinary(t, commit)), busyShop(t, ""), lines, requests)
-	})
+	teamsAnswerAlike(t, busyShop(t, rig.ReleasedBinary(t, lastRelease)), busyShop(t, ""), lines, requests)
 }
