@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -97,7 +98,7 @@ func (k *certCheck) check() error {
 	if k.port == 0 {
 		k.port = start.port
 	}
-	k.name = strings.TrimSuffix(orElse(k.name, k.call.host), ".")
+	k.name = strings.TrimSuffix(cmp.Or(k.name, k.call.host), ".")
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -41,7 +42,7 @@ func (c *clientCert) addTo(conf *tls.Config) error {
 	if !c.given() {
 		return nil
 	}
-	pair, err := tls.LoadX509KeyPair(c.certFile, orElse(c.keyFile, c.certFile))
+	pair, err := tls.LoadX509KeyPair(c.certFile, cmp.Or(c.keyFile, c.certFile))
 	if err != nil {
 		return own("read the certificate to show: %w", err)
 	}
@@ -125,7 +126,7 @@ func (c *clientCert) warn(o outcome) outcome {
 		return o
 	}
 	now := time.Now()
-	switch why := orElse(c.lapse(now), c.nearEnd(now)); {
+	switch why := cmp.Or(c.lapse(now), c.nearEnd(now)); {
 	case why == "":
 	case o.exit == exitWarning: // Lists drop what follows the certificate, and the host's warning must stay.
 		o.text += "; " + why

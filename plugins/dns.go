@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,7 +84,7 @@ func (d *dnsCheck) run(ctx context.Context) outcome {
 }
 
 // whom returns the server to query.
-func (d *dnsCheck) whom() string { return orElse(d.server, d.call.host) }
+func (d *dnsCheck) whom() string { return cmp.Or(d.server, d.call.host) }
 
 // check sets the defaults and returns an error for invalid options.
 func (d *dnsCheck) check() error {
@@ -91,7 +92,7 @@ func (d *dnsCheck) check() error {
 		if err := validHost(d.server); err != nil {
 			return fmt.Errorf("--server: %w", err)
 		}
-		d.query = orElse(d.query, d.call.host)
+		d.query = cmp.Or(d.query, d.call.host)
 		d.call.elsewhere = !d.call.isTarget(d.call.host)
 	}
 	switch {

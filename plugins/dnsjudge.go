@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -33,11 +34,11 @@ func (d *dnsCheck) judge(r dnsReply, mine clockState) outcome {
 	answers, values := d.values(r)
 	switch {
 	case d.authority && !r.authoritative:
-		return fail("%s answered %s, but the answer is not authoritative: %s", who, d.asked(), orElse(answers, "nothing"))
+		return fail("%s answered %s, but the answer is not authoritative: %s", who, d.asked(), cmp.Or(answers, "nothing"))
 	case len(values) == 0 && !d.plain:
 		return fail("%s has no record %s%s", who, d.asked(), d.instead(r))
 	}
-	text := fmt.Sprintf("%s answered %s: %s", who, d.asked(), orElse(answers, "nothing"))
+	text := fmt.Sprintf("%s answered %s: %s", who, d.asked(), cmp.Or(answers, "nothing"))
 	why := d.unexpected(values)
 	if why != "" && slices.ContainsFunc(values, func(r dnsRecord) bool { return r.text == unreadable }) {
 		return unknown("%s, but this node can't compare it with the expected value", text)

@@ -122,7 +122,7 @@
 // map or table that is filled, no certificate pool, no template in a variable. The function in list creates what it needs, after
 // its options are parsed.
 // The same applies to libraries: if their init takes more than a few microseconds (GODEBUG=inittrace=1 shows it), they are not for
-// this package, unless nothing smaller exists.
+// this package, unless nothing smaller exists, as for character sets.
 //
 // Each run must find what a new process would find. So nothing about a host may be remembered: no connection, no TLS session, no
 // answer of a name server. Data from this machine's files may be remembered until they change (cachedFiles). A plugin reads

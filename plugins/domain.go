@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,7 +51,7 @@ func (d *domainCheck) check() (err error) {
 	if d.call.each {
 		return errors.New("this plugin asks the registry, not the host: leave out --each-address")
 	}
-	name := strings.ToLower(strings.TrimSuffix(orElse(d.name, d.call.host), "."))
+	name := strings.ToLower(strings.TrimSuffix(cmp.Or(d.name, d.call.host), "."))
 	if _, err := netip.ParseAddr(name); err == nil {
 		return fmt.Errorf("%s is an address; name the domain with --domain", name)
 	}

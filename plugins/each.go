@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -238,7 +239,7 @@ func (c *call) targetName() string {
 	if c.target == nil {
 		return c.host
 	}
-	return orElse(c.target(), c.host)
+	return cmp.Or(c.target(), c.host)
 }
 
 func (c *call) isTarget(host string) bool { return strings.EqualFold(host, c.targetName()) }

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -63,7 +64,7 @@ func hasControl(s string) bool {
 
 // request returns a request with the protocol's headers, those of the options, and the login. Its errors are this node's own.
 func (e *httpEndpoint) request(ctx context.Context, method string, target url.URL, header http.Header) (*http.Request, error) {
-	host, _, _ := strings.Cut(orElse(e.tls.name, e.call.host), "%")
+	host, _, _ := strings.Cut(cmp.Or(e.tls.name, e.call.host), "%")
 	usual := ":80"
 	target.Scheme = "http"
 	if e.tls.asked() {

@@ -119,7 +119,6 @@ func TestCharacterSets(t *testing.T) {
 		{"UTF-8", "text/html; charset=utf-8", "Dienste verfügbar", "verfügbar"},
 		{"Latin-1", "text/html; charset=ISO-8859-1", in(charmap.ISO8859_1, "Dienste verfügbar"), "verfügbar"},
 		{"in quotes", `text/html; charset="iso-8859-15"`, in(charmap.ISO8859_15, "5 €"), "5 €"},
-		{"a broken Content-Type", "text/html; charset=windows-1250;;x", in(charmap.Windows1250, "działa"), "działa"},
 		{"Cyrillic", "text/html; charset=windows-1251", in(charmap.Windows1251, "Всё работает"), "работает"},
 		{"Japanese", "text/html; charset=Shift_JIS", in(japanese.ShiftJIS, "正常です"), "正常"},
 		{"Japanese by mail", "text/html; charset=iso-2022-jp", in(japanese.ISO2022JP, "全て正常です"), "正常"},

@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/base64"
@@ -39,7 +40,7 @@ func (p *proxy) relays(scheme string) bool {
 
 // address makes a request one for the proxy to relay: with the whole URL. WriteProxy would take the host from the header Host.
 func (p *proxy) address(req *http.Request) {
-	req.URL.Opaque = "//" + req.URL.Host + orElse(req.URL.EscapedPath(), "/")
+	req.URL.Opaque = "//" + req.URL.Host + cmp.Or(req.URL.EscapedPath(), "/")
 	if p.login != "" {
 		req.Header.Set("Proxy-Authorization", p.authorization())
 	}

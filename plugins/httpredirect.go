@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -74,6 +75,6 @@ func (w *httpCheck) redirect(req *http.Request, via []*http.Request) error {
 // hostOf returns the host name in a request's Host header, without port.
 func hostOf(req *http.Request) string {
 	u := *req.URL
-	u.Host = orElse(req.Host, u.Host)
+	u.Host = cmp.Or(req.Host, u.Host)
 	return u.Hostname()
 }

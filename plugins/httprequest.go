@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -50,14 +51,6 @@ func (w *httpCheck) tlsConfig() (*tls.Config, error) {
 	return conf, w.ownCert.addTo(conf)
 }
 
-// orElse returns the first text that isn't empty.
-func orElse(s, other string) string {
-	if s == "" {
-		return other
-	}
-	return s
-}
-
 // dial connects to the host of the request, or to --address if that is the checked host.
 func (w *httpCheck) dial(ctx context.Context, addr string) (net.Conn, error) {
 	host, p, err := net.SplitHostPort(addr)
@@ -69,7 +62,7 @@ func (w *httpCheck) dial(ctx context.Context, addr string) (net.Conn, error) {
 		return nil, fmt.Errorf("port %s: not a number up to 65535", quote(p))
 	}
 	if strings.EqualFold(host, w.call.host) || w.redirects.sticky() {
-		host = orElse(w.addr, w.call.host)
+		host = cmp.Or(w.addr, w.call.host)
 	}
 	if w.redirects == "stickyport" {
 		port = uint64(w.firstPort())
@@ -110,7 +103,7 @@ func (w *httpCheck) request(ctx context.Context) (*http.Request, error) {
 	if w.post != "" {
 		method = http.MethodPost
 	}
-	req, err := http.NewRequestWithContext(ctx, orElse(w.method, method), u.String(), strings.NewReader(w.post))
+	req, err := http.NewRequestWithContext(ctx, cmp.Or(w.method, method), u.String(), strings.NewReader(w.post))
 	if err != nil {
 		return nil, err
 	}

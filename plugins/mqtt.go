@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -84,8 +85,8 @@ func (m *mqtt) run(ctx context.Context) outcome {
 	return m.converse(ctx, &m.login, func(conn *talk) outcome {
 		conn.mayBe = mayBeMQTT
 		t := &mqttTalk{w: heardOut{conn}, r: bufio.NewReader(conn)}
-		id := strings.ReplaceAll(m.clientID, "{node}", orElse(m.call.env("DMONITOR_NODE"), "dmonitor"))
-		code, err := t.connect(orElse(id, "dmonitor"+rand.Text()[:15]), &m.login) // Every broker accepts 23 letters and digits.
+		id := strings.ReplaceAll(m.clientID, "{node}", cmp.Or(m.call.env("DMONITOR_NODE"), "dmonitor"))
+		code, err := t.connect(cmp.Or(id, "dmonitor"+rand.Text()[:15]), &m.login) // Every broker accepts 23 letters and digits.
 		if err != nil {
 			o := m.call.lost(ctx, conn, "MQTT", "before it answered CONNECT", err)
 			if isClosed(err) && (m.login.given() || m.tls.client.given()) { // It is a fail, since a proxy without its broker does the same.

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -47,7 +48,7 @@ func (r *registry) check() error {
 	if r.server != "" && r.call.flags.Changed("bootstrap") {
 		return errors.New("use only one of --server and --bootstrap")
 	}
-	if s := orElse(r.server, r.bootstrap); !isWebURL(s) {
+	if s := cmp.Or(r.server, r.bootstrap); !isWebURL(s) {
 		return fmt.Errorf("%s: want a URL such as https://rdap.example.net/, without a login", quote(withoutLogin(s)))
 	}
 	return nil
@@ -131,7 +132,7 @@ func (r *registry) client() (*http.Client, error) {
 func (r *registry) proxyFor(req *http.Request) (*url.URL, error) {
 	var c httpproxy.Config
 	if r.call.limits == nil || r.server == "" && !r.call.flags.Changed("bootstrap") {
-		variable := func(name string) string { return orElse(r.call.env(name), r.call.env(strings.ToLower(name))) }
+		variable := func(name string) string { return cmp.Or(r.call.env(name), r.call.env(strings.ToLower(name))) }
 		c = httpproxy.Config{HTTPSProxy: variable("HTTPS_PROXY"), HTTPProxy: variable("HTTP_PROXY"), NoProxy: variable("NO_PROXY")}
 	}
 	through, err := c.ProxyFunc()(req.URL)

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"html"
 	"net/http"
 	"regexp"
@@ -53,7 +54,7 @@ func decodedText(page []byte, contentType string) string {
 	}
 	text := pageText{bytes: page, kind: contentType}
 	text.settle()
-	return orElse(string(text.shown()), valid)
+	return cmp.Or(string(text.shown()), valid)
 }
 
 // isHTML reports whether a text is an HTML page. Its type alone doesn't tell, because many frameworks declare every reply as HTML.

@@ -172,7 +172,7 @@ func (e *encryption) config(host string) (*tls.Config, error) {
 	if e.protocol != "" {
 		conf.NextProtos = []string{e.protocol}
 	}
-	e.trust.setVerification(conf, orElse(e.name, host))
+	e.trust.setVerification(conf, cmp.Or(e.name, host))
 	verify := conf.VerifyConnection
 	conf.VerifyConnection = func(s tls.ConnectionState) error {
 		if len(s.PeerCertificates) > 0 {
@@ -228,7 +228,7 @@ func (c *call) upgrade(ctx context.Context, h *talk, e *encryption, protocol str
 
 // insecure returns the outcome of a failed TLS handshake.
 func (c *call) insecure(ctx context.Context, h *talk, e *encryption, err error) outcome {
-	if why := cmp.Or(e.client.refusal(err), e.trust.explain(err, orElse(e.name, c.host))); why != nil {
+	if why := cmp.Or(e.client.refusal(err), e.trust.explain(err, cmp.Or(e.name, c.host))); why != nil {
 		return broken(why)
 	}
 	if half, ok := errors.AsType[*tlsHalfError](err); ok {

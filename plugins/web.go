@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -68,7 +69,7 @@ func (r *webRun) prepare() error {
 		// The address is from _host. The certificate and the server's sites go by the name.
 		r.values.Host = name
 		if check.Origin(&r.values).Hostname() == name {
-			r.client.addr = orElse(check.Address, c.host)
+			r.client.addr = cmp.Or(check.Address, c.host)
 		}
 	}
 	c.host = check.Origin(&r.values).Hostname()
@@ -78,7 +79,7 @@ func (r *webRun) prepare() error {
 	if check.Address != "" && check.Proxy != nil {
 		return errors.New("use only one of address and proxy")
 	}
-	return validHost(orElse(check.Address, c.host))
+	return validHost(cmp.Or(check.Address, c.host))
 }
 
 // run runs the steps. After a failure only those with "always" run, and a part of the time is reserved for them.

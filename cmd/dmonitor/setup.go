@@ -13,6 +13,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -92,7 +93,7 @@ func (c setupCmd) setup(a *app) (*setup.Setup, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--heartbeat-url-file: %w", err)
 	}
-	o.Heartbeat = strings.TrimSpace(string(events.PlainText([]byte(address))))
+	o.Heartbeat = strings.TrimSpace(string(plaintext.Of([]byte(address))))
 	if address != "" && o.Heartbeat == "" {
 		return nil, errors.New("--heartbeat-url-file: its first line is empty")
 	}

@@ -44,7 +44,7 @@ func TestNewerMessagesAreLeft(t *testing.T) {
 	put(&sick, "began", "noted")
 	ill := nodeGone("nyc")
 	put(&ill, `"kind":"node"`, `"kind":"clock"`, "trouble.began.node.nyc", "trouble.began.clock.nyc")
-	put(&note, `"v":1`, `"v":2`)
+	put(&note, `"v":1`, `"v":7`)
 	put(&clock, `"kind":"node"`, `"kind":"clock"`)
 
 	after := opened(check("after.example.com"), "n0")

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -26,7 +27,7 @@ func ParseHostList(file string, data []byte) ([]string, Problems) {
 		l.report(0, fmt.Sprintf("larger than %d MiB", MaxHostList>>20), "make several groups of these hosts")
 		return nil, l.problems
 	}
-	data = events.PlainText(data)
+	data = plaintext.Of(data)
 	l.data = data
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")

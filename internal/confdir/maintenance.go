@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -14,7 +15,7 @@ import (
 //	mon-fri 23:30 for 30m                               backups
 func parseMaintenance(file string, data []byte, zone string) ([]events.Window, Problems) {
 	l := &lines{file: file}
-	data = events.PlainText(data)
+	data = plaintext.Of(data)
 	l.data = data
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")

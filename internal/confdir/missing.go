@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -156,7 +157,7 @@ func missing(c events.Catalog, recipient string) (message, remedy string) {
 func lineNamingRecipient(fsys fs.FS, file, recipient string) int {
 	data, _ := fs.ReadFile(fsys, file) // Without the file, there is no line.
 	separates := func(r rune) bool { return strings.ContainsRune(" \t\r,[]{}\"'", r) }
-	for i, line := range strings.Split(string(events.PlainText(data)), "\n") {
+	for i, line := range strings.Split(string(plaintext.Of(data)), "\n") {
 		line, _, _ = strings.Cut(" "+line, " #")
 		if slices.Contains(strings.FieldsFunc(line, separates), recipient) {
 			return i + 1
@@ -171,7 +172,7 @@ func lineWith(fsys fs.FS, file, text string) int {
 	if err != nil {
 		return 0
 	}
-	for i, line := range strings.Split(string(events.PlainText(data)), "\n") {
+	for i, line := range strings.Split(string(plaintext.Of(data)), "\n") {
 		if strings.Contains(line, text) {
 			return i + 1
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -19,7 +20,7 @@ const DefaultPort = 2929
 // ParseNode writes them. If there is a problem, it returns no nodes: half a list would make another cluster.
 func ParseNodes(file string, data []byte) ([]string, Problems) {
 	var nodes []string
-	l := &lines{file: file, data: events.PlainText(data)}
+	l := &lines{file: file, data: plaintext.Of(data)}
 	first := map[string]int{}
 	n := 0
 	for line := range bytes.Lines(l.data) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -47,7 +48,7 @@ func (r *reader) rotas() {
 func parseRota(file string, data []byte, name, zone string, edited time.Time) (events.Rota, Problems) {
 	l := &lines{file: file}
 	rota := events.Rota{Name: name, Turns: []events.Turn{}, Edited: edited}
-	data = events.PlainText(data)
+	data = plaintext.Of(data)
 	l.data = data
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -69,7 +70,7 @@ type writtenLine struct {
 
 func writtenLines(data []byte) (all []writtenLine) {
 	n := 0
-	for line := range strings.Lines(string(events.PlainText(data))) {
+	for line := range strings.Lines(string(plaintext.Of(data))) {
 		n++
 		text, _ := cutComment(line)
 		p := rotaParser(text, "")

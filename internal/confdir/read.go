@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -239,7 +240,7 @@ func (r *reader) nodes() {
 	if !ok {
 		return
 	}
-	if len(bytes.TrimSpace(events.PlainText(data))) == 0 {
+	if len(bytes.TrimSpace(plaintext.Of(data))) == 0 {
 		r.snapshot.Blank = append(r.snapshot.Blank, NodesFile)
 	}
 	nodes, problems := ParseNodes(NodesFile, data)

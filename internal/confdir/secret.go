@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -70,7 +71,7 @@ func (r *reader) secret(name string) (value events.SecretValue) {
 
 // parseSecret returns the value in a file: its text without white space at the ends.
 func parseSecret(data []byte) (string, *Problem) {
-	text := strings.TrimSpace(strings.ReplaceAll(string(events.PlainText(data)), "\r\n", "\n"))
+	text := strings.TrimSpace(strings.ReplaceAll(string(plaintext.Of(data)), "\r\n", "\n"))
 	switch {
 	case text == "":
 		return "", &Problem{Message: "is empty", Remedy: "write the secret into it, and nothing else"}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -73,7 +74,7 @@ func linesOfSettings(file string, data []byte) map[string]int {
 
 func linesOfWindows(data []byte) map[string]int {
 	lineOf, n := map[string]int{}, 0
-	for line := range strings.Lines(string(events.PlainText(data))) {
+	for line := range strings.Lines(string(plaintext.Of(data))) {
 		n++
 		if words := strings.Fields(line); len(words) > 0 && words[0][0] != '#' {
 			lineOf[strconv.Itoa(len(lineOf)+1)] = n

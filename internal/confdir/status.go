@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -96,7 +97,7 @@ func otherPageFile(name string, known []string) string {
 }
 
 func (l *lines) page(data []byte, p *events.StatusPage, hasWords bool) {
-	l.secret = namesMailAccount.Match(events.PlainText(data))
+	l.secret = namesMailAccount.Match(plaintext.Of(data))
 	fields := l.fields(data, pageKeys)
 	mailLine := 0
 	for _, f := range fields {

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -66,7 +67,7 @@ func activePart(e xml.StartElement) string {
 var loadsFile = regexp.MustCompile(`(?i)@import|(?:url|image-set)\(\s*["']?(data:|#)?`)
 
 func (l *lines) style(data []byte, p *events.StatusPage) {
-	data = events.PlainText(data)
+	data = plaintext.Of(data)
 	if len(data) > events.MaxStyle {
 		l.report(0, fmt.Sprintf("larger than %d KiB", events.MaxStyle>>10), "shorten it")
 		return

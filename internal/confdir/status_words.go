@@ -8,6 +8,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -48,7 +49,7 @@ func (l *lines) textInBraces(line int, key string) {
 
 // words reads the page's own texts.
 func (l *lines) words(data []byte, p *events.StatusPage) {
-	for i, line := range strings.Split(string(events.PlainText(data)), "\n") { // The parser would name another cause, and only the first.
+	for i, line := range strings.Split(string(plaintext.Of(data)), "\n") { // The parser would name another cause, and only the first.
 		if found := textInBraces.FindStringSubmatch(line); found != nil {
 			l.textInBraces(i+1, found[1])
 		}

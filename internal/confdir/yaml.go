@@ -14,6 +14,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -89,7 +90,7 @@ func (l *lines) fields(data []byte, known []string) []field {
 
 // root returns the "key: value" lines of a file; nil if it has none. Remedy is for a file that has something else.
 func (l *lines) root(data []byte, remedy string) *ast.MappingNode {
-	data = events.PlainText(data) // With CRLF the library miscounts lines after a comment.
+	data = plaintext.Of(data) // With CRLF the library miscounts lines after a comment.
 	l.data, l.yaml = data, true
 	if line := notText(data); line > 0 {
 		l.report(line, "contains bytes that are not text", "write it as UTF-8 without control characters")

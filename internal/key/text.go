@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 )
 
 // The text of a key is the prefix and, in base32 (RFC 4648), 32 random bytes and three bytes of checksum. 35 bytes are exactly
@@ -53,7 +53,7 @@ func Parse(name string, data []byte) (*Ring, error) {
 	r := &Ring{}
 	lines := map[string]int{} // by fingerprint
 	n := 0
-	for line := range strings.SplitSeq(string(events.PlainText(data)), "\n") {
+	for line := range strings.SplitSeq(string(plaintext.Of(data)), "\n") {
 		n++
 		text, _, _ := strings.Cut(line, "#")
 		if text = strings.TrimSpace(text); text == "" {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
@@ -51,7 +52,7 @@ func readNodes(dir string) nodesState {
 	if err != nil {
 		return nodesState{problem: err.Error()}
 	}
-	if len(bytes.TrimSpace(events.PlainText(data))) == 0 {
+	if len(bytes.TrimSpace(plaintext.Of(data))) == 0 {
 		return nodesState{blank: true}
 	}
 	nodes, problems := confdir.ParseNodes(confdir.NodesFile, data)

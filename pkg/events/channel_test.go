@@ -2,6 +2,7 @@ package events_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/mail"
 	"reflect"
@@ -126,21 +127,8 @@ func TestSettingsStaySecret(t *testing.T) {
 	}
 }
 
-// Nodes of the first release would take queued notifications for sent ones, and drop them. They ignore version 3.
-func TestQueuedHasItsVersion(t *testing.T) {
-	told := sampleTold()
-	told.Queued = true
-	data, err := events.Encode(told)
-	if err != nil || !strings.HasPrefix(string(data), `{"v":3,`) {
-		t.Errorf("%s, %v", data, err)
-	}
-	if got, err := events.Decode[events.Told](told.Subject(), data); err != nil || !got.Queued {
-		t.Errorf("read back as %+v, %v", got, err)
-	}
-}
-
-// Nodes of the first release would drop a message about notifying slack/ops as broken. They leave one of version 3 to newer nodes.
-func TestChannelMessagesHaveTheirVersion(t *testing.T) {
+// Releases up to 1.3 have stored messages about notifications with the versions 2 to 6.
+func TestVersionsOfNotifications(t *testing.T) {
 	for _, to := range []string{"ops@example.com", "slack/ops"} {
 		n := *sampleNotice()
 		n.Recipient, n.ID = to, events.NoticeID(n.Outage.Outage, n.Outage.Event, to)
@@ -149,28 +137,28 @@ func TestChannelMessagesHaveTheirVersion(t *testing.T) {
 		w := events.Waiting{Notice: waiting, For: events.ForRecipient, Due: n.Created, By: "n1"}
 		d := events.Delivery{Notice: n.ID, Outcome: events.Sent, Outage: n.Outage.Outage, Event: n.Outage.Event, Check: n.Outage.Check, Recipient: to, Time: n.Created, By: "n1"}
 		told := events.Told{By: "n1", About: events.OutageSubject(n.Outage.Event, n.Outage.Check), Event: n.Outage.ID, Recipients: []string{to}, Time: n.Created}
-		want := `{"v":1,`
-		if to == "slack/ops" {
-			want = `{"v":3,`
-		}
-		for _, m := range []events.Message{&n, &w, &d, &told} {
-			data, err := events.Encode(m)
-			if err != nil || !strings.HasPrefix(string(data), want) {
-				t.Errorf("%T for %s: %v, %.20s; want %s", m, to, err, data, want)
-			}
-			switch m.(type) {
-			case *events.Notice:
-				_, err = events.Decode[events.Notice](m.Subject(), data)
-			case *events.Waiting:
-				_, err = events.Decode[events.Waiting](m.Subject(), data)
-			case *events.Delivery:
-				_, err = events.Decode[events.Delivery](m.Subject(), data)
-			default:
-				_, err = events.Decode[events.Told](m.Subject(), data)
-			}
-			if err != nil {
-				t.Errorf("%T for %s can't be read: %v", m, to, err)
-			}
+		readsVersions(t, &n)
+		readsVersions(t, &w)
+		readsVersions(t, &d)
+		readsVersions(t, &told)
+	}
+}
+
+func readsVersions[T any, P interface {
+	*T
+	events.Message
+}](t *testing.T, m P,
+) {
+	t.Helper()
+	data, err := events.Encode(m)
+	rest, isFirst := strings.CutPrefix(string(data), `{"v":1,`)
+	if err != nil || !isFirst {
+		t.Fatalf("%T: %v, %.20s", m, err, data)
+	}
+	for v := 1; v <= 7; v++ {
+		_, err := events.Decode[T, P](m.Subject(), fmt.Appendf(nil, `{"v":%d,%s`, v, rest))
+		if v < 7 && err != nil || v == 7 && !errors.Is(err, events.ErrVersion) {
+			t.Errorf("%T of version %d: %v", m, v, err)
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -15,67 +14,14 @@ import (
 // Version is the major version of the messages. Adding a field doesn't change it.
 const Version = 1
 
-// remarkVersion is the version of a notice about a remark. Nodes older than remarks expect another id in a notice and would drop
-// this one as broken. A message of a newer version they leave to newer nodes.
-const remarkVersion = 2
-
-// channelVersion is the version of messages about notifying a recipient that is no mail address, and of a Told about queued notifications.
-// Nodes of format 3 send it, stored messages have it, and Decode accepts it only where versionFor returns it.
-const channelVersion = 3
-
-// bulletinVersion is the version of messages about bulletins. Nodes that don't know them would drop a notice that has no event.
-const bulletinVersion = 4
-
-// incidentVersion is the version of a notice that acknowledges an incident, or that names or ends that of a bulletin. Older nodes would
-// open an incident for it, and never end that one. It is also that of a correction, in which they expect another id.
-const incidentVersion = 5
-
-// againVersion is the version of a notice of a repeated round. Older nodes would store its reminder, and so remind everybody.
-const againVersion = 6
-
-// isOfIncidentVersion reports whether the notice needs incidentVersion.
-func (n *Notice) isOfIncidentVersion() bool {
-	return n.Corrects != "" || n.Remark != nil && n.Remark.Kind == Acknowledged || n.Bulletin != nil && (n.Bulletin.Ends || n.Bulletin.Incident != "")
-}
-
-// versionFor returns the version that a message must have.
-func versionFor(m Message) int {
-	to, remark, queued, bulletin, incident := "", false, false, false, false
-	again := false
-	switch m := m.(type) {
-	case *Notice:
-		to, remark, bulletin, incident = m.Recipient, m.Remark != nil, m.Bulletin != nil, m.isOfIncidentVersion()
-		again = m.Again > 0
-	case *Waiting:
-		to, bulletin, incident = m.Notice.Recipient, m.Notice.Bulletin != nil, m.Notice.isOfIncidentVersion()
-		again = m.Notice.Again > 0
-	case *Delivery:
-		to, bulletin = m.Recipient, m.Bulletin != ""
-	case *Told:
-		queued = m.Queued
-		if i := slices.IndexFunc(m.Recipients, isChannel); i >= 0 {
-			to = m.Recipients[i]
-		}
+// newestVersion returns the highest version of a message that Decode reads. Releases up to 1.3 wrote 2 to 6 into the messages about some
+// notifications, with the same meaning as 1. So their next version is 7.
+func newestVersion(m Message) int {
+	switch m.(type) {
+	case *Notice, *Waiting, *Delivery, *Told:
+		return 6
 	}
-	switch {
-	case again:
-		return againVersion
-	case incident:
-		return incidentVersion
-	case bulletin:
-		return bulletinVersion
-	case isChannel(to), queued:
-		return channelVersion
-	case remark:
-		return remarkVersion
-	default:
-		return Version
-	}
-}
-
-func isChannel(recipient string) bool {
-	channel, _ := ChannelOf(recipient)
-	return channel != ""
+	return Version
 }
 
 // MaxMessage is the largest message that Encode writes and Decode reads, in bytes. The bus has the same limit.
@@ -114,7 +60,7 @@ type Message interface {
 // server never stops a decision from being published. Encode returns an error for a message that no reader would accept. Nobody
 // else may use m meanwhile. Encode doesn't change the elements of its slices.
 func Encode(m Message) ([]byte, error) {
-	*m.version() = versionFor(m)
+	*m.version() = Version
 	m.tidy()
 	if err := m.Validate(); err != nil {
 		return nil, fmt.Errorf("encode %T: %w", m, err)
@@ -130,9 +76,6 @@ func Encode(m Message) ([]byte, error) {
 }
 
 func marshal(m Message) ([]byte, error) {
-	if a, ok := m.(jsonAppender); ok {
-		return a.appendJSON(make([]byte, 0, usualSize)), nil
-	}
 	var buf bytes.Buffer
 	enc := json.NewEncoder(&buf)
 	enc.SetEscapeHTML(false) // People read the messages too, and \u003c needs six bytes instead of one.
@@ -167,17 +110,15 @@ func Decode[T any, P interface {
 	if !utf8.Valid(data) {
 		return zero, fmt.Errorf("decode %T: not UTF-8", m)
 	}
+	p := P(&m)
 	if err := unmarshal(data, &m); err != nil {
-		if v := versionOf(data); v > Version { // A newer version may have changed the type of a field.
+		if v := versionOf(data); v > newestVersion(p) { // A newer version may have changed the type of a field.
 			return zero, fmt.Errorf("decode %T: version %d: %w", m, v, ErrVersion)
 		}
 		return zero, fmt.Errorf("decode %T: %w", m, err)
 	}
-	p := P(&m)
-	if v := *p.version(); v != versionFor(p) {
-		if err := validateVersion(v); err != nil {
-			return zero, fmt.Errorf("decode %T: %w", m, err)
-		}
+	if err := validateVersion(*p.version(), newestVersion(p)); err != nil {
+		return zero, fmt.Errorf("decode %T: %w", m, err)
 	}
 	if err := p.Validate(); err != nil {
 		return zero, fmt.Errorf("decode %T: %w", m, err)
@@ -200,12 +141,12 @@ func versionOf(data []byte) int {
 	return m.V
 }
 
-func validateVersion(v int) error {
+func validateVersion(v, newest int) error {
 	switch {
-	case v > Version:
+	case v > newest:
 		return fmt.Errorf("version %d: %w", v, ErrVersion)
 	case v < 1:
-		return fmt.Errorf("version %d: want 1 to %d", v, Version)
+		return fmt.Errorf("version %d: want 1 to %d", v, newest)
 	default:
 		return nil
 	}

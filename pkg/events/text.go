@@ -1,13 +1,10 @@
 package events
 
 import (
-	"bytes"
-	"encoding/binary"
 	"fmt"
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -18,27 +15,6 @@ const (
 	MaxReason     = 1 << 10 // bytes of a reason
 	maxShortText  = 256     // bytes of other short text: labels, units, versions, names of processes
 )
-
-// PlainText returns the text of a file as UTF-8 with Unix line ends. It accepts what editors write: a byte order mark, UTF-16 with such a
-// mark ("Unicode" in Windows' Notepad), and the line ends of Windows and old Macs.
-func PlainText(data []byte) []byte {
-	order := binary.ByteOrder(nil)
-	switch {
-	case bytes.HasPrefix(data, []byte("\xff\xfe")):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(data, []byte("\xfe\xff")):
-		order = binary.BigEndian
-	}
-	if order != nil {
-		units := make([]uint16, 0, len(data)/2)
-		for i := 2; i+1 < len(data); i += 2 {
-			units = append(units, order.Uint16(data[i:]))
-		}
-		data = []byte(string(utf16.Decode(units)))
-	}
-	data = bytes.TrimPrefix(data, []byte("\ufeff"))
-	return bytes.ReplaceAll(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
-}
 
 // CleanText cleans untrusted text, such as the output of a plugin or an answer of a mail server. It replaces invalid UTF-8 with U+FFFD,
 // and also control characters except newline and tab, line separators, and marks that change the direction of writing: they could

@@ -48,7 +48,7 @@ func validateCarried(o *Outage, t *Trouble) error {
 		if !event.set {
 			continue
 		}
-		if err := validateVersion(*event.m.version()); err != nil {
+		if err := validateVersion(*event.m.version(), Version); err != nil {
 			return fmt.Errorf("event: %w", err)
 		}
 		if err := event.m.Validate(); err != nil {

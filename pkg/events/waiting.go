@@ -48,7 +48,7 @@ func (w *Waiting) Subject() string { return RecordSubject(RecordWaiting, w.Notic
 
 // Validate returns an error if a field breaks the rules.
 func (w *Waiting) Validate() error {
-	if v := w.Notice.V; v > versionFor(&w.Notice) {
+	if v := w.Notice.V; v > Version {
 		return fmt.Errorf("notice: version %d: %w", v, ErrVersion)
 	}
 	if err := w.Notice.Validate(); err != nil {
@@ -75,7 +75,7 @@ func (w *Waiting) Validate() error {
 }
 
 func (w *Waiting) tidy() {
-	w.Notice.V = versionFor(&w.Notice)
+	w.Notice.V = Version
 	w.Notice.tidy()
 	w.Due, w.Tried, w.By = stamp(w.Due), stamp(w.Tried), CleanText(w.By, maxShortText)
 }

@@ -14,6 +14,7 @@ var purePackages = []string{
 	"internal/base/moment",
 	"internal/base/natstext",
 	"internal/base/phrase",
+	"internal/base/plaintext",
 	"internal/base/sent",
 	"internal/mail/letter",
 	"internal/rules/...",
@@ -58,8 +59,8 @@ func lists(entry, dir string) bool {
 // everything below it.
 var impure = []string{"os", "net", "log", "math/rand", "crypto/rand", "syscall", "unsafe", "plugin", "testing", "runtime"}
 
-// harmless are exceptions from impure: they only parse text.
-var harmless = []string{"net/url", "net/netip"}
+// harmless may be imported all the same: they only parse text.
+var harmless = []string{"net/url", "net/netip", "golang.org/x/text/encoding/unicode", "golang.org/x/text/transform"}
 
 // clockFuncs are the functions of package time that read the clock or wait.
 var clockFuncs = []string{"Now", "Since", "Until", "After", "AfterFunc", "Sleep", "Tick", "NewTimer", "NewTicker"}
@@ -95,11 +96,11 @@ func impurity(dir, imported string) string {
 		}
 		return "of the project's own only pkg/events and other pure packages may be imported here"
 	}
-	if !standard(imported) {
-		return "only pkg/events and the standard library may be imported here"
-	}
 	if slices.Contains(harmless, imported) {
 		return ""
+	}
+	if !standard(imported) {
+		return "only pkg/events and the standard library may be imported here"
 	}
 	if slices.ContainsFunc(impure, func(p string) bool { return below(imported, p) }) {
 		return "it reaches outside"

@@ -37,15 +37,14 @@ func exactly(file, old, new string) edit {
 }
 
 // edits make today's tree the newer one: all messages on the bus have one more field, which is always filled; events may be
-// "noted"; and version 2 of a message is read like version 1.
+// "noted"; and the next version of a message is read like version 1.
 func edits() []edit {
 	all := []edit{
 		exactly("pkg/events/doc.go", "package events\n", "package events\n\n"+
 			"// Later is what later versions say.\ntype Later struct {\n\tWord    string         `json:\"word\"`\n\tNumbers map[string]int `json:\"numbers\"`\n}\n\n"+
 			"var later = &Later{Word: \"later\", Numbers: map[string]int{\"one\": 1}}\n"),
 		exactly("pkg/events/enum.go", "var Events = []Event{Opened, Closed, Removed}", `var Events = []Event{Opened, Closed, Removed, "`+noted+`"}`),
-		exactly("pkg/events/codec.go", "\tcase v > Version:\n", "\tcase v > Version+1:\n"),
-		exactly("pkg/events/codec.go", "m.(jsonAppender); ok {", "m.(jsonAppender); ok && false { // it doesn't know the field"),
+		exactly("pkg/events/codec.go", "\tcase v > newest:\n", "\tcase v > newest+1:\n"),
 		exactly("services/mailer/inputs.go", "\tanswer := make(chan error, 1)\n", `	if o := e.Outage; o != nil && o.Event == "`+noted+`" {
 		for _, to := range catalog.RecipientsOf(o.Check) {
 			err = errors.Join(err, m.bus.PutNotice(ctx, events.Notice{ID: events.NoticeID(o.Outage, o.Event, to), Recipient: to, Created: time.Now(), Outage: *o}))

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // lineIn returns the line of a top-level key in a file of a folder, and 1 for the file as a whole. It returns 0 if the folder lacks the
@@ -24,6 +24,6 @@ func lineIn(folder fs.FS, file, key string) int {
 		return line
 	}
 	data, _ := fs.ReadFile(folder, file) // Lines doesn't know the keys of people and senders.
-	lines := strings.Split(string(events.PlainText(data)), "\n")
+	lines := strings.Split(string(plaintext.Of(data)), "\n")
 	return 1 + slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, key+":") })
 }

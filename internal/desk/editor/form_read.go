@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/setting"
@@ -164,7 +165,7 @@ func Exported(c store.Check) string {
 	}
 	var text strings.Builder
 	text.WriteString("# Paused by " + c.Pause.By + ". To run it, remove these two lines and the # before the others.\noff: true\n")
-	for line := range strings.Lines(string(events.PlainText([]byte(c.Text)))) {
+	for line := range strings.Lines(string(plaintext.Of([]byte(c.Text)))) {
 		text.WriteString("#" + strings.TrimSuffix(line, "\n") + "\n")
 	}
 	return text.String()

@@ -18,11 +18,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -154,7 +154,7 @@ func (d *Desk) load(name string) (File, error) {
 	}
 	f := File{Name: name, mode: info.Mode().Perm()}
 	if !IsSecret(name) {
-		f.Text = string(events.PlainText(data))
+		f.Text = string(plaintext.Of(data))
 	}
 	f.Revision = fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, info.ModTime().UnixNano(), f.Text)))
 	return f, nil
@@ -203,7 +203,7 @@ func vetContent(name string, data []byte) error {
 		return refusal.Newf(refusal.Forbidden, "%s can't be edited here: the cluster key, nodes.txt, editors.yaml and programs stay on the machine", name)
 	case apply.Sent:
 	}
-	if text := events.PlainText(data); !utf8.Valid(text) || slices.Contains(text, 0) {
+	if text := plaintext.Of(data); !utf8.Valid(text) || slices.Contains(text, 0) {
 		return refusal.Newf(refusal.Invalid, "%s is no text in UTF-8, so edit it on the machine", name)
 	}
 	return nil

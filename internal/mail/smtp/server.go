@@ -2,6 +2,7 @@ package smtp
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -46,9 +47,9 @@ func (s server) parse(raw string) (server, error) {
 	s.host, s.port, s.tls = u.Hostname(), u.Port(), tlsOffered
 	switch u.Scheme {
 	case "smtp":
-		s.port = orElse(s.port, "25")
+		s.port = cmp.Or(s.port, "25")
 	case "smtps":
-		s.port, s.implicit = orElse(s.port, "465"), true
+		s.port, s.implicit = cmp.Or(s.port, "465"), true
 	default:
 		return server{}, errors.New("DMONITOR_SMTP_URL: neither smtp:// nor smtps://; " + smtpURLHint)
 	}
@@ -182,11 +183,4 @@ func (s *server) String() string {
 		how += ", with OAuth"
 	}
 	return fmt.Sprintf("%s (%s)", s.addr(), how)
-}
-
-func orElse(s, other string) string {
-	if s == "" {
-		return other
-	}
-	return s
 }

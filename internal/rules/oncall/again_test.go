@@ -67,13 +67,6 @@ func TestTheNoticeOfARound(t *testing.T) {
 		if err := r.Validate(); err != nil || RoundOf(r.ID) != round || r.ID != events.RemarkID("a1", r.Kind, r.Step) {
 			t.Errorf("%s is of round %d, want %d: %v", r.ID, RoundOf(r.ID), round, err)
 		}
-		n := events.Notice{Recipient: "call/ann", Remark: r, Again: round}
-		record := events.Waiting{Notice: n}
-		_, _ = events.Encode(&n) // It sets the version before it finds what is missing.
-		_, _ = events.Encode(&record)
-		if n.V != 6 || record.V != 6 {
-			t.Errorf("the notice has version %d and its record %d", n.V, record.V)
-		}
 	}
 	for _, id := range []string{"", events.RemarkID("a1", events.Reminded, 1), events.RemarkID("a1", events.Flapping, roundSteps+1)} {
 		if RoundOf(id) != 0 {

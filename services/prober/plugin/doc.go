@@ -22,7 +22,7 @@
 //
 // # The word FAIL
 //
-// Only visible text counts, also in UTF-16. Empty lines, colours and punctuation may come first, so "[FAIL] no route" is a fail. FAILED,
+// Only visible text counts, also in UTF-16 with a byte order mark. Empty lines, colours and punctuation may come first, so "[FAIL] no route" is a fail. FAILED,
 // FAIL-SAFE and the count FAIL:0 are not.
 //
 // # Self-tests

@@ -2,10 +2,7 @@ package plugin
 
 import (
 	"bytes"
-	"encoding/binary"
 	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
 )
 
 // escapeLen returns the length of the terminal escape sequence at the start of b (ECMA-48, and those of xterm), 0 if there
@@ -73,50 +70,4 @@ func stringLen(b []byte) int {
 		return st + 2
 	}
 	return 0
-}
-
-// fromUTF16 returns UTF-16, which many tools of Windows write, as UTF-8, and everything else as it is.
-func fromUTF16(b []byte) []byte {
-	order := utf16Order(b)
-	if order == nil {
-		return b
-	}
-	units := make([]uint16, 0, len(b)/2)
-	for ; len(b) >= 2; b = b[2:] {
-		units = append(units, order.Uint16(b))
-	}
-	out := make([]byte, 0, 2*len(units))
-	for _, r := range utf16.Decode(units) {
-		out = utf8.AppendRune(out, r)
-	}
-	return out
-}
-
-// utf16Order returns the byte order of UTF-16, nil if the text isn't that. Without a byte order mark it is recognised by its
-// first characters: almost every other byte is zero.
-func utf16Order(b []byte) binary.ByteOrder {
-	switch {
-	case bytes.HasPrefix(b, []byte{0xff, 0xfe}):
-		return binary.LittleEndian
-	case bytes.HasPrefix(b, []byte{0xfe, 0xff}):
-		return binary.BigEndian
-	case len(b) < 4:
-		return nil
-	}
-	little, big, units := 0, 0, min(len(b)/2, 16)
-	for i := range units {
-		switch first, second := b[2*i], b[2*i+1]; {
-		case first != 0 && second == 0:
-			little++
-		case first == 0 && second != 0:
-			big++
-		}
-	}
-	switch {
-	case b[0] != 0 && b[1] == 0 && 4*little >= 3*units:
-		return binary.LittleEndian
-	case b[0] == 0 && b[1] != 0 && 4*big >= 3*units:
-		return binary.BigEndian
-	}
-	return nil
 }

@@ -3,6 +3,8 @@ package plugin
 import (
 	"strings"
 	"unicode/utf8"
+
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 )
 
 // clean makes a plugin's output safe to store, to mail and to print on a terminal, and preserves what people would see there:
@@ -14,7 +16,7 @@ func clean(b []byte) string {
 	if plain(b) {
 		return string(b)
 	}
-	b = fromUTF16(b)
+	b = plaintext.Decode(b)
 	out := make([]byte, 0, len(b)+16)
 	for len(b) > 0 {
 		if n := escapeLen(b); n > 0 {

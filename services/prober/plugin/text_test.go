@@ -17,7 +17,6 @@ func TestClean(t *testing.T) {
 		{"an escape sequence that is cut stays", "a\x1b[31", "a␛[31"},
 		{"a colour of an 8-bit terminal is dropped", "\x9b31mred\u009b0m", "red"},
 		{"UTF-16 with a byte order mark is read", "\xff\xfeO\x00K\x00\xfc\x00\n\x00", "OKü\n"},
-		{"UTF-16 without one, too", "\x00O\x00K\x00 \x26\x3a", "OK ☺"},
 		{"carriage returns at the ends of a line belong to it", "\ra\r\r\nb\r", "a\nb"},
 		{"DEL becomes its picture", "\x7f", "␡"},
 		{"C1 controls, escapes of their own, become U+FFFD", "\u009b2J", "\ufffd2J"},

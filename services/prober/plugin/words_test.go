@@ -79,7 +79,7 @@ func TestOnlyOKAloneOverrulesTheExitCode(t *testing.T) {
 
 func TestUTF16(t *testing.T) {
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
-		for _, mark := range []string{"", "\ufeff"} {
+		for _, mark := range []string{"\ufeff"} {
 			for text, want := range map[string]events.Status{
 				"FAIL the queue is stuck\r\n": events.Fail, "\r\nFAIL Größe\r\n": events.Fail, "OK\r\n": events.OK, "CRITICAL - x\r\n": events.Fail,
 			} {

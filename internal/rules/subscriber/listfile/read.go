@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -56,7 +57,7 @@ func Read(name string, data []byte, parse Parser) (File, error) {
 	if len(data) > MostBytes {
 		return File{}, fmt.Errorf("%s: larger than %d MiB; remove the columns that aren't needed", name, MostBytes>>20)
 	}
-	data = events.PlainText(data)
+	data = plaintext.Of(data)
 	if bytes.IndexByte(data, 0) >= 0 {
 		return File{}, fmt.Errorf("%s: not a text file; save it as CSV in UTF-8", name)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/rules/subscriber"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -88,7 +89,7 @@ func FuzzRead(f *testing.F) {
 		if err != nil && (len(file.Addresses) > 0 || !strings.HasPrefix(err.Error(), "f:")) {
 			t.Fatal(file, err)
 		}
-		text := strings.ToLower(string(events.PlainText(data)))
+		text := strings.ToLower(string(plaintext.Of(data)))
 		for _, a := range file.Addresses {
 			if !strings.Contains(text, strings.ToLower(string(a))) {
 				t.Errorf("the file lacks %s", a)

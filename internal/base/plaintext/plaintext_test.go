@@ -1,15 +1,13 @@
-package events_test
+package plaintext
 
 import (
 	"encoding/binary"
 	"testing"
 	"unicode/utf16"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The text of a file is the same, whichever editor saved it.
-func TestPlainText(t *testing.T) {
+func TestOf(t *testing.T) {
 	t.Parallel()
 	const want = "# Zürich 𝄞\nnote: a\n\n"
 	encode := func(order binary.AppendByteOrder) string {
@@ -28,11 +26,11 @@ func TestPlainText(t *testing.T) {
 		"the other way round":    encode(binary.BigEndian),
 		"a mark before old Macs": "\ufeff# Zürich 𝄞\rnote: a\r\r",
 	} {
-		if got := string(events.PlainText([]byte(saved))); got != want {
+		if got := string(Of([]byte(saved))); got != want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
-	if got := events.PlainText([]byte("\xff\xfea")); len(got) != 0 {
+	if got := Of([]byte("\xff\xfea")); string(got) != "\ufffd" {
 		t.Errorf("half a character: %q", got)
 	}
 }

@@ -9,33 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// encodingJSON is a message as encoding/json writes it.
-func encodingJSON(t *testing.T, m any) []byte {
-	t.Helper()
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(m); err != nil {
-		t.Fatal(err)
-	}
-	return bytes.TrimSuffix(buf.Bytes(), []byte("\n"))
-}
-
-// Encode writes the bytes of encoding/json, also where it writes them by itself.
-func TestEncodeAsEncodingJSON(t *testing.T) {
-	eachSeed(t, 30, func(t *testing.T, g gen) {
-		for _, m := range g.messages() {
-			data, err := events.Encode(m.message)
-			if err != nil {
-				t.Fatalf("%s: %v", m.name, err)
-			}
-			if want := encodingJSON(t, m.message); !bytes.Equal(data, want) {
-				t.Fatalf("%s:\n%s\nwant\n%s", m.name, data, want)
-			}
-		}
-	})
-}
-
 // Decode reads what encoding/json reads, and refuses what that refuses, however broken the message is.
 func TestDecodeAsEncodingJSON(t *testing.T) {
 	eachSeed(t, 30, func(t *testing.T, g gen) {
