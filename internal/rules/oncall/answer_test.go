@@ -24,7 +24,9 @@ func TestAnswerable(t *testing.T) {
 		}},
 		Rotas: map[string]events.Rota{"db": {Name: "db", Turns: []events.Turn{{People: []string{"person/vera"}}}}},
 		Recipients: []events.Recipient{
-			{Address: "person/vera", Hosts: []string{"shop", "db"}}, {Address: "rota/db", Hosts: []string{"db"}}, {Address: "slack/ops", Operator: true},
+			{Address: "person/vera", Hosts: []string{"shop", "db"}},
+			{Address: "rota/db", Hosts: []string{"db"}},
+			{Address: "slack/ops", Operator: true},
 			{Address: "slack/db", Hosts: []string{"db", "shop"}},
 		},
 	}

@@ -31,7 +31,6 @@ type State struct {
 	changed    []events.Check // see Changed
 	allChanged bool
 	odd        uint64 // see UnusualChanges
-
 }
 
 // node is a prober that is up.
