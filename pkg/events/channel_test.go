@@ -156,7 +156,8 @@ func readsVersions[T any, P interface {
 		t.Fatalf("%T: %v, %.20s", m, err, data)
 	}
 	for v := 1; v <= 7; v++ {
-		_, err := events.Decode[T, P](m.Subject(), fmt.Appendf(nil, `{"v":%d,%s`, v, rest))
+		stored := fmt.Sprintf(`{"v":%d,`, v) + strings.Replace(rest, `"notice":{"v":1,`, fmt.Sprintf(`"notice":{"v":%d,`, v), 1)
+		_, err := events.Decode[T, P](m.Subject(), []byte(stored))
 		if v < 7 && err != nil || v == 7 && !errors.Is(err, events.ErrVersion) {
 			t.Errorf("%T of version %d: %v", m, v, err)
 		}

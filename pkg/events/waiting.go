@@ -48,7 +48,7 @@ func (w *Waiting) Subject() string { return RecordSubject(RecordWaiting, w.Notic
 
 // Validate returns an error if a field breaks the rules.
 func (w *Waiting) Validate() error {
-	if v := w.Notice.V; v > Version {
+	if v := w.Notice.V; v > newestVersion(&w.Notice) {
 		return fmt.Errorf("notice: version %d: %w", v, ErrVersion)
 	}
 	if err := w.Notice.Validate(); err != nil {

@@ -79,18 +79,16 @@ func TestOnlyOKAloneOverrulesTheExitCode(t *testing.T) {
 
 func TestUTF16(t *testing.T) {
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
-		for _, mark := range []string{"\ufeff"} {
-			for text, want := range map[string]events.Status{
-				"FAIL the queue is stuck\r\n": events.Fail, "\r\nFAIL Größe\r\n": events.Fail, "OK\r\n": events.OK, "CRITICAL - x\r\n": events.Fail,
-			} {
-				var b []byte
-				for _, u := range utf16.Encode([]rune(mark + text)) {
-					b = order.AppendUint16(b, u)
-				}
-				v := Judge(Seen{Stdout: b, Exit: 2})
-				if v.Status != want || v.Output != strings.TrimSpace(text) {
-					t.Errorf("%v %q: %s %q", order, mark+text, v.Status, v.Output)
-				}
+		for text, want := range map[string]events.Status{
+			"FAIL the queue is stuck\r\n": events.Fail, "\r\nFAIL Größe\r\n": events.Fail, "OK\r\n": events.OK, "CRITICAL - x\r\n": events.Fail,
+		} {
+			var b []byte
+			for _, u := range utf16.Encode([]rune("\ufeff" + text)) {
+				b = order.AppendUint16(b, u)
+			}
+			v := Judge(Seen{Stdout: b, Exit: 2})
+			if v.Status != want || v.Output != strings.TrimSpace(text) {
+				t.Errorf("%v %q: %s %q", order, text, v.Status, v.Output)
 			}
 		}
 	}
