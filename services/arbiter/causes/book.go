@@ -28,36 +28,63 @@ const (
 
 // Book has the checks that fail. Only the goroutine that owns the round.State may call its methods, except for Run.
 type Book struct {
-	state  *round.State
-	files  map[events.Check]*file
+	state *round.State
+	// files has each check that some node sees fail, or that has an outage. It is nil while there is none, and never has a file that has ended.
+	files map[events.Check]*file
+	// crowds has only checks that are in files.
 	crowds cause.Crowds
-	swept  time.Time
-	behind map[string]time.Duration // by how much each node's clock seems to be, going by its results
-	traced int                      // files with traces
-	queue  []*file                  // that may have news
-	wake   chan struct{}            // the queue is no longer empty
+	// swept is when Sweep last looked.
+	swept time.Time
+	// behind says by how much each node's clock seems to be behind ours, going by its latest result. It is nil exactly when files is.
+	behind map[string]time.Duration
+	// traced is the number of files whose traces aren't nil, also of ended ones in the queue. It is maxTraced at most.
+	traced int
+	// queue has the files that may have news, each one once.
+	queue []*file
+	// wake has room for one signal. enqueue leaves one there, so that Run never sleeps through news.
+	wake chan struct{}
 }
 
 // file is what is known about one check that fails.
 type file struct {
 	events.Check
-	outage   *events.Outage    // committed; nil: too few nodes fail so far
-	since    time.Time         // since when it fails as it does now
-	known    time.Time         // when the first such result arrived
-	watched  time.Time         // since when this arbiter gets results
-	symptoms map[string]string // of each node's latest vote
-	failures int               // results that this arbiter got itself
-	kept     []cause.Result
-	tried    []cause.Tried
-	traces   []events.Trace
-	reply    *cause.Reply // the latest one
+	// outage is the committed event that opened the outage; nil while too few nodes fail. Once set, it stays: another outage gets another file.
+	outage *events.Outage
 
+	// since is when the present failure began. It moves forward when a node's symptom changes, because earlier evidence then proves nothing.
+	// It moves back only if the stored diagnosis shows that the same failure began earlier.
+	since time.Time
+	// known is when the first result with the present failure arrived, by this arbiter's clock. It moves forward together with since.
+	known time.Time
+	// symptoms has the symptom of each node's latest vote in the present failure, or works. It is emptied when since moves forward.
+	symptoms map[string]string
+	// failures counts the DOWN results that this arbiter got itself. While it is 0, the arbiter knows only the event, and revises nothing.
+	failures int
+	// watched is when the first of those arrived. It is zero exactly while failures is 0.
+	watched time.Time
+
+	// kept are the results of the host's checks on which the last conclusion rested. The state has only the latest ones, so they are added
+	// to the next evidence.
+	kept []cause.Result
+	// tried says how each node fared with the name's addresses. Only cause.AddTried adds to it, which limits its length.
+	tried []cause.Tried
+	// traces has the latest trace of each node at most. Only addTrace and dropTraces set it, because Book.traced counts the files that have any.
+	traces []events.Trace
+	// reply is the latest text that a web server sent with a failure; nil if none has.
+	reply *cause.Reply
+
+	// queued is true from enqueue until the file is looked at, so that it is in the queue once.
 	queued bool
-	ended  bool            // it is no longer in the book
-	stored cause.Diagnosis // as far as this arbiter knows
-	read   bool            // that is from the store
+	// ended is true once the file has left Book.files. It never becomes false, and the file then gets one more write at most.
+	ended bool
+	// stored is what the record says, as far as this arbiter knows: what it has read or written last, or else what the opened event says.
+	stored cause.Diagnosis
+	// read is true if the record was read since the file got its outage. Before that, stored is a guess, and must not stop a write.
+	read bool
+	// writes counts this arbiter's writes since the file got its outage.
 	writes int
-	due    time.Time // of the next write
+	// due is the earliest time for the next write; zero during the first freeWrites. A file that has ended doesn't wait for it.
+	due time.Time
 }
 
 // New returns a book, and has it fill in the events that the state opens.
