@@ -174,7 +174,7 @@ func (c *cluster) releaseIsOlder(p *Place) bool {
 
 func (c *cluster) checkRole(p *Place) error {
 	if p.Role == Prober {
-		if p.Member || p.clustered() || len(p.Keys) > 0 || p.HasFiles && p.Unit == NodeUnit {
+		if p.Member || p.clustered() || len(p.Keys) > 0 || !p.fresh() && p.Unit == NodeUnit {
 			return refuse("remove it with --remove, and then uninstall dmonitor there: "+uninstall, "%s is or was a node, so it can't be a remote prober", p.Target)
 		}
 		if p.Creds != nil && !c.accepts(p.Creds.Key) {

@@ -42,6 +42,13 @@ func TestWhichMachinesAreRefused(t *testing.T) {
 	wantPlans(t, []scene{
 		{rule: "one that reads other files", change: setEnv("DMONITOR_CONFIG", "/srv", "a"), line: "a", refusal: "a has DMONITOR_CONFIG"},
 		{rule: "a remote prober with a history", before: "a", change: p(func(m *Machine) { m.Member = true }), line: "a +p", refusal: wasNode},
+		{
+			rule: "or with only an applied folder", before: "a", line: "a +p", refusal: wasNode,
+			seen: func(all []Machine) {
+				all[1].Unit = NodeUnit
+				all[1].View = &View{Sources: []Source{{Kind: "applied"}}}
+			},
+		},
 		{rule: "or with a list", before: "a", change: p(func(m *Machine) { m.List = []string{"x:1", "y:1"} }), line: "a +p", refusal: wasNode},
 		{rule: "or with a key", before: "a", change: p(func(m *Machine) { m.Keys = []string{"key"} }), line: "a +p", refusal: wasNode},
 		{rule: "or that monitors alone", before: "a", change: p(func(m *Machine) { m.HasFiles, m.Unit = true, NodeUnit }), line: "a +p", refusal: wasNode},

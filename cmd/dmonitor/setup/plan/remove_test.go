@@ -149,7 +149,7 @@ func TestWhenARemovedNodeIsForgotten(t *testing.T) {
 		},
 		{
 			rule: "of two nodes, one leaves before the other restarts", before: "a b", line: "a b", want: remove("b"),
-			steps: "agree:a list:a stop:b forget:a restart:a!",
+			steps: "auto:a list:a stop:b forget:a restart:a!",
 			holds: func(p *Plan) bool { return slices.Equal(p.Steps[1].Removed, []string{"b", "b.test"}) },
 		},
 	})

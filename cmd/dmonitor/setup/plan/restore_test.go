@@ -38,27 +38,27 @@ func TestRestore(t *testing.T) {
 			rule: "a new name gets the files of a lost one", line: "a x",
 			steps: "install:a key:a files:a install:x key:x files:x data:a list:a start:a list:x start:x forget:a",
 		},
-		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a agree:a files:a files:a data:a start:a forget:a"},
+		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a auto:a files:a files:a data:a start:a forget:a"},
 		{
 			rule: "files that clash stay in force", line: "a", change: func(_ *world, b *Backup) { b.Files["b"][BeatSecretFile] = "other" },
-			steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
+			steps: "install:a key:a auto:a files:a data:a start:a", says: "b doesn't come back",
 		},
 		{
-			rule: "so do files that aren't stored", line: "a", steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
+			rule: "so do files that aren't stored", line: "a", steps: "install:a key:a auto:a files:a data:a start:a", says: "b doesn't come back",
 			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Checks = nil, "too old", 1 },
 		},
 		{
-			rule: "or if the node had only recipients", line: "a", steps: "install:a key:a agree:a files:a data:a start:a", says: "b doesn't come back",
+			rule: "or if the node had only recipients", line: "a", steps: "install:a key:a auto:a files:a data:a start:a", says: "b doesn't come back",
 			change: func(_ *world, b *Backup) {
 				b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Recipients = nil, "too old", 1
 			},
 		},
 		{
-			rule: "a node that had nothing to store is forgotten", line: "a", steps: "install:a key:a agree:a files:a data:a start:a forget:a",
+			rule: "a node that had nothing to store is forgotten", line: "a", steps: "install:a key:a auto:a files:a data:a start:a forget:a",
 			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles = nil, "too old" },
 		},
 		{
-			rule: "so is one whose checks are stored", line: "a", steps: "install:a key:a agree:a files:a files:a data:a start:a forget:a",
+			rule: "so is one whose checks are stored", line: "a", steps: "install:a key:a auto:a files:a files:a data:a start:a forget:a",
 			change: func(_ *world, b *Backup) { b.Sources[1].Checks = 1 },
 		},
 		{
