@@ -50,6 +50,7 @@ func TestDemo(t *testing.T) {
 	}
 
 	checkSubscriber(t, d)
+	checkVersion(t, d.containers(t)["nyc"])
 	checkLogs(t, d.containers(t))
 
 	d.run(t, "stop")
@@ -61,6 +62,14 @@ func TestDemo(t *testing.T) {
 			t.Errorf("%s: after a stop it is running: %t, with exit code %d; want it to have ended by itself, with 0",
 				name, c.State.Running, c.State.ExitCode)
 		}
+	}
+}
+
+// checkVersion checks that the image has the version of its build. The linker ignores a wrong name after -X.
+func checkVersion(t *testing.T, c container) {
+	t.Helper()
+	if out, err := command(t.Context(), nil, "docker", "exec", c.Name, "dmonitor", "version"); err != nil || !strings.Contains(out, " "+builtVersion+" ") {
+		t.Errorf("the image's version: %q, %v", out, err)
 	}
 }
 

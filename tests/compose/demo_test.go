@@ -63,6 +63,9 @@ func (m mail) text() string {
 	return ""
 }
 
+// builtVersion is the version that the images get.
+const builtVersion = "v9.8.7"
+
 // startDemo builds and starts everything, and removes it when the test ends. If the test failed, it first prints the
 // containers' logs.
 func startDemo(t *testing.T) *demo {
@@ -83,7 +86,7 @@ func startDemo(t *testing.T) *demo {
 		}
 	})
 	start := time.Now()
-	d.run(t, append([]string{"--profile", "subscriber", "build"}, compiled(t)...)...)
+	d.run(t, append([]string{"--profile", "subscriber", "build", "--build-arg", "VERSION=" + builtVersion}, compiled(t)...)...)
 	t.Logf("built in %s", time.Since(start).Round(time.Second))
 	d.run(t, "up", "-d")
 	return d
