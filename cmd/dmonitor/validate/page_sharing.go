@@ -47,7 +47,7 @@ func (j *pageMail) pagesElsewhere() {
 		switch own := j.accountOfPage(p.Mail); {
 		case smtp.SameAccount(own, inFile):
 			j.problems = append(j.problems, confdir.Problem{
-				File: confdir.ClusterFile, Message: "smtp_url: the status page " + p.Name + sameAccount,
+				File: confdir.ClusterFile, Key: "smtp_url", Message: "smtp_url: the status page " + p.Name + sameAccount,
 				Remedy: "use another account here, or in " + fileOfPage(&p) + " of the source " + p.From,
 			})
 		case smtp.SameServer(own, inFile):
