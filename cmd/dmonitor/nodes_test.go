@@ -15,7 +15,11 @@ import (
 )
 
 func member(name string, listed ...embed.Listed) bus.Member {
-	return bus.Member{Name: name, Site: name, Version: "v1", Listed: listed}
+	m := bus.Member{Name: name, Site: name, Version: "v1", Listed: listed}
+	for _, l := range listed {
+		m.Reaches = append(m.Reaches, l.Name)
+	}
+	return m
 }
 
 // The list of nodes with their states and roles, merged from the answers of members and the presence of probers.

@@ -113,10 +113,6 @@ func TestLogOutOthers(t *testing.T) {
 		if other.role(other.logIn(token)) != Admin {
 			t.Error("her token has ended")
 		}
-		clear(other.ledger.LoggedOut)
-		if other.role(phone) != "" || other.role(renewed) != Admin {
-			t.Error("a node of format 8 would let the phone in, or the laptop not")
-		}
 	})
 }
 

@@ -18,7 +18,6 @@ import (
 // droppedCode is the code by which mailers know a notice that needs neither a retry nor a substitute.
 const droppedCode = "needless"
 
-// droppedAnswer begins with the words by which older mailers know that.
 const droppedAnswer = "not sent separately: dropped when a backup was restored"
 
 // endsOwedFor is longer than mailers notify of an end that somebody has missed.

@@ -37,7 +37,7 @@ const (
 	AuditSource    AuditKind = "source"    // target: the source that somebody has applied or dropped
 )
 
-// AuditAsFile is the detail of an entry with AsFile. Older nodes read these words.
+// AuditAsFile is the detail of an entry with AsFile.
 const AuditAsFile = "as a file"
 
 // AuditKinds lists every kind.

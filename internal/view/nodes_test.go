@@ -10,7 +10,11 @@ import (
 )
 
 func member(name string, listed ...embed.Listed) bus.Member {
-	return bus.Member{Name: name, Site: name, Version: "v1", Listed: listed}
+	m := bus.Member{Name: name, Site: name, Version: "v1", Listed: listed}
+	for _, l := range listed {
+		m.Reaches = append(m.Reaches, l.Name)
+	}
+	return m
 }
 
 // An absent node counts as gone even if members remember its name. Its configuration still counts, and the operator has to know that.

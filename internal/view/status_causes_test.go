@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -52,7 +53,9 @@ func TestOneCauseIsOneLine(t *testing.T) {
 func TestLostMajorityIsOneLine(t *testing.T) {
 	s := Status{Trouble: NoMajority, Troubles: []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}}}
 	s.Members.Nodes = []Node{{Node: "nyc", Address: "n:1"}, {Address: "s:1"}, {Address: "t:1", Untrusted: "it has another cluster key"}}
-	s.Problems = []NodeProblem{{"fra", events.Problem{Kind: "mail", Urgent: true, Text: "no queue: JetStream system temporarily unavailable"}}}
+	s.Problems = []NodeProblem{{"fra", problem.New(problem.QueueFails, events.Problem{
+		Urgent: true, Cause: "JetStream system temporarily unavailable", Text: "no queue: JetStream system temporarily unavailable",
+	})}}
 	got := s.ByCause(time.Now())
 	if len(got) != 2 || !strings.HasSuffix(got[0].Text, "; no answer from nyc (n:1) and s:1; on fra: no queue") || !strings.HasPrefix(got[1].Text, "t:1 is in nodes.txt, but") {
 		t.Errorf("%+v", got)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/change"
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -21,7 +22,7 @@ func TestStatusNamesConflicts(t *testing.T) {
 	answer.Add(&part)
 	s := Status{
 		FileConflicts: change.FileConflicts(answer.Catalog()),
-		Problems:      []NodeProblem{{Problem: events.Problem{Text: "secrets.d/db: the secret db has another value on git"}}},
+		Problems:      []NodeProblem{{Problem: problem.New(problem.SecretDiffers, events.Problem{Subject: "secrets.d/db"})}},
 	}
 	found := s.findDifferences(time.Time{})
 	if len(found) != 11 || found[0].Text != "people.d/p0: fra and tokyo.old have different copies; only that of fra counts" ||

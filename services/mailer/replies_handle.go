@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	bySMS = "replied by SMS" // Older mailers read these words.
+	bySMS = "replied by SMS"
 	// respondWithin is how old a reply may be that gets a response. Later, a response would only confuse.
 	respondWithin = 15 * time.Minute
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 )
 
-// isOldEntryOf reports whether an entry of the same person stands for an act. An older node has given it a random id, so only its words say that.
+// isOldEntryOf reports whether an entry of the same person stands for an act. An earlier release has given it a random id, so only its words say that.
 func isOldEntryOf(act alert.Act, e store.AuditEntry) bool {
 	sameAlert := strings.HasSuffix(e.Target, act.Check.AlertID())
 	if act.Action != alert.Close {

@@ -31,9 +31,8 @@ type Mark struct {
 	By       string        `json:"by,omitempty"`
 	Reason   string        `json:"reason,omitempty"`
 	Closer   Closer        `json:"closer,omitzero"` // of a Close that a person has reported
-	// An older arbiter drops these two. It then gives no caveat, and a test lasts as long as any alert of its sender.
-	Test   bool   `json:"test,omitempty"`
-	Caveat string `json:"caveat,omitempty"`
+	Test     bool          `json:"test,omitempty"`
+	Caveat   string        `json:"caveat,omitempty"`
 	// Of an overflow: for how many alerts it stands, and whether one of them was refused for the first time.
 	More int  `json:"more,omitempty"`
 	News bool `json:"news,omitempty"`
@@ -100,7 +99,7 @@ func (r *Report) record() Record {
 	case Close, expire:
 		record.Sender, record.Manual = "", false
 		m.Closer = Closer{By: cmp.Or(r.By, r.Sender, "a person"), Because: r.Reason}
-		m.Reason = "closed by " + m.Closer.By // Older nodes read these words.
+		m.Reason = "closed by " + m.Closer.By
 		if r.Reason != "" {
 			m.Reason += ": " + r.Reason
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 func report(node, kind, text string) alike.Report {
-	return alike.Report{Node: node, Problem: events.Problem{Kind: kind, Text: text}}
+	return alike.Report{Node: node, Problem: events.Problem{Kind: kind, Code: "made-up", Cause: text, Text: text}}
 }
 
 // coded returns a report whose text is made of its facts.
@@ -98,17 +98,6 @@ func TestCauses(t *testing.T) {
 		"a newer node's code has a line for each subject": {
 			[]alike.Report{coded("fra", "newer", "a", "odd"), coded("nyc", "newer", "a", "odd"), coded("nyc", "newer", "b", "odd")},
 			"[fra nyc] a odd|[nyc] b odd",
-		},
-		"older nodes share a line only if they say the same": {
-			[]alike.Report{
-				report("fra", "channel", "This node can't notify x/a"), report("nyc", "channel", "This node can't notify x/a"),
-				report("nyc", "channel", "This node can't notify x/b"),
-			},
-			"[fra nyc] the node can't notify x/a|[nyc] node nyc can't notify x/b",
-		},
-		"so do an older and a newer node": {
-			[]alike.Report{report("fra", "channel", "x/a no program"), coded("nyc", problem.ChannelUnusable, "x/a", "no program")},
-			"[fra nyc] x/a no program",
 		},
 	} {
 		var got []string

@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// An older node writes no code, and drops it when it stores another node's remark. These are the sentences that it reads and writes.
+// Releases up to 1.0 stored remarks without a code. These are their sentences.
 
 func byWords(reason string) string {
 	switch {

@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// An older arbiter writes no code, and an older mailer drops it from a notice. These are the sentences that they read and write.
+// Releases up to 1.0 stored troubles without a code. These are their sentences.
 
 func blindByWords(reason string) Code {
 	switch {

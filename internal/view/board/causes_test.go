@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -25,7 +26,9 @@ func TestSharedWarnings(t *testing.T) {
 // What a node can't do without a majority is a part of that problem, which is then as urgent.
 func TestLostMajorityIsOneProblem(t *testing.T) {
 	t.Parallel()
-	unqueued := events.Problem{Kind: "mail", Urgent: true, Text: "Notifications can't be queued: JetStream system temporarily unavailable"}
+	unqueued := problem.New(problem.QueueFails, events.Problem{
+		Urgent: true, Cause: "JetStream system temporarily unavailable", Text: "Notifications can't be queued: JetStream system temporarily unavailable",
+	})
 	o := board.Overview{Absent: []string{"nyc", "sgp"}, Problems: []board.Problem{{Problem: unqueued, Nodes: []string{"fra"}}}}
 	if c := o.Causes(); len(c.Urgent) != 1 || c.Urgent[0].Text != unqueued.Text {
 		t.Errorf("with a majority: %+v", c)
@@ -42,7 +45,7 @@ func TestFailedJoinComesFirst(t *testing.T) {
 	t.Parallel()
 	var o board.Overview
 	for _, kind := range []string{"config", "join"} {
-		o.Problems = append(o.Problems, board.Problem{Problem: events.Problem{Kind: kind, Text: kind, Urgent: true}, Nodes: []string{"fra"}})
+		o.Problems = append(o.Problems, board.Problem{Problem: events.Problem{Kind: kind, Code: kind, Text: kind, Urgent: true}, Nodes: []string{"fra"}})
 	}
 	if c := o.Causes(); len(c.Urgent) != 2 || c.Urgent[0].Kind != "join" {
 		t.Errorf("%+v", c)

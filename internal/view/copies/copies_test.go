@@ -18,7 +18,7 @@ func cluster(listed, up, on string, want int) (all []bus.Member) {
 		if strings.Contains(on, name) {
 			h.On, h.Leads = strings.Split(on, ""), name == on[:1]
 		}
-		m := bus.Member{Name: name, Holders: map[string]embed.Holders{"OUTAGES": h}}
+		m := bus.Member{Name: name, Reaches: strings.Split(up, ""), Holders: map[string]embed.Holders{"OUTAGES": h}}
 		for n := range strings.SplitSeq(listed, "") {
 			l := embed.Listed{Addr: n + ":2929"}
 			if strings.Contains(up, n) {
@@ -66,7 +66,7 @@ func TestCount(t *testing.T) {
 		}), 0, 2, ""},
 		{"a firewall", with(cluster("abc", "abc", "ab", 3), func(m []bus.Member) { m[1].Listed[2].Name = "" }), 0, 2, "b can't connect to c:2929"},
 		{"one direction is enough", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[1].Listed[2].Name = "" }), 1, 3, ""},
-		{"two can't reach each other", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[1].Listed[2].Name, m[2].Listed[1].Name = "", "" }), 0, 3, ""},
+		{"two can't reach each other", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[1].Reaches, m[2].Reaches = []string{"a", "b"}, []string{"a", "c"} }), 0, 3, ""},
 		{"an older node leads", with(cluster("abc", "abc", "abc", 3), func(m []bus.Member) { m[0].Holders = nil }), 1, 3, ""},
 		{"a copy is not complete", with(cluster("abc", "abc", "cab", 3), func(m []bus.Member) {
 			m[2].Holders["OUTAGES"] = embed.Holders{Want: 3, On: []string{"c", "a", "b"}, Leads: true, Lacking: []string{"a"}}

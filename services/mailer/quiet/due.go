@@ -122,7 +122,7 @@ func (b *Book) dueDown(c events.Check, x *outage, now time.Time) (d Decision, ne
 		return b.endWait(c, x, now), time.Time{}
 	case nobodyKnows:
 		code = remarkcode.First
-		why = "nobody was notified before: " + x.withheld.Reason + b.butItAnswers(c, x, now) // Older mailers read these words.
+		why = "nobody was notified before: " + x.withheld.Reason + b.butItAnswers(c, x, now)
 	}
 	d = b.notify(c, x, events.Reminded, why, now)
 	d.Remark.Code = code

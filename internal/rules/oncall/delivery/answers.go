@@ -8,8 +8,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Older nodes know no codes, and read the words of these answers. A test fails if they would get one wrong.
-
 // AnswerByTurn returns the answer of a notice that a mailer has sent without a majority.
 func AnswerByTurn(by string, at time.Time) Answer {
 	return Answer{CodeByTurn, "notified without a majority by " + by + " at " + at.UTC().Format(time.RFC3339)}

@@ -1,6 +1,6 @@
 // Package delivery reads from a delivery what really reached somebody. It is pure.
 //
-// The fields Code and InVain decide. The words of the answer count only if an older mailer has stored a delivery without them.
+// The fields Code and InVain decide. The words of the answer count only if an earlier release has stored a delivery without them.
 package delivery
 
 import (

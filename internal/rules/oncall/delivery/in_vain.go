@@ -20,8 +20,8 @@ func SetInVain(d *events.Delivery, how phone.InVain) {
 	}
 }
 
-// InVain returns whether a notification has failed because a phone rang in vain. An older mailer doesn't write the field, and drops it
-// when it stores another mailer's delivery. Only then do the words of the answer decide.
+// InVain returns whether a notification has failed because a phone rang in vain. An earlier release may have stored it without the field.
+// Only then do the words of the answer decide.
 func InVain(d *events.Delivery) phone.InVain {
 	if !isFailedCall(d) {
 		return phone.NotInVain

@@ -6,7 +6,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// An older mailer writes no code, and drops it when it stores another mailer's delivery. These are the sentences that it reads and writes.
+// Releases up to 1.0 stored deliveries without a code. These are their sentences.
 
 func codeByWords(d *events.Delivery) Code {
 	needless := strings.HasPrefix(d.Answer, "not sent separately")

@@ -2,8 +2,7 @@ package phone
 
 import "testing"
 
-// Older mailers read the words, and newer ones the value. Both must come to the same verdict, however the words begin.
-func TestInVainAgreesWithTheWords(t *testing.T) {
+func TestWhenACallWasInVain(t *testing.T) {
 	needs := map[string]Need{
 		"the first try":  {Tries: 1},
 		"the second try": {Tries: 2, tried: 2},
@@ -29,9 +28,8 @@ func TestInVainAgreesWithTheWords(t *testing.T) {
 		for situation, need := range needs {
 			need.round = c.round
 			step := Step{Action: c.action, Call: Call{Status: c.status}}
-			words := step.Outcome(&need)
-			if got, byWords := step.InVain(&need), InVainByWords(words); got != c.want || byWords != c.want {
-				t.Errorf("%s, %s: got %d, and %d from %q; want %d", name, situation, got, byWords, words, c.want)
+			if got := step.InVain(&need); got != c.want {
+				t.Errorf("%s, %s: got %d, want %d", name, situation, got, c.want)
 			}
 		}
 	}

@@ -2,7 +2,7 @@ package phone
 
 import "strings"
 
-// InVainByWords is for a delivery that an older mailer has stored, which has only the words of Outcome. It returns what they say.
+// InVainByWords is for a delivery that a release up to 1.0 has stored, which has only the words of Outcome. It returns what they say.
 func InVainByWords(outcome string) InVain {
 	switch {
 	case outcome == "no further call: half of per_hour is kept for new outages":

@@ -6,7 +6,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// These words are stored with deliveries, and older mailers read them. They must not change.
+// The words of outcomes. No decision reads them.
 const (
 	unanswered     = "nobody answered "
 	declined       = " was declined, or the line was busy"

@@ -50,7 +50,6 @@ func AskAfter(age time.Duration, sender bool) (beats int) {
 	}
 }
 
-// undelivered is stored with deliveries, and older mailers read it. It must not change.
 const undelivered = "Twilio accepted the SMS, but could not deliver it"
 
 // smsErrors are the reasons that somebody can do something about.
