@@ -17,10 +17,10 @@ func TestReporterIsNotBlamed(t *testing.T) {
 		s.configure(events.Check{Host: "db1", Test: "ssh"})
 		now := time.Now()
 		s.reportProblems(
-			events.Problem{Kind: string(events.TroubleMajority), Text: "No majority", Urgent: true, Since: now},
-			events.Problem{Kind: "config", Text: "A flaw (the file is in the source git)", Since: now},
-			events.Problem{Kind: "disk", Text: "Almost full", Since: now},
-			events.Problem{Kind: "mail", Text: "No mail", Urgent: true, Since: now},
+			events.Problem{Kind: string(events.TroubleMajority), Code: string(events.TroubleMajority), Text: "No majority", Urgent: true, Since: now},
+			events.Problem{Kind: "config", Code: "config", Source: "git", Text: "A flaw (the file is in the source git)", Since: now},
+			events.Problem{Kind: "disk", Code: "disk", Text: "Almost full", Since: now},
+			events.Problem{Kind: "mail", Code: "mail", Text: "No mail", Urgent: true, Since: now},
 		)
 		page := s.until("/nodes", "Almost full")
 		for text, want := range map[string]bool{"No majority": false, "A flaw": false, "Almost full": true, "No mail": true} {

@@ -33,7 +33,7 @@ func TestProblemsLinkToTheRunbook(t *testing.T) {
 		s := newStage(t, Options{Manual: dir})
 		s.configure(events.Check{Host: "db1", Test: "ssh"})
 		now := time.Now()
-		s.reportProblems(events.Problem{Kind: "disk", Text: "Almost full", Since: now}, events.Problem{Kind: "mail", Text: "No mail", Urgent: true, Since: now})
+		s.reportProblems(events.Problem{Kind: "disk", Code: "disk", Text: "Almost full", Since: now}, events.Problem{Kind: "mail", Code: "mail", Text: "No mail", Urgent: true, Since: now})
 		s.d.watch.withBoard(t.Context(), func(b *board.Board) {
 			b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"}, Event: events.Began, Began: now, Reason: "gone"}, 1)
 		})

@@ -23,8 +23,8 @@ func (s *stage) night() (open, ended string) {
 	s.t.Helper()
 	ctx, now := s.t.Context(), time.Now()
 	s.configure(shop, mail, db, www, gateway)
-	s.reportProblems(events.Problem{Kind: "mail", Text: "the mail server refuses the login: 535 5.7.8", Remedy: "check DMONITOR_SMTP_URL", Urgent: true, Since: now},
-		events.Problem{Kind: "config", Text: "hosts.d/www.example.com/http:3: unknown key", Remedy: "repair the file", Since: now})
+	s.reportProblems(events.Problem{Kind: "mail", Code: "mail", Text: "the mail server refuses the login: 535 5.7.8", Remedy: "check DMONITOR_SMTP_URL", Urgent: true, Since: now},
+		events.Problem{Kind: "config", Code: "config", Text: "hosts.d/www.example.com/http:3: unknown key", Remedy: "repair the file", Since: now})
 	s.present("sgp", nil)
 	go func() {
 		for tick := time.NewTicker(time.Second); ; {

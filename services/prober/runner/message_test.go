@@ -63,6 +63,7 @@ func TestEveryFieldIsSent(t *testing.T) {
 	fill(t, reflect.ValueOf(&a).Elem())
 	a.Status, a.Usage.Worker.Busy = events.Warning, 0.75
 	a.Retry = retry.Never
+	a.AwaitsBeat = false // The prober itself judges heartbeat checks.
 	got, ok := parseAnswer(appendAnswer(nil, &a))
 	if got.Usage = parseUsage(appendUsage(nil, a.Usage)); !ok || !reflect.DeepEqual(got, a) {
 		t.Errorf("%+v, want %+v", got, a)
