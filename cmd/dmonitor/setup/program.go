@@ -66,6 +66,9 @@ func readPackage(file string) (plan.Program, error) {
 	if field["Package"] != "dmonitor" {
 		return plan.Program{}, fmt.Errorf("it has the package %q, not dmonitor", field["Package"])
 	}
+	if plan.IsTooOld(field["Version"]) {
+		return plan.Program{}, fmt.Errorf("it has %s, and this setup installs only 1.3 or later; use the setup of that release", field["Version"])
+	}
 	return plan.Program{File: file, Package: true, Arch: field["Architecture"], Version: field["Version"], Sum: fmt.Sprintf("%x", sha256.Sum256(data))}, nil
 }
 

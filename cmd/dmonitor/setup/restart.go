@@ -82,12 +82,11 @@ func (s *Setup) awaitTakenOut(ctx context.Context, p *plan.Plan, on *plan.Place)
 	if len(p.List) < 2 {
 		return nil
 	}
-	enoughRemain := plan.Majority(len(p.Nodes), len(p.List)+len(p.Leaving))
 	began := time.Now()
 	return await(ctx, func() error {
 		counted := s.inMajority(ctx, p)
 		isOut := counted != nil && !slices.Contains(counted, on.Name)
-		if isOut || enoughRemain && time.Since(began) > takenOutWait {
+		if isOut || p.EnoughRemain() && time.Since(began) > takenOutWait {
 			return nil
 		}
 		return errors.New("it may still count in the majority, so it was not stopped")

@@ -37,6 +37,9 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 		m.remove()
 		m.restarts()
 	}
+	if err := m.checkRemoval(); err != nil {
+		return nil, err
+	}
 	m.forgetLost()
 	if err := m.configure(); err != nil {
 		return nil, err

@@ -285,6 +285,7 @@ func TestInterruptions(t *testing.T) {
 		for _, w := range []*world{straight, broken} {
 			for _, m := range w.machines {
 				m.Env["DMONITOR_PUBLIC_LISTEN"] = ":8081"
+				m.Running["DMONITOR_PUBLIC_LISTEN"] = ":8081" // Setup restarts no node for a variable that people have set.
 			}
 			if fate == "replaced" {
 				delete(w.machines, one)

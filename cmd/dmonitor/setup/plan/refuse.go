@@ -106,6 +106,19 @@ func (c *cluster) checkHeirs(l *Place) error {
 	return nil
 }
 
+// checkRemoval refuses to stop so many nodes that the others need to have taken them out of the majority, unless a node will say when they
+// have. A leader of 1.3 doesn't.
+func (m *maker) checkRemoval() error {
+	stopsNode := slices.ContainsFunc(m.Steps, func(s Step) bool { return s.Do == Stop && s.On.Active && s.On.Service != ProberUnit })
+	hasLeader := slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.Member && p.View != nil && p.View.Trouble == "" })
+	saysWhoCounts := slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.View != nil && p.View.InMajority != nil })
+	if stopsNode && !m.EnoughRemain() && hasLeader && !saysWhoCounts {
+		return refuse("remove fewer nodes at a time, or upgrade all nodes first; nothing was changed",
+			"the nodes that stay are no majority of the present ones, and none says who counts in it")
+	}
+	return nil
+}
+
 // program returns what can be installed on a machine.
 func (c *cluster) program(p *Place) (Program, bool) {
 	if i := slices.IndexFunc(c.Programs, func(f Program) bool { return f.Arch == p.Arch }); i >= 0 {

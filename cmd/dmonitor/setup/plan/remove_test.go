@@ -154,3 +154,14 @@ func TestWhenARemovedNodeIsForgotten(t *testing.T) {
 		},
 	})
 }
+
+func TestRemovingHalfNeedsToKnowWhoCounts(t *testing.T) {
+	t.Parallel()
+	const four = "a b c d"
+	of13 := inViews(func(v *View) { v.InMajority = nil })
+	wantPlans(t, []scene{
+		{rule: "today's nodes say it", before: four, line: four, want: remove("c", "d"), steps: anySteps},
+		{rule: "those of 1.3 don't", before: four, seen: of13, line: four, want: remove("c", "d"), refusal: "none says who counts"},
+		{rule: "they needn't if a majority stays", before: four, seen: of13, line: four, want: remove("d"), steps: anySteps},
+	})
+}

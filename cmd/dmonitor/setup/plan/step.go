@@ -150,3 +150,8 @@ func assignments(vars map[string]string) (all []string) {
 	}
 	return all
 }
+
+// EnoughRemain reports whether the nodes that stay are a majority even while all that leave still count.
+func (p *Plan) EnoughRemain() bool {
+	return len(p.List) < 2 || Majority(len(p.Nodes), len(p.List)+len(p.Leaving))
+}

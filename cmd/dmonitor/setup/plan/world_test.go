@@ -77,6 +77,7 @@ func (w *world) view(from *Machine) *View {
 			v.Nodes = append(v.Nodes, Peer{Name: m.Creds.Name, Up: true})
 		case !from.clustered():
 		case slices.Contains(from.List, m.Address):
+			v.InMajority = append(v.InMajority, w.names[m.Address])
 			v.Nodes = append(v.Nodes, Peer{Name: w.names[m.Address], Address: m.Address, Up: m.Active && m.Member, Member: m.Active && m.Member})
 		case m.Active && m.Member:
 			v.Nodes = append(v.Nodes, Peer{Name: m.name(), Up: true, Member: true})
