@@ -110,10 +110,14 @@ func (m *member) answerMembers() error {
 	return err
 }
 
-// inMajority returns the names of the members that count in the majority, sorted; nil unless this member leads them.
+// inMajority returns the names of the members that count in the majority, sorted. It returns nil unless this member leads them, and has
+// met them all since its start: the server has a sentence in place of any other name.
 func (m *member) inMajority() (names []string) {
 	peers, _ := m.srv.Peers()
 	for _, p := range peers {
+		if events.ValidateNode(p.Name) != nil {
+			return nil
+		}
 		names = append(names, p.Name)
 	}
 	slices.Sort(names)
