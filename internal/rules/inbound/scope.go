@@ -13,7 +13,8 @@ import (
 // Several alerts may share the key of a request: those of a script on several hosts, or the members of a group. Which of them a request
 // means depends on which are open.
 //
-// Releases up to 0.4 took them all for one, the key's own alert. If that is still open, the others are notified beside it, and it ends with them.
+// Releases up to 0.4 took them all for one, the key's own alert. A group's list of members replaces that alert. A script's stays
+// open beside the new one, and ends with it.
 
 // scope finds the alerts that a request means.
 type scope interface {
@@ -201,11 +202,15 @@ func (l *listScope) address(m Message, from events.Inbound, k alert.Known) ([]al
 		fires[r.Member] = true
 	}
 	resolved := l.resolvedSet()
-	delete(resolved, "") // The members take the place of the key's own alert, which is no recovery.
 	for _, member := range k.Unended(end.Group()) {
-		if !fires[member] {
-			all = append(all, resolved.about(end, member))
+		if fires[member] {
+			continue
 		}
+		r := resolved.about(end, member)
+		if member == "" { // With a reason, it counts as no recovery.
+			r.Reason = "now lists its members, which are alerts of their own"
+		}
+		all = append(all, r)
 	}
 	return all, nil
 }
