@@ -8,7 +8,6 @@ import (
 
 // All arbiters answer a command's question, and the first answer counts. In a large outage each answer has hundreds of kilobytes, and
 // those from far away would only hold up the votes. So a far arbiter merely offers its answer, and is asked again if no near one has any.
-// Older releases know none of these headers, and always answer.
 const (
 	headerAskedAt = "Dmonitor-Asked-At" // in a question: the member that the asker is connected to
 	headerOffer   = "Dmonitor-Offer"    // instead of an answer: the member that could give one

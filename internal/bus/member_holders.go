@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus/embed"
 )
 
-// askHolders is the question that makes members report who has the copies of each stream. Older members answer without that.
+// askHolders is the question that makes members report who has the copies of each stream.
 const askHolders = "holders"
 
 // holdersWait is how long a report waits for the stores. A member whose disk begins to hang must still answer.

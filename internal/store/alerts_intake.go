@@ -27,7 +27,7 @@ const (
 type AlertBatch struct {
 	Reports []alert.Report `json:"reports"`
 	Again   bool           `json:"again,omitempty"` // the times were corrected once, and count as they are
-	// Question is sent without reports. So an older arbiter replies at once, with a receipt that has no Answer.
+	// Question is sent without reports.
 	Question *alert.Question `json:"question,omitempty"`
 }
 

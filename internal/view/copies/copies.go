@@ -34,7 +34,7 @@ type Count struct {
 	grows         bool // a copy is being filled, and makes progress
 }
 
-// Of counts the copies. It returns nil if no node reports them: all are of an older release.
+// Of counts the copies. It returns nil if no node reports them: all their disks fail.
 func Of(members []bus.Member) *Count {
 	n := nodesOf(members)
 	streams := map[string]embed.Holders{}

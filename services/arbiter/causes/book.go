@@ -75,13 +75,13 @@ type file struct {
 
 	// queued is true from enqueue until the file is looked at, so that it is in the queue once.
 	queued bool
-	// ended is true once the file has left Book.files. It never becomes false, and the file then gets one more write at most.
+	// ended is true once the file has left Book.files. It never becomes false. The file may still be queued, to store its last state.
 	ended bool
 	// stored is what the record says, as far as this arbiter knows: what it has read or written last, or else what the opened event says.
 	stored cause.Diagnosis
-	// read is true if the record was read since the file got its outage. Before that, stored is a guess, and must not stop a write.
+	// read is true if the record was read since the file was opened, or got its outage. Before that, stored is a guess, and must not stop a write.
 	read bool
-	// writes counts this arbiter's writes since the file got its outage.
+	// writes counts this arbiter's writes since the file was opened, or got its outage.
 	writes int
 	// due is the earliest time for the next write; zero during the first freeWrites. A file that has ended doesn't wait for it.
 	due time.Time

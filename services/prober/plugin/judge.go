@@ -69,7 +69,7 @@ type Verdict struct {
 //	any other exit code                                                 unknown
 //
 // Lines and words are what people see. Colours and other terminal escape sequences, byte order marks and zero-width
-// characters don't count, and UTF-16 is read as text. FAIL may follow empty lines, blanks and punctuation. Punctuation after
+// characters don't count, and UTF-16 with a mark is read as text. FAIL may follow empty lines, blanks and punctuation. Punctuation after
 // it doesn't belong to the word: "[FAIL] no route" and "FAIL: no route" mean FAIL, "FAILED" and "FAIL-SAFE" don't. OK must be
 // the first line: if anything visible is beside or above it, the exit code decides.
 func Judge(s Seen) Verdict {

@@ -8,7 +8,7 @@ import (
 )
 
 // clean makes a plugin's output safe to store, to mail and to print on a terminal, and preserves what people would see there:
-// valid UTF-8 with newline and tab as the only control characters. UTF-16 is translated. Terminal escape sequences, byte order
+// valid UTF-8 with newline and tab as the only control characters. UTF-16 with a mark is translated. Terminal escape sequences, byte order
 // marks and zero bytes are dropped. Each other byte that is no UTF-8 becomes U+FFFD; a control character becomes its picture (a
 // stray escape character "␛"), so that what was there stays visible; characters that reorder the text around them become
 // U+FFFD. Carriage returns at the start or end of a line belong to the newline. The result has at most three bytes per byte.
