@@ -63,14 +63,6 @@ func (p Phrase) Pattern() string { return verbs.Replace(regexp.QuoteMeta(p.text)
 // In reports whether a text has the phrase.
 func (p Phrase) In(text string) bool { return regexp.MustCompile(p.Pattern()).MatchString(text) }
 
-// Value returns what a text has in the place of the phrase's first %s or %q; empty if it lacks the phrase.
-func (p Phrase) Value(text string) string {
-	if m := regexp.MustCompile(p.Pattern()).FindStringSubmatch(text); len(m) > 1 {
-		return m[1]
-	}
-	return ""
-}
-
 // Any returns a regular expression for any of the phrases.
 func Any(phrases ...Phrase) string {
 	var patterns []string

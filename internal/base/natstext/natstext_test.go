@@ -96,10 +96,11 @@ func TestTheServerHasEachPhrase(t *testing.T) {
 }
 
 func TestVerbs(t *testing.T) {
-	if got := FromMember.Value("10.0.0.1:2929 - rid:12 - Route Error"); got != "10.0.0.1:2929" {
-		t.Errorf("the address is %q", got)
+	got := regexp.MustCompile(FromMember.Pattern()).FindStringSubmatch("10.0.0.1:2929 - rid:12 - Route Error")
+	if len(got) < 2 || got[1] != "10.0.0.1:2929" {
+		t.Errorf("the address is in %q", got)
 	}
-	if line := "10.0.0.1:4222 - cid:12 - Error"; FromMember.In(line) || FromMember.Value(line) != "" {
+	if FromMember.In("10.0.0.1:4222 - cid:12 - Error") {
 		t.Error("a client counts as a member")
 	}
 }
