@@ -7,6 +7,7 @@ info:
   description: >-
     Several nodes run the same checks. People are notified of an outage only when two or more nodes report DOWN.
     All subjects that are not in this file are internal, and may change with any release.
+    Fields and values of enums may be added: ignore what you don't know.
   license:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0
@@ -16,7 +17,9 @@ servers:
   node:
     host: 127.0.0.1:4222
     protocol: nats
-    description: The address of a node for NATS clients, DMONITOR_CLIENT_LISTEN.
+    description: >-
+      The address of a node for NATS clients, DMONITOR_CLIENT_LISTEN. A client needs TLS, a reader's credentials, and the inbox prefix
+      _INBOX_reader_<reader>. See operations/credentials.md.
 
 channels:
   outages:
