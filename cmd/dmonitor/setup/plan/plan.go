@@ -188,6 +188,9 @@ func (m *maker) remove() {
 		}
 		m.Leaving = append(m.Leaving, l.Name)
 		node := l.Member || l.Address != ""
+		if node {
+			m.nodesLeaving++
+		}
 		if !node && (l.Up || !slices.ContainsFunc(m.nodes, func(p *Place) bool { return slices.Contains(p.Revoked, l.Name) })) {
 			m.add(Revoke, m.heir(), l.Name)
 		}

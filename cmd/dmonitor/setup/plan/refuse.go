@@ -107,13 +107,13 @@ func (c *cluster) checkHeirs(l *Place) error {
 }
 
 // checkRemoval refuses to stop so many nodes that the others need to have taken them out of the majority, unless a node will say when they
-// have. A leader of 1.3 doesn't.
+// have. A leader of 1.3 doesn't, and neither does one that lacks the name of a dead node.
 func (m *maker) checkRemoval() error {
 	stopsNode := slices.ContainsFunc(m.Steps, func(s Step) bool { return s.Do == Stop && s.On.Active && s.On.Service != ProberUnit })
 	hasLeader := slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.Member && p.View != nil && p.View.Trouble == "" })
 	saysWhoCounts := slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.View != nil && p.View.InMajority != nil })
 	if stopsNode && !m.EnoughRemain() && hasLeader && !saysWhoCounts {
-		return refuse("remove fewer nodes at a time, or upgrade all nodes first; nothing was changed",
+		return refuse("remove one node at a time, beginning with those that are down; nothing was changed",
 			"the nodes that stay are no majority of the present ones, and none says who counts in it")
 	}
 	return nil

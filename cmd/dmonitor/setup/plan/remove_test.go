@@ -163,5 +163,6 @@ func TestRemovingHalfNeedsToKnowWhoCounts(t *testing.T) {
 		{rule: "today's nodes say it", before: four, line: four, want: remove("c", "d"), steps: anySteps},
 		{rule: "those of 1.3 don't", before: four, seen: of13, line: four, want: remove("c", "d"), refusal: "none says who counts"},
 		{rule: "they needn't if a majority stays", before: four, seen: of13, line: four, want: remove("d"), steps: anySteps},
+		{rule: "a prober that leaves, too, never counted", before: "a b c +p", seen: of13, line: "a b c", want: remove("c", "p"), steps: anySteps},
 	})
 }

@@ -111,7 +111,8 @@ func (s Step) String() string {
 type Plan struct {
 	Nodes, Probers []*Place
 	List           []string // nodes.txt at the end
-	Leaving        []string // names
+	Leaving        []string // names of nodes and probers
+	nodesLeaving   int      // how many of Leaving are nodes
 	NewKey         bool
 	KeyFrom        *Place // the node whose own key becomes the cluster key; nil: none
 	Steps          []Step
@@ -153,5 +154,5 @@ func assignments(vars map[string]string) (all []string) {
 
 // EnoughRemain reports whether the nodes that stay are a majority even while all that leave still count.
 func (p *Plan) EnoughRemain() bool {
-	return len(p.List) < 2 || Majority(len(p.Nodes), len(p.List)+len(p.Leaving))
+	return len(p.List) < 2 || Majority(len(p.Nodes), len(p.List)+p.nodesLeaving)
 }
