@@ -22,18 +22,7 @@ func (b *Bus) OutagesEnd(ctx context.Context) (seq uint64, at time.Time, err err
 // That event may be gone: it has expired, or an older backup was restored, and other events get its sequence and those before it. Then
 // handle gets the events that were stored later.
 func (b *Bus) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle func(Committed)) (gone bool, err error) {
-	if seq > 0 {
-		m, err := b.readOne(ctx, events.StreamOutages, directReq{Seq: seq})
-		if err != nil && !errors.Is(err, ErrNotFound) {
-			return false, err
-		}
-		gone = !m.time.Equal(at)
-	}
-	req := directReq{Seq: seq + 1, Next: events.AllPropose}
-	if gone {
-		req = directReq{Start: new(at.Add(time.Nanosecond)), Next: events.AllPropose}
-	}
-	return gone, b.readDirect(ctx, events.StreamOutages, req, func(m stored) error {
+	pass := func(m stored) error {
 		c, known, err := outageLog.decode(b, m)
 		if err != nil {
 			return b.passOver(m, err)
@@ -42,5 +31,22 @@ func (b *Bus) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle
 			handle(c)
 		}
 		return nil
+	}
+	// One request reads that event and the news. Between two requests, somebody could restore a backup.
+	found := seq == 0
+	err = b.readDirect(ctx, events.StreamOutages, directReq{Seq: max(seq, 1), Next: events.AllPropose}, func(m stored) error {
+		if found {
+			return pass(m)
+		}
+		found = m.seq == seq && m.time.Equal(at)
+		if !found {
+			return ErrNotFound
+		}
+		return nil
 	})
+	if found || err != nil && !errors.Is(err, ErrNotFound) {
+		return false, err
+	}
+	later := directReq{Start: new(at.Add(time.Nanosecond)), Next: events.AllPropose}
+	return true, b.readDirect(ctx, events.StreamOutages, later, pass)
 }
