@@ -51,14 +51,17 @@ func TestRecreatedUnderAnotherName(t *testing.T) {
 	}
 }
 
-// TestRecreatedAlone: a single node comes back under another name. It never checks a host that was removed from the files,
+// TestRecreatedAlone: a single node comes back under another name. It never schedules a host that was removed from the files,
 // not even in the seconds in which the log still has the old name's configuration.
 func TestRecreatedAlone(t *testing.T) {
 	t.Parallel()
 	s := rig.SetStage(t, 1, interval, "DMONITOR_AGREE=1")
 	n := s.Nodes[0]
 	scrapped := filepath.Join(n.Etc(), "hosts.d", "127.0.0.9")
-	rig.Write(t, filepath.Join(scrapped, "tcp"), "interval: 1s\ntimeout: 1s\nargs: [-H, 127.0.0.9, -p, \"1\"]\n")
+	// The check is up. If an outage opened before the kill, its diagnosis would run the check once more.
+	healthy, err := os.ReadFile(filepath.Join(n.Etc(), "hosts.d", "127.0.0.1", "tcp"))
+	must(t, err)
+	rig.Write(t, filepath.Join(scrapped, "tcp"), string(healthy))
 	n.Start()
 	rig.WaitClients(t, s.Nodes)
 	results := rig.Subscribe(t, n.Addr+":4222", "dmonitor.results.*.tcp.127.0.0.9")
