@@ -206,7 +206,9 @@ func storedTeam(t *testing.T, commit string) {
 	}
 
 	m.pressOne(n)
-	m.report(n, "Full", "firing")
+	if commit != format5 { // Its alerts are notified once more, as TestStoredAlertsGetTheirEnd shows.
+		m.report(n, "Full", "firing")
+	}
 	m.report(n, "Full", "resolved")
 	m.awaitMail("bob", "UP Full")
 	m.finished(0)
