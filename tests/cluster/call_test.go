@@ -34,6 +34,9 @@ func TestPressingOneAcknowledges(t *testing.T) {
 			return !strings.Contains(out, `"recipients": 2`)
 		})
 	})
+	for _, n := range s.Nodes {
+		n.AwaitReady() // The test notification asks every mailer.
+	}
 	press := func(call int, want string) {
 		t.Helper()
 		address := twiliotest.Action(t, twilio.Now().Calls[call].TwiML)
