@@ -20,7 +20,7 @@ const root = "../.."
 const lastRelease = "d9764724"
 
 // The versions that the two packages and their programs have. For Debian, today's is an upgrade.
-const releasedVersion, todaysVersion = "1.9.0", "1.10.0"
+const releasedVersion, todaysVersion = "1.3.0", "1.10.0"
 
 // scratch is a folder for this run.
 var scratch string
