@@ -89,10 +89,10 @@ func TestItself(t *testing.T) {
 		},
 		{
 			"an urgent problem of a node, and one that can wait after it", func(s *status) {
-				s.Problems = view.ProblemsOf([]events.Health{
-					{Node: "a", Problems: []events.Problem{{Kind: "config", Text: "hosts.d/www/ssh:3: no", Remedy: "repair it", Since: noon}}},
-					{Node: "b", Problems: []events.Problem{{Kind: "mail", Text: "the mail server refuses the login", Remedy: "see DMONITOR_SMTP_URL", Since: noon, Urgent: true}}},
-				})
+				file := problem.New(problem.FileInvalid, events.Problem{Text: "hosts.d/www/ssh:3: no", Remedy: "repair it", Since: noon})
+				mail := problem.New(problem.MailServerFails,
+					events.Problem{Text: "the mail server refuses the login", Remedy: "see DMONITOR_SMTP_URL", Since: noon, Urgent: true})
+				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{file}}, {Node: "b", Problems: []events.Problem{mail}}})
 			}, false,
 			"a is the scheduler)\n  MAIL  b  the mail server refuses the login, since " + moment(noon) + "\n  hint:  see DMONITOR_SMTP_URL\n" +
 				"  CONFIG  a  hosts.d/www/ssh:3: no, since " + moment(noon) + "\n  hint:  repair it\n\n",
@@ -105,7 +105,8 @@ func TestItself(t *testing.T) {
 		}, true, "  CONFIG  a  no"},
 		{"many problems of a kind", func(s *status) {
 			for i := range 13 {
-				s.Problems = append(s.Problems, view.NodeProblem{Node: "a", Problem: events.Problem{Kind: "config", Text: fmt.Sprint("mistake ", i), Since: noon}})
+				p := events.Problem{Text: fmt.Sprint("mistake ", i), Cause: fmt.Sprint("mistake ", i), Since: noon}
+				s.Problems = append(s.Problems, view.NodeProblem{Node: "a", Problem: problem.New(problem.FileInvalid, p)})
 			}
 		}, true, "  CONFIG  a  and 3 more\n\n"},
 		{"a node that can't join isn't advised to decide alone", func(s *status) {
