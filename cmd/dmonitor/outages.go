@@ -127,7 +127,7 @@ func (c outagesCmd) printEvents(ctx context.Context, a *app, b *bus.Bus, reader 
 }
 
 func outagesUnread(err error) error {
-	if errors.Is(err, follow.ErrOlderNode) || errors.Is(err, follow.ErrRefused) {
+	if errors.Is(err, follow.ErrRefused) {
 		return fmt.Errorf("%w: %w", errBusGone, err)
 	}
 	return logGone(fmt.Errorf("read the outages: %w", err))

@@ -1,7 +1,7 @@
 // Package follow passes on the events of the outage log in order, and leaves none out.
 //
 // Every event comes from the log. A published event is only a reason to read, because it may come twice or not at all. If a node can't
-// answer, because it is cut off or its release gives readers no stored events, the next one in DMONITOR_BUS_URL is asked.
+// answer, because it is cut off, the next one in DMONITOR_BUS_URL is asked.
 package follow
 
 import (
@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/bus"
@@ -29,9 +27,6 @@ const (
 	// After a refusal, the connection pauses for some seconds. Then it reads the credentials again, which somebody may have renewed.
 	refusedPatience = 20 * time.Second
 )
-
-// ErrOlderNode means that a node has refused a reader's request.
-var ErrOlderNode = errors.New("the node's release gives no stored events to readers; upgrade it, or add a newer node to DMONITOR_BUS_URL")
 
 // ErrRefused means that the credentials have stopped working. Waiting wouldn't help, and the caller's program would look healthy meanwhile.
 var ErrRefused = errors.New("the nodes refuse these credentials")
@@ -143,13 +138,10 @@ func (f *Follower) onAnyNode(ctx context.Context, try func(context.Context) erro
 
 // explain replaces the error of a request by its cause, if the connection knows one.
 func (f *Follower) explain(err error) error {
-	nc := f.Bus.Conn()
 	switch refusal := f.Bus.Refused(); {
 	case err == nil:
 		return nil
-	case errors.Is(nc.LastError(), nats.ErrPermissionViolation):
-		return ErrOlderNode
-	case nc.IsConnected():
+	case f.Bus.Conn().IsConnected():
 		return err
 	case refusal != nil:
 		return fmt.Errorf("%w: %w", ErrRefused, refusal)
