@@ -32,19 +32,30 @@ func (b *Bus) OutagesAfter(ctx context.Context, seq uint64, at time.Time, handle
 		}
 		return nil
 	}
-	// One request reads that event and the news. Between two requests, somebody could restore a backup.
-	found := seq == 0
-	err = b.readDirect(ctx, events.StreamOutages, directReq{Seq: max(seq, 1), Next: events.AllPropose}, func(m stored) error {
-		if found {
-			return pass(m)
+	// The position is verified after the news have arrived. In the other order, somebody could restore a backup in between, and the news
+	// would begin at a sequence of another log.
+	verified := seq == 0
+	verify := func() error {
+		if verified {
+			return nil
 		}
-		found = m.seq == seq && m.time.Equal(at)
-		if !found {
+		m, err := b.readOne(ctx, events.StreamOutages, directReq{Seq: seq})
+		if err == nil && !m.time.Equal(at) {
 			return ErrNotFound
 		}
-		return nil
+		verified = err == nil
+		return err
+	}
+	err = b.readDirect(ctx, events.StreamOutages, directReq{Seq: seq + 1, Next: events.AllPropose}, func(m stored) error {
+		if err := verify(); err != nil {
+			return err
+		}
+		return pass(m)
 	})
-	if found || err != nil && !errors.Is(err, ErrNotFound) {
+	if err == nil {
+		err = verify()
+	}
+	if !errors.Is(err, ErrNotFound) {
 		return false, err
 	}
 	later := directReq{Start: new(at.Add(time.Nanosecond)), Next: events.AllPropose}

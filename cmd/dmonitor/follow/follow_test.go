@@ -56,15 +56,6 @@ func TestCatchUp(t *testing.T) {
 			t.Errorf("%s: events %v and %d warnings, want %v and %d", name, got, warnings, c.want, c.warnings)
 		}
 	}
-
-	// If a backup were restored between two requests, the second would begin at a sequence of the other log.
-	stores := b.JetStream().Conn()
-	sent := stores.Stats().OutMsgs
-	f := Follower{Bus: b, Last: Position{3, at[3]}, Show: func(bus.Committed) {}}
-	must(t, f.CatchUp(t.Context()))
-	if requests := stores.Stats().OutMsgs - sent; requests != 1 || f.Last.Seq != 4 {
-		t.Errorf("%d requests have led to %v, want one for the position and the news", requests, f.Last)
-	}
 }
 
 func TestBadPositions(t *testing.T) {
