@@ -114,7 +114,7 @@ func (n remoteNode) apply(ctx context.Context, r apply.Request) (result apply.Re
 	} else if err != nil {
 		return result, hintError{unreachableError{err}, "try again, or use another node; to apply a folder twice does no harm"}
 	}
-	result = apply.Refused(apply.Request{}, nil) // The lists that an older node doesn't send are empty.
+	result = apply.Refused(apply.Request{}, nil) // Lists that the answer lacks are empty, not nil.
 	if json.Unmarshal(body, &result) == nil && result.Source == r.Name && result.Outcome != "" && (result.Error == "") == (answer.StatusCode == http.StatusOK) {
 		result.Ignored = append([]string{}, r.Folder.Ignored...)
 		return result, n.missingBacktest(r, result)

@@ -151,7 +151,7 @@ type purpose string
 const (
 	forSession purpose = "login session"
 	forLink    purpose = "login link"
-	forDevice  purpose = "login device" // An older node would make 30 days of the session in such a link.
+	forDevice  purpose = "login device" // Such a link must not pass for an ordinary one, which gives 30 days.
 	forSignOn  purpose = "login attempt"
 )
 

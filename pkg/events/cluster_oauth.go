@@ -8,8 +8,7 @@ type MailOAuth struct {
 	ClientID string `json:"client_id"`
 	Scope    string `json:"scope,omitempty"`
 
-	// Secret is the name of the secret that has client_secret; see ClusterSecret. It is not in Cluster.Password, because an older node would
-	// send it to the mail server.
+	// Secret is the name of the secret that has client_secret; see ClusterSecret. Unlike Cluster.Password, it never goes to the mail server.
 	Secret string `json:"secret"`
 }
 

@@ -22,7 +22,7 @@ func (r Recipient) meaning() Recipient {
 	r.Address, r.Hosts, r.Tests, r.Else = fold(r.Address), asSet(lowered(r.Hosts)), asSet(r.Tests), asSet(r.Else)
 	r.Secrets, r.Zone, r.Edited, r.From, r.Groups, r.InGroups = asSet(r.Secrets), "", time.Time{}, "", nil, nil
 	r.Sealed, r.Holder, r.When, r.WarningHours = "", "", nil, nil // sameAs compares them.
-	r.RingsAgain = false                                          // It follows from the settings, and an older node doesn't set it.
+	r.RingsAgain = false                                          // It follows from the settings, and old stored contributions lack it.
 	r.Interactive = false
 	r.MentionedRotas = nil
 	r.OperatorBy = ""

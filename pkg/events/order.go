@@ -12,10 +12,10 @@ type OrderKind string
 // The kinds of orders.
 const (
 	OrderAcknowledge   OrderKind = "acknowledge"   // acknowledge the open outage of Check
-	OrderRemind        OrderKind = "remind"        // the same for the time For; a kind of its own, because older members ignore For
+	OrderRemind        OrderKind = "remind"        // the same for the time For
 	OrderUnacknowledge OrderKind = "unacknowledge" // undo the acknowledgement of the open outage of Check
 	OrderSilence       OrderKind = "silence"       // silence Pattern for the time For
-	OrderPlan          OrderKind = "plan"          // the same from the time From on; a kind of its own, because older members ignore From
+	OrderPlan          OrderKind = "plan"          // the same from the time From on
 	OrderLift          OrderKind = "lift"          // remove the silence with the id Silence
 	OrderTry           OrderKind = "try"           // run Check now, on Nodes
 	OrderComment       OrderKind = "comment"       // store Because as a comment on Outage, or on the latest outage of Check

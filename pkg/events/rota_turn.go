@@ -11,7 +11,7 @@ import (
 type Turn struct {
 	Window  Window   `json:"window,omitzero"`
 	Days    int      `json:"days,omitempty"`    // the length of each turn; 0: see Window
-	Hours   int      `json:"hours,omitempty"`   // the length by the clock, if it isn't whole days. Days has it rounded up: older nodes refuse a turn without
+	Hours   int      `json:"hours,omitempty"`   // the length by the clock, if it isn't whole days. Days has it rounded up
 	Only    []Window `json:"only,omitempty"`    // the weekly hours in which the turns apply, in Zone; empty: always
 	First   string   `json:"first,omitempty"`   // the day on which the first turn begins, such as 2026-11-02
 	At      string   `json:"at,omitempty"`      // the time of day of each hand-over, such as 09:00

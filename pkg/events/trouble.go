@@ -132,7 +132,7 @@ type Trouble struct {
 	// Code says to programs what Reason says to people, such as "overload" for checks that are blind because nodes drop them. "plain"
 	// adds nothing to Kind, and readers treat a value that they don't know like that. It is empty in the events of older arbiters.
 	Code string `json:"code,omitempty"`
-	// Quotes is a fingerprint of the Problem that Reason quotes; empty if there is none, or if an older node took part.
+	// Quotes is a fingerprint of the Problem that Reason quotes; empty if there is none, and in old stored events.
 	Quotes string `json:"quotes,omitempty"`
 }
 

@@ -11,7 +11,7 @@ import (
 
 // Some alerts never end by themselves. So whoever may acknowledge an alert through the address in a notification may also close it there.
 
-// closePath takes the place of answerPath for that. An older node doesn't know it, so it doesn't acknowledge instead.
+// closePath takes the place of answerPath for that. Links in sent notifications have it.
 const closePath = answerPath + "close/"
 
 // OpenAlerts counts the alerts of a bundle that can be closed.

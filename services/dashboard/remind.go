@@ -4,7 +4,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// "Remind me" has addresses of its own, because an older node behind the same name would ignore a field, and acknowledge for good.
+// "Remind me" has addresses of its own, which the links in sent mails use.
 
 // remindForm is the data of the button "Remind me in an hour".
 type remindForm struct {

@@ -89,7 +89,8 @@ var errNoEvent = errors.New("no such event")
 // after returns the event that follows a position, and that event's own position.
 func (h history) after(last position) ([]byte, position, error) {
 	const all = "dmonitor.propose.>"
-	if last.seq > 0 {
+	event, next, nextErr := h.get(map[string]any{"seq": last.seq + 1, "next_by_subj": all})
+	if last.seq > 0 { // Only now, because somebody may restore a backup at any moment.
 		_, found, err := h.get(map[string]any{"seq": last.seq})
 		if err != nil && !errors.Is(err, errNoEvent) {
 			return nil, position{}, err
@@ -98,7 +99,7 @@ func (h history) after(last position) ([]byte, position, error) {
 			return h.get(map[string]any{"start_time": last.stored.Add(time.Nanosecond), "next_by_subj": all})
 		}
 	}
-	return h.get(map[string]any{"seq": last.seq + 1, "next_by_subj": all})
+	return event, next, nextErr
 }
 
 func (h history) get(request map[string]any) ([]byte, position, error) {

@@ -161,7 +161,6 @@ var expected = regexp.MustCompile("^(" + strings.Join([]string{
 	`\S+ - cid:\d+ - .*authentication error`,                                            // gate has logged who, and why
 	`\s*Error recreating stream ".*": replicas > 1 not supported in non-clustered mode`, // carried back; see carryBack
 	`\S+ - rid:\d+ - (Error flushing|Route Error 'Stale Connection')`,
-	`\S+ - rid:\d+ - Unknown account "operators"`, // On a member of an older release, all operators share it.
 }, "|") + ")")
 
 // prefix matches what parts of the server put before their lines.

@@ -16,7 +16,7 @@ type entry struct {
 	state  *judgement
 	slots  []slot // usually one
 	heard  heard
-	// As in its record, but an older node may store that without them.
+	// As in its record, but a record that was stored before 1.3 may lack them.
 	group, member string
 
 	due       time.Time // when to do its next job; zero: it has none

@@ -32,7 +32,7 @@ func (f *facts) handshakeFault() string {
 		return get + " a self-signed certificate."
 	case f.failBy(events.FaultNoIntermediate):
 		return get + " a certificate without its issuer: an intermediate certificate is missing, or the authority is unknown."
-	case f.failBy(events.FaultUntrusted, events.FaultSelfSigned, events.FaultNoIntermediate): // An older prober doesn't tell them apart.
+	case f.failBy(events.FaultUntrusted, events.FaultSelfSigned, events.FaultNoIntermediate): // The nodes may see different ones.
 		return get + " a certificate whose chain leads to no known authority."
 	case f.failBy(events.FaultNoTLS):
 		return f.connect() + ", but the answer is not TLS."

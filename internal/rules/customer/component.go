@@ -28,7 +28,7 @@ type tracked struct {
 
 	Told map[string]time.Time `json:"told,omitempty"` // outages that are in the incidents although they end after Since: their ends, by id
 
-	Groups string `json:"groups,omitempty"` // see groupsOf; an older release may drop it
+	Groups string `json:"groups,omitempty"` // see groupsOf; old records lack it
 
 	Members []member         `json:"members,omitempty"` // none: always the checks that it has now
 	Counted time.Time        `json:"counted"`           // the days before are in Days

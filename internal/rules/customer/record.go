@@ -35,7 +35,7 @@ type Record struct {
 	Recipients  map[string]time.Time `json:"recipients,omitempty"` // in lower case: since when each follows the page
 	Subscribers time.Time            `json:"subscribers,omitzero"` // since when it has subscribe: mail; zero: it hasn't
 	Forgotten   time.Time            `json:"forgotten,omitzero"`   // the last entry of the incidents that were dropped
-	Wait        events.Millis        `json:"wait,omitempty"`       // maker.wait when it was written; an older release may drop it
+	Wait        events.Millis        `json:"wait,omitempty"`       // maker.wait when it was written; old records lack it
 }
 
 // validate returns an error if this release can't use the record.

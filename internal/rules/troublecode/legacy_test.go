@@ -63,21 +63,19 @@ func TestQuotesByOldWordsAndNonsense(t *testing.T) {
 		released = "node fra reports: " + text
 	)
 	today := events.Problem{Code: "refused", Subject: "slack/ops", Cause: "404", Text: text}
-	old := events.Problem{Text: text}
 	for name, c := range map[string]struct {
-		reason           string
-		quoted, reported events.Problem
-		want             bool
+		reason, quotes string
+		reported       events.Problem
+		want           bool
 	}{
-		"an old trouble":      {released, old, today, true},
-		"an old problem":      {released, today, old, true},
-		"another old problem": {released, old, events.Problem{Text: "slack/ops can't be notified: 500"}, false},
-		"other words":         {"nonsense", today, today, true},
-		"another code":        {released, events.Problem{Code: "slow", Subject: "slack/ops", Cause: "404"}, today, false},
-		"another subject":     {released, events.Problem{Code: "refused", Subject: "slack/dev", Cause: "404"}, today, false},
-		"a later reply":       {released, events.Problem{Code: "refused", Subject: "slack/ops", Cause: "500"}, today, true},
+		"an old trouble":      {released, "", today, true},
+		"another old trouble": {released, "", events.Problem{Code: "refused", Text: "slack/ops can't be notified: 500"}, false},
+		"other words":         {"nonsense", Fingerprint(today), today, true},
+		"another code":        {released, Fingerprint(events.Problem{Code: "slow", Subject: "slack/ops", Cause: "404"}), today, false},
+		"another subject":     {released, Fingerprint(events.Problem{Code: "refused", Subject: "slack/dev", Cause: "404"}), today, false},
+		"a later reply":       {released, Fingerprint(events.Problem{Code: "refused", Subject: "slack/ops", Cause: "500"}), today, true},
 	} {
-		if got := Quotes(events.Trouble{Reason: c.reason, Quotes: Fingerprint(c.quoted)}, c.reported); got != c.want {
+		if got := Quotes(events.Trouble{Reason: c.reason, Quotes: c.quotes}, c.reported); got != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

@@ -7,7 +7,7 @@
 //     site is enough.
 //   - A partial outage begins when for PartialAfter at least one site reports DOWN, too few for an outage, while another one reports UP.
 //   - A check is flaky if it fails again and again (flaky.go), by what this arbiter has counted since its start (tally.go). People see a
-//     warning. It has a record of its own, so that another warning doesn't hide it, and an older arbiter doesn't end it.
+//     warning. It has a record of its own, so that another warning doesn't hide it.
 //   - A finding ends when that was no longer so for Calm, or the check was removed. Without results nothing ends. While the check is DOWN, a
 //     warning goes on: people want to know since when there had been signs. A partial outage ends then.
 //   - One that comes back within Returns is the same as before, and no news. So a check that flaps makes neither many writes nor many

@@ -84,7 +84,6 @@ func (v *View) Incidents(last events.Digest, log []Logged, fates map[string]Fate
 		return a.Key == b.Key && a.Sent == b.Sent && a.Ended.Equal(b.Ended)
 	})
 	p.Record.Until = moment.Later(last.Until, v.Now)
-	p.Record.From = p.Record.Until // An older mailer finds nothing to send in this period.
 	return p
 }
 

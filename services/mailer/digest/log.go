@@ -31,8 +31,8 @@ func parseKey(key string) (finding string, at time.Time, ok bool) {
 	return finding, time.UnixMilli(ms).UTC(), ok && err == nil
 }
 
-// Log has the incidents that were opened according to the deliveries. A recipient's record can lack them: an older mailer opens one incident
-// for all that is new and replaces the record, and so does a rota that has an incident manager in it. The zero value is empty.
+// Log has the incidents that were opened according to the deliveries. A recipient's record can lack them: a rota with an incident manager in it
+// opens one incident for all that is new and replaces the record, and so did mailers before 1.3. The zero value is empty.
 type Log struct{ ended map[string]map[string]bool } // by recipient in lower case, and key
 
 // Logged is an incident in the Log.

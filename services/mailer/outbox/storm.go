@@ -67,7 +67,7 @@ func (s *State) mayPause(p *parcel) bool {
 	return !slices.ContainsFunc(p.rows, func(r *row) bool {
 		waited := r.hand.notice.Waited
 		hasFailed := waited != nil && waited.Failure != ""
-		// A record went back into the queue, because the stream had no room for its claim, or because an older mailer knows no claims.
+		// A record went back into the queue, because the stream had no room for its claim.
 		// It has waited already, and as a record it might lack that room again.
 		isRequeued := waited != nil && !r.hand.claims()
 		return hasFailed || isRequeued || r.hand.noWait || !s.hasPauses(r) || s.stormOf(r) != k
