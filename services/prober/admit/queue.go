@@ -30,7 +30,8 @@ type Queue struct {
 	owners  map[string]*share
 	groups  map[groupKey]*share
 	lines   map[lineKey]*line
-	active  []*line // the lines in which requests wait
+	active  []*line                     // the lines in which requests wait
+	jobs    map[events.Check][]*Request // those that wait; no list is empty
 	running []*Request
 	waiting int
 	late    uint64 // dropped requests
@@ -90,11 +91,17 @@ type line struct {
 	pool             pool  // of programs, if its first request needs a slot in that
 }
 
+// placeOf returns the index of a request that waits in the line.
+func (l *line) placeOf(r *Request) int {
+	from := sort.Search(len(l.requests), func(i int) bool { return l.requests[i].rank >= r.rank })
+	return from + slices.Index(l.requests[from:], r)
+}
+
 // New returns an empty Queue.
 func New(l Limits) *Queue {
 	return &Queue{
 		limits: l, owners: map[string]*share{}, groups: map[groupKey]*share{}, lines: map[lineKey]*line{},
-		checks: map[events.Check]*history{}, plugins: map[string]cost{}, window: l.widestWindow(),
+		jobs: map[events.Check][]*Request{}, checks: map[events.Check]*history{}, plugins: map[string]cost{}, window: l.widestWindow(),
 	}
 }
 
@@ -121,12 +128,9 @@ func (q *Queue) Dropped() (all []Drop) {
 // Those don't count as dropped: an abstention in the middle of a round would revoke the confirmation's vote.
 func (q *Queue) Add(r *Request) {
 	r.history, r.rank = q.historyOf(r), rankOf(r)
-	if r.Confirms != "" {
-		for _, l := range slices.Clone(q.active) {
-			if l.pace != confirming && l.plugin == r.history.plugin {
-				q.remove(l, func(job *Request) bool { return job.Check == r.Check })
-			}
-		}
+	for r.Confirms != "" && len(q.jobs[r.Check]) > 0 {
+		job := q.jobs[r.Check][0]
+		q.take(job.line, job.line.placeOf(job))
 	}
 	q.push(r)
 }
@@ -173,6 +177,9 @@ func (q *Queue) shares(l *line) [4]*share { return [...]*share{&l.share, l.ofGro
 // countWaiting counts a request that begins (1) or ends (-1) to wait.
 func (q *Queue) countWaiting(r *Request, n int) {
 	q.waiting += n
+	if r.Confirms == "" {
+		q.noteJob(r, n > 0)
+	}
 	size := r.size()
 	for _, s := range q.shares(r.line) {
 		s.bytes += n * size
@@ -182,10 +189,27 @@ func (q *Queue) countWaiting(r *Request, n int) {
 	}
 }
 
+func (q *Queue) noteJob(r *Request, waits bool) {
+	jobs := slices.DeleteFunc(q.jobs[r.Check], func(job *Request) bool { return job == r })
+	switch {
+	case waits:
+		q.jobs[r.Check] = append(jobs, r)
+	case len(jobs) > 0:
+		q.jobs[r.Check] = jobs
+	default:
+		delete(q.jobs, r.Check)
+	}
+}
+
 // take removes a request from a line.
 func (q *Queue) take(l *line, i int) *Request {
 	r := l.requests[i]
-	l.requests = slices.Delete(l.requests, i, i+1)
+	if i == 0 && len(l.requests) > 1 { // Thousands may wait, and none of them has to move.
+		l.requests[0] = nil
+		l.requests = l.requests[1:]
+	} else {
+		l.requests = slices.Delete(l.requests, i, i+1)
+	}
 	q.countWaiting(r, -1)
 	return r
 }
