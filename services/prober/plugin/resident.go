@@ -49,6 +49,8 @@ func (r *Runner) runCommand(ctx context.Context, c *command, file knownFile, sta
 			return r.runIncluded(ctx, c)
 		case started.After(giveUp):
 			return notRun(errNoStandIn)
+		case errors.Is(o.NotRun, errPaused): // The worker is well again. A program would take the CPU time whose lack has made it pause.
+			continue
 		}
 		select {
 		case r.resident.standIns <- struct{}{}:
@@ -63,7 +65,10 @@ func (r *Runner) runCommand(ctx context.Context, c *command, file knownFile, sta
 	}
 }
 
-var errNoStandIn = errors.New("the process that runs the included plugins isn't ready, so there is no result")
+var (
+	errNoStandIn = errors.New("the process that runs the included plugins isn't ready, so there is no result")
+	errPaused    = &worker.FaultError{Why: "stood still"}
+)
 
 // runIncluded runs an included plugin as a program.
 func (r *Runner) runIncluded(ctx context.Context, c *command) outcome {
@@ -101,7 +106,7 @@ func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outco
 	o.ended = time.Now()
 	o.usage.Worker = w.meter.ended(o.ended, late || reply.Exit == 2)
 	if err == nil && (late || reply.Exit == 2) && stoodStill(reply.Pause, o.ended.Sub(started), c.timeout) {
-		err = &worker.FaultError{Why: fmt.Sprintf("stood still for %v", reply.Pause.Round(time.Millisecond))}
+		err = fmt.Errorf("%w for %v", errPaused, reply.Pause.Round(time.Millisecond))
 	}
 	var fault *worker.FaultError
 	switch {
