@@ -22,7 +22,7 @@ type Usage struct {
 // Used returns the usage of a process.
 func Used(t testing.TB, pid int) Usage {
 	t.Helper()
-	u := Usage{CPU: CPU(t, pid), Resident: Memory(t, pid)}
+	u := Usage{CPU: CPU(t, pid), Own: Own(t, pid), Resident: Memory(t, pid)}
 	number := func(path, name string) int64 {
 		text, _ := os.ReadFile(path) // What has just ended uses nothing.
 		return numberAfter(string(text), "\n"+name+":")
@@ -31,7 +31,6 @@ func Used(t testing.TB, pid int) Usage {
 		u.PIDs = append(u.PIDs, p.pid)
 		dir := fmt.Sprintf("/proc/%d/", p.pid)
 		u.Written += number(dir+"io", "write_bytes")
-		u.Own += number(dir+"status", "RssAnon") << 10
 		u.PSS += number(dir+"smaps_rollup", "Pss") << 10
 		threads, _ := filepath.Glob(dir + "task/*/status") // The pattern is valid.
 		for _, status := range threads {
@@ -39,4 +38,14 @@ func Used(t testing.TB, pid int) Usage {
 		}
 	}
 	return u
+}
+
+// Own returns only Usage.Own. For the rest the kernel walks through all pages, which slows a large process down.
+func Own(t testing.TB, pid int) (bytes int64) {
+	t.Helper()
+	for _, p := range descendants(t, []int{pid}) {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid)) // What has just ended uses nothing.
+		bytes += numberAfter(string(status), "\nRssAnon:") << 10
+	}
+	return bytes
 }

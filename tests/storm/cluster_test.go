@@ -142,7 +142,7 @@ func (c *cluster) look() {
 		if code, ended := n.Ended(); ended {
 			c.t.Fatalf("%s has ended with the code %d; %s", n.Name, code, c.progress())
 		}
-		c.peak = max(c.peak, rig.Used(c.t, n.PID()).Own)
+		c.peak = max(c.peak, rig.Own(c.t, n.PID()))
 	}
 }
 
