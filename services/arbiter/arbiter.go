@@ -101,7 +101,7 @@ type Arbiter struct {
 	results     *bus.Subscription // to all results; nil while others judge them
 	unproven    map[string]bool   // nodes that are reported to have no proof of their site
 	knownNodes  map[string]string // as in nodesFile
-	late        uint64            // results that waited too long to be votes
+	late        uint64            // results that started no round, because the arbiter was behind
 	messages    messages
 	seconds     int  // since the start
 	known       bool // the configuration has been read

@@ -7,7 +7,7 @@
 //
 //   - Nothing is lost at the start: an arbiter subscribes before it reads the log. Some results inform it but don't count as
 //     votes, because they would seem to be as new as those that arrive now (round.Door): results that arrived while it was
-//     still reading, that piled up while this process was frozen, or that waited inside it for more than a second.
+//     still reading, or that piled up while this process was frozen.
 //   - A committed event is never dropped here. If a message about one is lost, the arbiter reads it from the log within 30 s,
 //     and after every reconnect.
 //   - Results, presence and events are judged in the order in which they reached this process.
@@ -37,8 +37,8 @@
 // arbiter that can, and a round that led to an event by the arbiter of that event. Without a majority, the first 2,048 of them
 // wait. Rounds that can't be stored are lost and counted. No decision depends on them.
 //
-// If results arrive faster than they are judged, the subscription waits. The bus then drops the oldest ones and logs that. Lost
-// results delay a decision, but never make a wrong one.
+// If results arrive faster than they are judged, the arbiter finishes its rounds, and leaves new ones to the checks' next results. If that
+// isn't enough, the bus drops results and logs that. Lost results delay a decision, but never make a wrong one.
 //
 // # Decisions
 //

@@ -86,10 +86,11 @@ func (a *Arbiter) handleInput(ctx context.Context, i input) {
 		in.Result = a.vote(in.Result)
 		i.in = in
 		a.statistics.book.AddResult(in.Result)
+		if a.isBehind(i) && round.MayPutOff(a.state, in.Result) {
+			a.late++
+			return
+		}
 		if !vote {
-			if a.now.Sub(i.at) > round.MaxWait {
-				a.late++
-			}
 			a.apply(ctx, round.History{Result: in.Result, Time: at}, i.at)
 			return
 		}
@@ -110,6 +111,12 @@ func (a *Arbiter) handleInput(ctx context.Context, i input) {
 	}
 	a.apply(ctx, i.in, i.at)
 	a.proposeUncommitted(ctx)
+}
+
+// isBehind reports whether an input has waited long, and many more wait. New rounds would then lengthen the queue, until all answers come
+// after their deadlines, and nothing is decided any more.
+func (a *Arbiter) isBehind(i input) bool {
+	return len(a.inputs) > queue/4 && time.Since(i.at) > round.MaxWait
 }
 
 func (a *Arbiter) present(ctx context.Context, p *events.Presence, at time.Time) {

@@ -269,6 +269,51 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 	}
 }
 
+// An arbiter that is behind finishes its rounds. It leaves a new one to the check's next result, if that comes soon.
+func TestBehindBeginsNoRound(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		interval, waited time.Duration
+		waiting          int
+		hasRound, heard  bool
+	}{
+		"behind":          {time.Minute, 2 * time.Second, queue / 2, false, false},
+		"a round has run": {time.Minute, 2 * time.Second, queue / 2, true, true},
+		"a rare check":    {time.Hour, 2 * time.Second, queue / 2, false, true},
+		"a short queue":   {time.Minute, 2 * time.Second, queue / 8, false, true},
+		"a burst":         {time.Minute, -time.Hour, queue / 2, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			at := time.Now().Add(-c.waited)
+			a := &Arbiter{
+				state: round.New("fra"), troubles: trouble.New("fra", trouble.DefaultRules()), metrics: newMetrics(nil), statistics: newStatistics(Options{}),
+				door: round.NewDoor(at), inputs: make(chan input, queue), // The door is still closed, so no result needs the bus.
+			}
+			for range c.waiting {
+				a.inputs <- input{}
+			}
+			check := events.Check{Host: "www.example.com", Test: "ssh"}
+			def := events.Definition{
+				Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+				Interval: events.Millis(c.interval), Agree: 2,
+			}
+			round.Apply(a.state, round.CatalogChanged{Checks: []events.Definition{def}}, at)
+			if c.hasRound {
+				round.Apply(a.state, round.NodePresent{Presence: &events.Presence{Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}, at)
+				round.Apply(a.state, round.Arrived{Result: &events.Result{ID: "1", Node: "fra", Site: "fra", Check: check, Status: events.Fail}}, at)
+			}
+			r := &events.Result{ID: "2", Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
+			a.handleInput(t.Context(), input{in: round.Arrived{Result: r}, at: at})
+			v, _ := viewOf(a.state, check)
+			heard := slices.ContainsFunc(v.Words, func(w events.NodeVote) bool { return w.Node == "nyc" })
+			if heard != c.heard || (a.late == 0) != c.heard {
+				t.Errorf("heard: %v; put off: %d", heard, a.late)
+			}
+		})
+	}
+}
+
 // A node whose clock is a year ahead has stored the corrected time. Its restart is no gap of a year.
 func TestRestartWithAFastClockIsNoGap(t *testing.T) {
 	t.Parallel()

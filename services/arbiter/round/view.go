@@ -156,3 +156,12 @@ func (s *State) view(c *check) View {
 	}
 	return v
 }
+
+// longestPutOff is the longest interval of a check whose round may wait for its next result.
+const longestPutOff = 5 * time.Minute
+
+// MayPutOff reports whether a result could start a round now, and the check's next result comes soon enough to do that instead.
+func MayPutOff(s *State, r *events.Result) bool {
+	c := s.checks[r.Check]
+	return c != nil && c.def != nil && c.def.Interval.Duration() <= longestPutOff && r.Status.Vote() == c.startingVote()
+}
