@@ -134,7 +134,7 @@ func (b *Bus) runNow(ctx context.Context, c events.Check, nodes []string, answer
 // RunNow makes nodes run a check, and calls answer with each result. It returns when all nodes have answered, or two seconds after the
 // check's timeout. It reads no log, so it needs no majority.
 func (b *Bus) RunNow(ctx context.Context, run events.Run, nodes []string, answer func(events.Result)) error {
-	c, id := run.Check, "try-"+rand.Text()
+	c, id := run.Check, events.TryPrefix+rand.Text()
 	answers := make(chan events.Result, events.MaxVotes)
 	var subs []*Subscription
 	defer func() {

@@ -55,6 +55,9 @@ func ConfirmedID(confirmation, node string) string {
 	return confirmation + "~" + node
 }
 
+// TryPrefix begins the id of a confirmation that belongs to no round, because a person or a mailer has asked for it.
+const TryPrefix = "try-"
+
 // Subject returns the subject on which the result is published.
 func (r *Result) Subject() string { return ResultSubject(r.Node, r.Check) }
 

@@ -7,7 +7,7 @@
 //
 //   - Nothing is lost at the start: an arbiter subscribes before it reads the log. Some results inform it but don't count as
 //     votes, because they would seem to be as new as those that arrive now (round.Door): results that arrived while it was
-//     still reading, or that piled up while this process was frozen.
+//     still reading, that piled up while this process was frozen, or that are over a second older than its latest input or tick.
 //   - A committed event is never dropped here. If a message about one is lost, the arbiter reads it from the log within 30 s,
 //     and after every reconnect.
 //   - Results, presence and events are judged in the order in which they reached this process.

@@ -86,7 +86,7 @@ func (a *Arbiter) handleInput(ctx context.Context, i input) {
 		in.Result = a.vote(in.Result)
 		i.in = in
 		a.statistics.book.AddResult(in.Result)
-		if a.isBehind(i) && round.MayPutOff(a.state, in.Result) {
+		if vote && a.isBehind(i) && round.MayPutOff(a.state, in.Result) {
 			a.late++
 			return
 		}

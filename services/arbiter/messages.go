@@ -189,7 +189,7 @@ func (m *messages) overload(now time.Time, slow, late uint64) {
 		return
 	}
 	m.log.Warn().Uint64("waited", slow-m.slow).Uint64("late", late-m.late).
-		Msg("results arrive faster than they are judged; some outages and recoveries wait for the next run")
+		Msg("results arrive faster than they are judged; some outages and recoveries may wait for the next run")
 	m.slow, m.late, m.next = slow, late, now.Add(10*time.Second)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -272,43 +273,58 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 // An arbiter that is behind finishes its rounds. It leaves a new one to the check's next result, if that comes soon.
 func TestBehindBeginsNoRound(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
+	b := bustest.New(t, 1).Bus(0)
+	type scene struct {
 		interval, waited time.Duration
-		waiting          int
-		hasRound, heard  bool
+		waiting, agree   int
+		confirms         string
+		hasRound         bool
+	}
+	for name, c := range map[string]struct {
+		change func(*scene)
+		counts bool
 	}{
-		"behind":          {time.Minute, 2 * time.Second, queue / 2, false, false},
-		"a round has run": {time.Minute, 2 * time.Second, queue / 2, true, true},
-		"a rare check":    {time.Hour, 2 * time.Second, queue / 2, false, true},
-		"a short queue":   {time.Minute, 2 * time.Second, queue / 8, false, true},
-		"a burst":         {time.Minute, -time.Hour, queue / 2, false, true},
+		"behind":          {func(*scene) {}, false},
+		"a late answer":   {func(s *scene) { s.confirms = "a round" }, false},
+		"a round is on":   {func(s *scene) { s.hasRound = true }, true},
+		"a rare check":    {func(s *scene) { s.interval = time.Hour }, true},
+		"a short queue":   {func(s *scene) { s.waiting = queue / 8 }, true},
+		"a burst":         {func(s *scene) { s.waited = -time.Hour }, true},
+		"a single node":   {func(s *scene) { s.agree = 1 }, true},
+		"a parent is run": {func(s *scene) { s.confirms = events.TryPrefix + "1" }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			at := time.Now().Add(-c.waited)
-			a := &Arbiter{
-				state: round.New("fra"), troubles: trouble.New("fra", trouble.DefaultRules()), metrics: newMetrics(nil), statistics: newStatistics(Options{}),
-				door: round.NewDoor(at), inputs: make(chan input, queue), // The door is still closed, so no result needs the bus.
+			s := scene{interval: time.Minute, waited: 2 * time.Second, waiting: queue / 2, agree: 2}
+			c.change(&s)
+			at := time.Now().Add(-s.waited)
+			a, err := New(Options{Bus: b, Node: "fra"})
+			if err != nil {
+				t.Fatal(err)
 			}
-			for range c.waiting {
+			a.door = round.NewDoor(at.Add(-round.Listen))
+			a.writing.Add(allWriters)
+			for range s.waiting {
 				a.inputs <- input{}
 			}
 			check := events.Check{Host: "www.example.com", Test: "ssh"}
 			def := events.Definition{
 				Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
-				Interval: events.Millis(c.interval), Agree: 2,
+				Interval: events.Millis(s.interval), Agree: s.agree,
 			}
 			round.Apply(a.state, round.CatalogChanged{Checks: []events.Definition{def}}, at)
-			if c.hasRound {
-				round.Apply(a.state, round.NodePresent{Presence: &events.Presence{Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}, at)
+			for _, node := range []string{"fra", "nyc"} {
+				round.Apply(a.state, round.NodePresent{Presence: &events.Presence{Node: node, Site: node, Plugins: []string{"ssh"}}}, at)
+			}
+			if s.hasRound {
 				round.Apply(a.state, round.Arrived{Result: &events.Result{ID: "1", Node: "fra", Site: "fra", Check: check, Status: events.Fail}}, at)
 			}
-			r := &events.Result{ID: "2", Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
+			r := &events.Result{ID: "2", Confirms: s.confirms, Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
 			a.handleInput(t.Context(), input{in: round.Arrived{Result: r}, at: at})
 			v, _ := viewOf(a.state, check)
-			heard := slices.ContainsFunc(v.Words, func(w events.NodeVote) bool { return w.Node == "nyc" })
-			if heard != c.heard || (a.late == 0) != c.heard {
-				t.Errorf("heard: %v; put off: %d", heard, a.late)
+			counted := v.Pending != nil || v.Round == r.ID
+			if counted != c.counts {
+				t.Errorf("the vote has led to %+v", v)
 			}
 		})
 	}

@@ -2,6 +2,7 @@ package round
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -160,8 +161,13 @@ func (s *State) view(c *check) View {
 // longestPutOff is the longest interval of a check whose round may wait for its next result.
 const longestPutOff = 5 * time.Minute
 
-// MayPutOff reports whether a result could start a round now, and the check's next result comes soon enough to do that instead.
+// MayPutOff reports whether a result would start a round that waits for other nodes, and the check's next result comes soon enough to do
+// that instead. It never does for a run that somebody has asked for, as a mailer does with a parent.
 func MayPutOff(s *State, r *events.Result) bool {
 	c := s.checks[r.Check]
-	return c != nil && c.def != nil && c.def.Interval.Duration() <= longestPutOff && r.Status.Vote() == c.startingVote()
+	if c == nil || c.def == nil || r.Status.Vote() != c.startingVote() {
+		return false
+	}
+	isAwaited := strings.HasPrefix(r.Confirms, events.TryPrefix)
+	return c.def.Agree > 1 && c.def.Interval.Duration() <= longestPutOff && !isAwaited
 }

@@ -87,7 +87,7 @@ func (r *Runner) WorkerState() worker.State {
 	return r.resident.workers.State()
 }
 
-// run runs a command in a worker. It returns false if the command must run as a program. For an included plugin, NotRun is the reason.
+// run runs a command in a worker. It returns false if the command must run again, or as a program. For an included plugin, NotRun is the reason.
 func (r *resident) run(ctx context.Context, c *command, file knownFile) (o outcome, ok bool) {
 	if r == nil || ctx.Err() != nil {
 		return outcome{}, false
