@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -14,8 +13,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/child"
 	"github.com/dmonitor/dmonitor/internal/proc"
-	"github.com/dmonitor/dmonitor/internal/rules/problem"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const (
@@ -68,7 +65,7 @@ func (w *backlogWatch) beside(build proc.Builder) proc.Builder {
 
 func (w *backlogWatch) lasts() bool {
 	all := w.problems.Load()
-	return all != nil && slices.ContainsFunc(all.List(), func(p events.Problem) bool { return p.Kind == problem.KindBacklog })
+	return all != nil && all.HasBacklog()
 }
 
 // tuneRuntime adapts Go's runtime to what the process has to do, until ctx ends. GOGC and GOMAXPROCS in the environment override it.

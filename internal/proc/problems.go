@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -60,6 +61,18 @@ func (p *Problems) List() []events.Problem {
 	}
 	h.Tidy()
 	return h.Problems
+}
+
+// HasBacklog reports whether notifications are behind. Work that can wait then leaves the CPU to them.
+func (p *Problems) HasBacklog() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, one := range p.all {
+		if one.Kind == problem.KindBacklog {
+			return true
+		}
+	}
+	return false
 }
 
 // problemsCollector counts the problems on request.

@@ -73,7 +73,9 @@ type Options struct {
 	Metrics prometheus.Registerer
 	// Problems is where the mailer reports its problems; nil: nowhere.
 	Problems problem.Reporter
-	Log      zerolog.Logger
+	// HasBacklog reports whether the notifications of this process are behind; nil: never.
+	HasBacklog func() bool
+	Log        zerolog.Logger
 }
 
 // timing holds every duration of the mailer, so that tests can shorten them.
@@ -132,11 +134,12 @@ type Mailer struct {
 	warned     warned
 	others     otherHosts
 
-	channels *channelSender
-	chats    *chats
-	drills   *drills
-	problems problem.Reporter // nil: they are reported nowhere
-	metrics  metrics
+	channels   *channelSender
+	chats      *chats
+	drills     *drills
+	problems   problem.Reporter // nil: they are reported nowhere
+	hasBacklog func() bool      // may be nil
+	metrics    metrics
 }
 
 // New makes a mailer. Errors name the setting that is wrong, and the remedy.
@@ -167,7 +170,7 @@ func newMailer(b *bus.Bus, o Options, post *smtp.Client, t timing) *Mailer {
 		bus: b, node: o.Node, config: o.Config, key: o.Key, flapping: o.Flapping, remind: o.Remind,
 		routes: newMailRoutes(o, post), timing: t, log: o.Log, clock: cmp.Or[Clock](o.Clock, &bus.Clock{}),
 		loop: newLoop(), configured: make(chan struct{}, 1), warned: warned{complete: make(chan struct{})},
-		problems: o.Problems, metrics: newMetrics(o.Metrics),
+		problems: o.Problems, hasBacklog: o.HasBacklog, metrics: newMetrics(o.Metrics),
 	}
 	m.began = m.now()
 	m.others.opened = make(chan struct{}, 1)

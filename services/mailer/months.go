@@ -45,6 +45,9 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 		s.steady = time.Time{}
 		return now.Add(monthAgain), nil
 	}
+	if s.m.hasBacklog != nil && s.m.hasBacklog() { // To read the history would delay the notifications even more.
+		return now.Add(monthAgain), nil
+	}
 	if s.steady.IsZero() || moment.Step(s.steady, now).Abs() > clockSet {
 		s.steady = now
 	}

@@ -17,7 +17,7 @@ func Part(p *proc.Process) (proc.Part, error) {
 	m, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Log: p.Log,
 		SMTPURL: p.Env.SMTPURL, PasswordFile: p.Env.SMTPPassword, From: p.Env.MailFrom, Page: p.Env.HTTPURL, Key: p.Ring, Data: p.Env.Data, Metrics: p.Metrics,
-		Problems: p.Problems, Config: p.Env.Config, Clock: p.Clock,
+		Problems: p.Problems, HasBacklog: p.Problems.HasBacklog, Config: p.Env.Config, Clock: p.Clock,
 		Flapping: p.Env.Flapping,
 		Remind:   p.Env.Defaults().Remind,
 		Settings: p.ChannelSettings,

@@ -75,6 +75,7 @@ type Options struct {
 	Editors     func() confdir.Editors   // returns what editors.yaml allows; nil: nothing more
 	Traces      bool                     // trace the paths to hosts
 	Problems    problem.Reporter
+	HasBacklog  func() bool // reports whether the notifications of this process are behind; nil: never
 	Version     string      // of dmonitor
 	Arbiter     *proc.Pulse // of the arbiter in the same process; nil: there is none
 	Log         zerolog.Logger

@@ -28,7 +28,8 @@ func part(p *proc.Process, arbiter *proc.Pulse) (proc.Part, error) {
 	s, err := New(Options{
 		Bus: p.Bus, Node: p.Env.Node, Site: p.Env.Site, Version: proc.Version(), Log: p.Log,
 		PluginDirs: child.Dirs(p.Env.Config, p.Env.Plugins...), Concurrency: p.Env.Concurrency,
-		Limits: &limits, Socket: p.Env.PluginSocket, Problems: p.Problems, Metrics: p.Metrics, SiteProof: siteProof(p), Arbiter: arbiter,
+		Limits: &limits, Socket: p.Env.PluginSocket, Problems: p.Problems, HasBacklog: p.Problems.HasBacklog,
+		Metrics: p.Metrics, SiteProof: siteProof(p), Arbiter: arbiter,
 		Secrets: config.secret, Address: config.address, Beats: p.Beats, Editors: editorsIn(p.Env.Config), Traces: p.Env.Traces != "off",
 	})
 	if err != nil {
