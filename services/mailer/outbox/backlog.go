@@ -172,3 +172,17 @@ func (s *State) reportIfBehind(x *story, e Event) {
 		s.report(BacklogProblem, s.Timing.stepIn(), behind)
 	}
 }
+
+// prolongBacklog keeps a backlog reported until its last notices are sent. They wait for the end of a pause, and then need a search each.
+func (s *State) prolongBacklog() {
+	if s.reported[BacklogProblem] == nil {
+		return
+	}
+	for t := range s.overdue {
+		for _, n := range t.news {
+			if n.isUnsent() {
+				s.reportIfBehind(n.story, n.Event)
+			}
+		}
+	}
+}

@@ -86,6 +86,20 @@ func TestBacklogShowsAfterAMinute(t *testing.T) {
 	w.expect(!w.problems[BacklogProblem], "it still shows")
 }
 
+func TestBacklogShowsUntilItsLastNoticeIsSent(t *testing.T) {
+	w := newWorld(t, 1)
+	names := w.backlog()
+	w.stayBusy(65)
+	slow := w.hold(before, every[Send])
+	w.noConsumer = false
+	w.wait(50 * second)
+	w.expect(w.problems[BacklogProblem], "it has ended while its notices are in hand")
+	slow.end()
+	w.wait(3 * minute)
+	w.wantEach(ann, names, "DOWN")
+	w.expect(!w.problems[BacklogProblem], "it still shows")
+}
+
 func TestLongQueueShowsAsABacklog(t *testing.T) {
 	w := newWorld(t, 1)
 	slow := w.hold(before, every[Queue])

@@ -372,6 +372,7 @@ func (s *State) probeBus() {
 		s.probing, s.failing = false, time.Time{}
 		return
 	}
+	s.prolongBacklog()
 	s.call(Probe{}, func(got Result) {
 		s.refusal = cmp.Or(got.busError(), s.refusal)
 		switch {
