@@ -7,19 +7,30 @@ import (
 )
 
 const (
-	// oneJobIn is how many intervals apart the checks of a storm run. With more, their results would be stale.
-	oneJobIn = 3
+	// manyChecks is from how many checks on they can take the CPU from the notifications.
+	manyChecks = 1000
 	// inStormFor is how long after its latest failure a check belongs to the storm.
 	inStormFor = 30 * time.Minute
 )
 
-// givesWay reports whether a job is left out while notifications are behind. Suppose 20,000 checks have failed: to ask them all again each
-// minute takes the CPU that their notifications need, and any news of them would wait behind those. All nodes leave out the same jobs.
-func givesWay(j *events.Job, sinceFailure time.Duration) bool {
-	interval := j.Interval.Duration()
-	if interval > time.Minute || sinceFailure > inStormFor {
+// givesWay records a job, and reports whether it is left out while notifications are behind. Suppose 20,000 checks have failed:
+// to ask them all again each minute takes the CPU that their notifications need, and any news of them would wait behind those. So they run
+// in every second interval. With longer gaps, their results would be stale.
+func (l *lastVotes) givesWay(j *events.Job, now time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	last, known := l.checks[j.Check]
+	if !known {
 		return false
 	}
-	turn := uint64(j.Due.UnixNano()/int64(interval)) + j.Check.Hash()%oneJobIn //nolint:gosec // It is after 1970.
-	return turn%oneJobIn != 0
+	interval := j.Interval.Duration()
+	isRegular := j.Due.Sub(last.due) == interval // An extra job has a reason, such as a heartbeat that has arrived.
+	last.due = j.Due
+	l.checks[j.Check] = last
+	if !isRegular || len(l.checks) < manyChecks || interval > time.Minute || now.Sub(last.failed) > inStormFor {
+		return false
+	}
+	// Three nodes run a check a third of its interval apart. They take turns, so that one of them still runs it in each interval.
+	third := uint64(3 * j.Due.UnixMilli() / interval.Milliseconds()) //nolint:gosec // It is after 1970.
+	return (third+j.Check.Hash())%2 == 0
 }

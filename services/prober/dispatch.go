@@ -13,7 +13,7 @@ import (
 func (p *Prober) handleJob(ctx context.Context, j events.Job) {
 	now := time.Now()
 	p.last.recordRequest(j.Check, j.Interval.Duration(), now)
-	if p.o.HasBacklog != nil && p.o.HasBacklog() && givesWay(&j, now.Sub(p.last.failed(j.Check))) {
+	if p.last.givesWay(&j, now) && p.o.HasBacklog != nil && p.o.HasBacklog() {
 		return
 	}
 	p.enqueue(ctx, &admit.Request{Run: j.Run, ID: j.ID, Owner: j.Owner, Due: j.Due, Arrived: now, MaxWait: j.Interval.Duration()})

@@ -18,7 +18,7 @@
 //     arbiter's round is almost over then), and, while 8,192 requests or 8 MiB of them wait, one of the owner that has the most.
 //     Presence.Late counts it. Within about a second the prober publishes a result of status unknown with the reason: this node
 //     abstains. Every request gets one result at most, run or not, so an overload puts no more on the bus than normal work.
-//   - While this process's notifications are behind, checks that have failed lately run in every third interval only (backlog.go).
+//   - While this process's notifications are behind, checks that have failed lately run in every second interval only (backlog.go).
 //   - If a plugin times out or fails because it waited for a processor, its result is unknown, too, and the next job gets more time, up to
 //     ten minutes. A host that really fails or hangs is DOWN after about a dozen runs at most. That needs Linux.
 //   - If a check fails at one of a name's addresses, the node tries them all once, after it has published the result. That takes no slot, isn't

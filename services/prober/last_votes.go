@@ -28,6 +28,7 @@ type lastVote struct {
 	status      events.Status // empty: no result yet
 	interval    time.Duration // of its jobs
 	until       time.Time     // the next job arrives before that
+	due         time.Time     // of its latest job
 	failed      time.Time     // when it last voted DOWN
 	failedTries int           // since the first job
 	unsettled   int           // so many more results may start a round
@@ -75,13 +76,6 @@ func (l *lastVotes) interval(c events.Check) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.checks[c].interval
-}
-
-// failed returns when this node last voted DOWN on a check; the zero time if it never has.
-func (l *lastVotes) failed(c events.Check) time.Time {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.checks[c].failed
 }
 
 // recordStatus records the status of a result, and returns its urgency: that of news, unless the one before it had the same.

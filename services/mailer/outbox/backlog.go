@@ -42,10 +42,12 @@ const longestSlow = 5 * time.Minute
 
 // noteFlow records that the queue works. That matters only in a storm, in which some calls time out behind others.
 func (s *State) noteFlow() {
-	if s.isBusy() || 2*len(s.overdue) >= s.Limits.Events {
+	if s.hasMuchUnsent() {
 		s.flowed = s.now
 	}
 }
+
+func (s *State) hasMuchUnsent() bool { return s.isBusy() || 2*len(s.overdue) >= s.Limits.Events }
 
 // slowUntil returns until when a step that has made no progress since some time counts as merely slow.
 func (s *State) slowUntil(since time.Time) time.Time {
@@ -169,13 +171,13 @@ func (s *State) ageOf(x *story, decided time.Time) time.Duration {
 func (s *State) reportIfBehind(x *story, e Event) {
 	if s.now.Sub(moment.Later(s.whenDecided(x, e), s.gap)) > problem.BehindAfter {
 		behind := problem.New(problem.NotificationsBehind, events.Problem{Text: problem.BehindText, Remedy: problem.BacklogRemedy})
-		s.report(BacklogProblem, s.Timing.stepIn(), behind)
+		s.report(BacklogProblem, s.Timing.Stuck, behind) // By then the last events are overdue: see prolongBacklog.
 	}
 }
 
 // prolongBacklog keeps a backlog reported until its last notices are sent. They wait for the end of a pause, and then need a search each.
 func (s *State) prolongBacklog() {
-	if s.reported[BacklogProblem] == nil {
+	if s.reported[BacklogProblem] == nil || !s.hasMuchUnsent() { // A few may wait for a server that hangs.
 		return
 	}
 	for t := range s.overdue {
