@@ -13,7 +13,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -272,8 +271,6 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 
 // An arbiter that is behind finishes its rounds. It leaves a new one to the check's next result, if that comes soon.
 func TestBehindBeginsNoRound(t *testing.T) {
-	t.Parallel()
-	b := bustest.New(t, 1).Bus(0)
 	type scene struct {
 		interval, waited time.Duration
 		waiting, agree   int
@@ -294,38 +291,39 @@ func TestBehindBeginsNoRound(t *testing.T) {
 		"a parent is run": {func(s *scene) { s.confirms = events.TryPrefix + "1" }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := scene{interval: time.Minute, waited: 2 * time.Second, waiting: queue / 2, agree: 2}
-			c.change(&s)
-			at := time.Now().Add(-s.waited)
-			a, err := New(Options{Bus: b, Node: "fra"})
-			if err != nil {
-				t.Fatal(err)
-			}
-			a.door = round.NewDoor(at.Add(-round.Listen))
-			a.writing.Add(allWriters)
-			for range s.waiting {
-				a.inputs <- input{}
-			}
-			check := events.Check{Host: "www.example.com", Test: "ssh"}
-			def := events.Definition{
-				Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
-				Interval: events.Millis(s.interval), Agree: s.agree,
-			}
-			round.Apply(a.state, round.CatalogChanged{Checks: []events.Definition{def}}, at)
-			for _, node := range []string{"fra", "nyc"} {
-				round.Apply(a.state, round.NodePresent{Presence: &events.Presence{Node: node, Site: node, Plugins: []string{"ssh"}}}, at)
-			}
-			if s.hasRound {
-				round.Apply(a.state, round.Arrived{Result: &events.Result{ID: "1", Node: "fra", Site: "fra", Check: check, Status: events.Fail}}, at)
-			}
-			r := &events.Result{ID: "2", Confirms: s.confirms, Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
-			a.handleInput(t.Context(), input{in: round.Arrived{Result: r}, at: at})
-			v, _ := viewOf(a.state, check)
-			counted := v.Pending != nil || v.Round == r.ID
-			if counted != c.counts {
-				t.Errorf("the vote has led to %+v", v)
-			}
+			faketime.Test(t, func(t *testing.T) {
+				s := scene{interval: time.Minute, waited: 2 * time.Second, waiting: queue / 2, agree: 2}
+				c.change(&s)
+				at := time.Now().Add(-s.waited)
+				a, err := New(Options{Bus: faketime.Member(t).Bus(0), Node: "fra"})
+				if err != nil {
+					t.Fatal(err)
+				}
+				a.door = round.NewDoor(at.Add(-round.Listen))
+				a.writing.Add(allWriters)
+				for range s.waiting {
+					a.inputs <- input{}
+				}
+				check := events.Check{Host: "www.example.com", Test: "ssh"}
+				def := events.Definition{
+					Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+					Interval: events.Millis(s.interval), Agree: s.agree,
+				}
+				round.Apply(a.state, round.CatalogChanged{Checks: []events.Definition{def}}, at)
+				for _, node := range []string{"fra", "nyc"} {
+					round.Apply(a.state, round.NodePresent{Presence: &events.Presence{Node: node, Site: node, Plugins: []string{"ssh"}}}, at)
+				}
+				if s.hasRound {
+					round.Apply(a.state, round.Arrived{Result: &events.Result{ID: "1", Node: "fra", Site: "fra", Check: check, Status: events.Fail}}, at)
+				}
+				r := &events.Result{ID: "2", Confirms: s.confirms, Node: "nyc", Site: "nyc", Check: check, Status: events.Fail}
+				a.handleInput(t.Context(), input{in: round.Arrived{Result: r}, at: at})
+				v, _ := viewOf(a.state, check)
+				counted := v.Pending != nil || v.Round == r.ID
+				if counted != c.counts {
+					t.Errorf("the vote has led to %+v", v)
+				}
+			})
 		})
 	}
 }
