@@ -20,6 +20,12 @@ func others(name string) []string {
 // losses counts the connections to other members that the node has lost, according to its log.
 func (n *node) losses() int { return strings.Count(n.logged(), "lost the connection to the node ") }
 
+// hasConnection reports whether a connection to another member is still open. The log says "lost" up to 10 s earlier. If the network
+// heals in that time, what the others have sent meanwhile still arrives.
+func (n *node) hasConnection() bool {
+	return n.Run("", "ss", "-Htn", "state", "established", "( sport = :2929 or dport = :2929 ) and not dst "+addrs[n.name]) != ""
+}
+
 // A node whose cable is unplugged can reach neither the others, nor the host, nor the mail server. That is no outage of the
 // host, and nobody is notified. When the host really goes down meanwhile, people are notified once, thanks to the two
 // others. When the node is back, it opens nothing again and sends nothing again. Each node is cut off once, so the leader of
@@ -70,14 +76,14 @@ func TestPartition(t *testing.T) {
 	for i, alone := range nodes {
 		rest := others(alone)
 		t.Logf("%s is parted from the others", alone)
-		before := s.nodes[alone].losses()
+		rig.Until(t, alone+" is connected", s.nodes[alone].hasConnection)
 		s.faults(slices.Concat(cut(alone, rest[0]), cut(alone, rest[1]))...)
 		s.host.Down()
 		s.miss(2*i, alone)
 		s.awaitEvents(i+1, i, rest...)
 		s.awaitResults(2, rest...)
 		s.up()
-		rig.Until(t, alone+" has lost both others", func() bool { return s.nodes[alone].losses() >= before+2 })
+		rig.Until(t, alone+" has lost both others", func() bool { return !s.nodes[alone].hasConnection() })
 		s.miss(2*i+1, alone)
 		s.awaitEvents(i+1, i+1, rest...)
 		s.awaitResults(2, rest...)
