@@ -175,7 +175,7 @@ func (s *State) reportIfBehind(x *story, e Event) {
 	}
 }
 
-// prolongBacklog keeps a backlog reported until its last notices are sent. They wait for the end of a pause, and then need a search each.
+// prolongBacklog keeps a backlog reported while many of its notices are unsent. They wait for the end of a pause, and then need a search each.
 func (s *State) prolongBacklog() {
 	if s.reported[BacklogProblem] == nil || !s.hasMuchUnsent() { // A few may wait for a server that hangs.
 		return
