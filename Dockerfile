@@ -6,7 +6,7 @@
 # It needs neither BuildKit nor anything else beyond a plain "docker build".
 
 # Any image with Go will do, such as one that also has Go's build cache: docker build --build-arg GO_IMAGE=...
-ARG GO_IMAGE=golang:1.26-bookworm
+ARG GO_IMAGE=golang:1.27-bookworm
 FROM $GO_IMAGE AS build
 WORKDIR /src
 # Without the workspace, as "go install" on somebody's machine would build it.

@@ -5,12 +5,12 @@ VERSION ?= $(shell packaging/version --program)
 # The names of targets can have no blanks, while the path of the clone may.
 TOOLS   := .cache/bin
 
-GOLANGCI_LINT := $(TOOLS)/golangci-lint-v2.15.0
-GOVULNCHECK   := $(TOOLS)/govulncheck-v1.9.0
+GOLANGCI_LINT := $(TOOLS)/golangci-lint-v2.16.0
+GOVULNCHECK   := $(TOOLS)/govulncheck-v1.11.0
 # The newest nfpm whose own dependencies are available from the module proxy.
-NFPM          := $(TOOLS)/nfpm-v2.45.2
+NFPM          := $(TOOLS)/nfpm-v2.49.2
 MD2MAN        := $(TOOLS)/go-md2man-v2.0.7
-HELM          := $(TOOLS)/helm-v4.3.2
+HELM          := $(TOOLS)/helm-v4.3.3
 
 # The product is one module. What only the tests need is in another one, so that users who install dmonitor don't get it.
 MODULES  := . ./tests
@@ -418,11 +418,11 @@ cross: ## compile everything, with the tests, for macOS and 32-bit ARM
 	GOOS=linux GOARCH=arm $(GO) build $(QUICK) -ldflags="-s -w" $(MAINS)
 
 $(GOLANGCI_LINT):
-	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 	mv $(TOOLS)/golangci-lint $@
 
 $(NFPM):
-	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
 	mv $(TOOLS)/nfpm $@
 
 $(MD2MAN):
@@ -430,9 +430,9 @@ $(MD2MAN):
 	mv $(TOOLS)/go-md2man $@
 
 $(HELM):
-	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install helm.sh/helm/v4/cmd/helm@v4.3.2
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install helm.sh/helm/v4/cmd/helm@v4.3.3
 	mv $(TOOLS)/helm $@
 
 $(GOVULNCHECK):
-	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install golang.org/x/vuln/cmd/govulncheck@v1.9.0
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install golang.org/x/vuln/cmd/govulncheck@v1.11.0
 	mv $(TOOLS)/govulncheck $@

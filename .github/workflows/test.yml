@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           # go-version-file would install exactly the oldest Go that go.mod allows, without its security fixes.
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
           # The Makefile names the linter's version. It also gives this job its own cache: only one job can save under a key.
           cache-dependency-path: |
@@ -45,7 +45,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           # go-version-file would install exactly the oldest Go that go.mod allows, without its security fixes.
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
           cache-dependency-path: |
             go.sum

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	goImage       = "golang:1.26-bookworm"
+	goImage       = "golang:1.27-bookworm"
 	compiledImage = "dmonitor-test-go"
 	// compiledLabel marks the image with Go's build cache, and what Docker has built on it. Its value identifies the dependencies.
 	compiledLabel = "org.dmonitor.compiled"
