@@ -118,7 +118,7 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 // is the node's own only if no address could be tried.
 func (c *call) dial(ctx context.Context, host string, port uint16) (net.Conn, error) {
 	won, failed, err := tryHost(ctx, c, host, trial[net.Conn]{
-		service: service{port: port}, stagger: dialStagger, limit: maxAddrs,
+		port: port, stagger: dialStagger, limit: maxAddrs,
 		try: func(ctx context.Context, a netip.Addr) (net.Conn, error) {
 			d := net.Dialer{KeepAlive: -1} // a check has a deadline
 			return d.DialContext(ctx, "tcp", netip.AddrPortFrom(a, port).String())

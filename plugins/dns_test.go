@@ -82,7 +82,7 @@ func rr(typ dnsmessage.Type, body dnsmessage.ResourceBody) dnsmessage.Resource {
 
 // answersOf are the answers of the tests' server, by the first label of the name.
 func answersOf(q dnsmessage.Message, tcp bool) []dnsmessage.Message {
-	a := dnsmessage.Message{Header: dnsmessage.Header{ID: q.ID, Response: true, RecursionAvailable: true}, Questions: q.Questions}
+	a := dnsmessage.Message{ID: q.ID, Response: true, RecursionAvailable: true, Questions: q.Questions}
 	one := func(records ...dnsmessage.Resource) []dnsmessage.Message {
 		a.Answers = records
 		return []dnsmessage.Message{a}
@@ -194,7 +194,7 @@ func TestDNS(t *testing.T) {
 	t.Parallel()
 	port := serveDNS(t, answersOf)
 	onlyRefuses := serveDNS(t, func(q dnsmessage.Message, _ bool) []dnsmessage.Message {
-		return []dnsmessage.Message{{Header: dnsmessage.Header{ID: q.ID, Response: true, RCode: dnsmessage.RCodeRefused}, Questions: q.Questions}}
+		return []dnsmessage.Message{{ID: q.ID, Response: true, RCode: dnsmessage.RCodeRefused, Questions: q.Questions}}
 	})
 	cases := []struct {
 		rule string
@@ -318,7 +318,7 @@ func FuzzDNSReply(f *testing.F) {
 		f.Fatal(err)
 	}
 	for _, label := range []string{"www", "servfail", "signed", "long", "old"} {
-		q := dnsmessage.Message{Header: dnsmessage.Header{ID: 7}, Questions: []dnsmessage.Question{{Name: dnsName(label + ".x.example."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}}}
+		q := dnsmessage.Message{ID: 7, Questions: []dnsmessage.Question{{Name: dnsName(label + ".x.example."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}}}
 		for _, a := range answersOf(q, true) {
 			a.Questions = []dnsmessage.Question{{Name: d.name, Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}}
 			b, err := a.Pack()
@@ -339,7 +339,7 @@ func FuzzDNSReply(f *testing.F) {
 		if len(r.records) > maxRecords {
 			t.Errorf("%d records", len(r.records))
 		}
-		for _, other := range []dnsCheck{{}, {all: true, expect: []string{"192.0.2.1"}}, {dnsQuestion: dnsQuestion{dnssec: true}}, {none: true}, {plain: true}} {
+		for _, other := range []dnsCheck{{}, {all: true, expect: []string{"192.0.2.1"}}, {dnssec: true}, {none: true}, {plain: true}} {
 			other.call, other.name, other.typ = d.call, d.name, d.typ
 			o := other.judge(r, clockSynced)
 			checkForm(t, o.exit, o.String())

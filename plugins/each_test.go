@@ -140,7 +140,7 @@ func TestEachAddressWithinTheTimeout(t *testing.T) {
 // An address without a result never turns a failure into something that counts as up.
 func TestCombineWithoutAResult(t *testing.T) {
 	at := func(exit int, untried bool) verdictAt {
-		return verdictAt{outcome: outcome{exit: exit}, addr: netip.IPv6Loopback(), untried: untried}
+		return verdictAt{exit: exit, addr: netip.IPv6Loopback(), untried: untried}
 	}
 	for _, c := range []struct {
 		other   int

@@ -23,7 +23,7 @@ func TestBusyNodeIsNotTheHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer plain.Close()
-	k := course{last: &leg{ending: ending{phase: phaseAnswer}}, took: times{phaseConnect: time.Hour}}
+	k := course{last: &leg{phase: phaseAnswer}, took: times{phaseConnect: time.Hour}}
 	conn, began := k.watch(plain, time.Hour), time.Now()
 	_, _ = io.WriteString(conn, "ping")
 	hosts := receive(t, answered).Sub(began)

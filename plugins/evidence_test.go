@@ -166,7 +166,7 @@ func TestARefusalCountsMoreThanTheSilenceOfAnEarlierAddress(t *testing.T) {
 
 func TestAnUnclearErrorIsNoWrongAnswer(t *testing.T) {
 	t.Parallel()
-	k := &course{last: &leg{ending: ending{phase: phaseAnswer}}}
+	k := &course{last: &leg{phase: phaseAnswer}}
 	k.note(syscall.ENETDOWN)
 	if e := k.evidence(outcome{exit: exitFail}); e.fault != "" {
 		t.Errorf("the fault is %q", e.fault)

@@ -101,8 +101,8 @@ func (r *randomQuestions) join(about zoneAt, wait time.Duration) (*randomQuestio
 			return nil, err
 		}
 		question = &randomQuestion{
-			dnsQuestion: dnsQuestion{name: name, typ: dnsType(dnsmessage.TypeA), askValidated: true},
-			about:       about, shortest: wait, ended: make(chan struct{}),
+			name: name, typ: dnsType(dnsmessage.TypeA), askValidated: true,
+			about: about, shortest: wait, ended: make(chan struct{}),
 		}
 		if r.unsent == nil {
 			r.unsent = map[zoneAt]*randomQuestion{}

@@ -52,7 +52,7 @@ func TestLibrariesDontDecide(t *testing.T) {
 
 // The mailbox of a zone may have a dot, as in john.doe. dnsmessage refuses such names.
 func TestDNSNameWithADot(t *testing.T) {
-	d := &dnsCheck{call: newCall(plugin{name: "check_dns"}, nil, nil), query: "x.test", dnsQuestion: dnsQuestion{typ: dnsType(dnsmessage.TypeSOA)}}
+	d := &dnsCheck{call: newCall(plugin{name: "check_dns"}, nil, nil), query: "x.test", typ: dnsType(dnsmessage.TypeSOA)}
 	if err := d.check(); err != nil {
 		t.Fatal(err)
 	}

@@ -74,7 +74,7 @@ var errIncomplete = errors.New("not every packet was answered")
 
 // pingAll pings all addresses as soon as they are known, each on its own socket, until one has answered every packet.
 func (p *pinger) pingAll(ctx context.Context) ([]*echo, error) {
-	won, failed, err := tryHost(ctx, p.call, p.call.host, trial[*echo]{service: service{transport: icmpTransport}, limit: maxPinged, try: p.pingOne})
+	won, failed, err := tryHost(ctx, p.call, p.call.host, trial[*echo]{transport: icmpTransport, limit: maxPinged, try: p.pingOne})
 	if err != nil {
 		return nil, err
 	}

@@ -133,7 +133,7 @@ func TestLoginParts(t *testing.T) {
 		"a:b\n": {"a", "b"}, "a:b:c": {"a", "b:c"}, ":p\r\n": {"", "p"}, "u:\n": {"u", ""}, "a: b \n": {"a", " b "}, "a:b\nmore\n": {"a", "b"},
 		"cn=x,dc=y:pässword\n": {"cn=x,dc=y", "pässword"},
 	} {
-		l := login{loginSource: loginSource{file: loginFile(t, text, 0o640)}}
+		l := login{file: loginFile(t, text, 0o640)}
 		if err := l.load(); err != nil || l.user != want[0] || l.password != want[1] {
 			t.Errorf("%q: %q, %q, %v; want %q", text, l.user, l.password, err, want)
 		}

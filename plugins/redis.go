@@ -19,7 +19,7 @@ type redis struct {
 }
 
 func openRedis(c *call) func(context.Context) outcome {
-	r := &redis{endpoint: endpoint{call: c, slow: slowness(c)}, role: oneOf{words: [2]string{"master", "replica"}}}
+	r := &redis{call: c, slow: slowness(c), role: oneOf{words: [2]string{"master", "replica"}}}
 	c.flags.Uint16VarP(&r.port, "port", "p", redisPort, "TCP port")
 	r.tls.asks(c, false, "use TLS")
 	r.login.asks(c)

@@ -228,7 +228,7 @@ func (c *call) lookUpForProxy(ctx context.Context, host string) ([]netip.Addr, e
 	}
 	broken := inquire()
 	if broken != nil {
-		c.addLeg(host, &leg{ending: ending{fault: faultBrokenDNS}}, times{phaseName: time.Since(began)})
+		c.addLeg(host, &leg{fault: faultBrokenDNS}, times{phaseName: time.Since(began)})
 	}
 	return nil, broken
 }

@@ -204,7 +204,7 @@ func TestDomainAndGateways(t *testing.T) {
 // A signature from the future is judged like a certificate from the future: this node's clock may be behind.
 func TestSignatureFromTheFuture(t *testing.T) {
 	now := time.Now()
-	d := &dnsCheck{call: &call{host: "192.0.2.53"}, dnsQuestion: dnsQuestion{name: dnsName("x.example."), typ: 1, dnssec: true}}
+	d := &dnsCheck{call: &call{host: "192.0.2.53"}, name: dnsName("x.example."), typ: 1, dnssec: true}
 	r := dnsReply{
 		authoritative: true,
 		records:       []dnsRecord{{typ: 1, text: "192.0.2.7"}},

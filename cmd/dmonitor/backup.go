@@ -227,7 +227,7 @@ func (c restoreCmd) finish(a *app, single, config string) error {
 	if single == "" {
 		return errors.New("the data is restored, but no files: --files is for the backup of a single node")
 	}
-	if err := (configRestoreCmd{Source: single, To: config, fromFlag: fromFlag{From: c.File}}).Run(a); err != nil {
+	if err := (configRestoreCmd{Source: single, To: config, From: c.File}).Run(a); err != nil {
 		fmt.Fprintln(a.stdout, "The data is restored, but the files aren't. Correct the following, and run: "+byHand)
 		return err
 	}

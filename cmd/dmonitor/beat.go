@@ -142,6 +142,6 @@ func (c beatCmd) runPlugin(a *app) (plugin.Answer, error) {
 		return plugin.Answer{}, err
 	}
 	defer runner.Close()
-	run := events.Run{Check: events.Check{Host: "localhost", Test: name}, Plugin: name, Args: c.command, Timeout: events.Millis(c.Timeout)}
+	run := events.Run{Host: "localhost", Test: name, Plugin: name, Args: c.command, Timeout: events.Millis(c.Timeout)}
 	return runner.Run(a.ctx, run), nil
 }

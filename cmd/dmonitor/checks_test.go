@@ -23,7 +23,7 @@ import (
 func stocked(n int, now time.Time) *inventory {
 	own := events.Contribution{Node: "tokyo", Time: now, Recipients: []events.Recipient{{Address: "ops@example.com"}, {Address: "ntfy/oncall"}, {Address: "ann@example.com"}}}
 	for i := range n {
-		d := events.Definition{Run: events.Run{Check: events.Check{Host: fmt.Sprintf("www%05d.example.com", i), Test: "https"}, Plugin: "https"}, Interval: events.Millis(time.Minute), Agree: 1, Edited: now}
+		d := events.Definition{Host: fmt.Sprintf("www%05d.example.com", i), Test: "https", Plugin: "https", Interval: events.Millis(time.Minute), Agree: 1, Edited: now}
 		if i%2 == 1 {
 			d.Group = "web"
 			own.Hosts = append(own.Hosts, events.HostFile{Host: d.Host, Groups: []string{"web"}})
@@ -37,7 +37,7 @@ func stocked(n int, now time.Time) *inventory {
 		if k == 1 {
 			status = events.Warning
 		}
-		known.Results = append(known.Results, bus.Arrived{Time: now, Result: events.Result{Check: d.Check, Node: "tokyo", Site: "tokyo", Status: status}})
+		known.Results = append(known.Results, bus.Arrived{Time: now, Check: d.Check, Node: "tokyo", Site: "tokyo", Status: status})
 	}
 	known.Last = map[events.Check]bus.Committed{down: {Outage: events.Outage{Outage: "1", Check: down, Event: events.Opened, Opened: now, Time: now}}}
 	known.Nodes = []events.Presence{{Node: "tokyo", Site: "tokyo", Plugins: []string{"https"}}}
@@ -75,8 +75,8 @@ Every setting of a check: dmonitor checks www00000.example.com/https
 // A check that was made by the API has no file, and a paused one is listed last.
 func TestStoredChecksInList(t *testing.T) {
 	t.Parallel()
-	now, runs := time.Now(), events.Definition{Run: events.Run{Check: events.Check{Host: "www", Test: "ssh"}}}
-	stored := events.Contribution{Node: events.StoreName, Checks: []events.Definition{runs}, Paused: []events.Pause{{Check: events.Check{Host: "db1", Test: "ssh"}}}}
+	now, runs := time.Now(), events.Definition{Host: "www", Test: "ssh"}
+	stored := events.Contribution{Node: events.StoreName, Checks: []events.Definition{runs}, Paused: []events.Pause{{Host: "db1", Test: "ssh"}}}
 	k := view.Known{Catalog: events.Merge([]events.Contribution{stored}), Nodes: []events.Presence{{Node: "tokyo"}}}
 	i := inventory{Inventory: view.InventoryOf(&k, nil, now)}
 	var out strings.Builder
@@ -211,7 +211,7 @@ func TestSettingsThatFollowTheSites(t *testing.T) {
 	nas, www := events.Check{Host: "nas.lan", Test: "ssh"}, events.Check{Host: "www", Test: "ssh"}
 	cat := events.Merge([]events.Contribution{{
 		Node:    "home",
-		Checks:  []events.Definition{{Run: events.Run{Check: nas}, Agree: 2}, {Run: events.Run{Check: www}, Agree: 2, AutoAgree: true}},
+		Checks:  []events.Definition{{Check: nas, Agree: 2}, {Check: www, Agree: 2, AutoAgree: true}},
 		Cluster: &events.Cluster{CheckFrom: []events.CheckFrom{{Hosts: []string{"*.lan"}, Nodes: []string{"home"}}}},
 		Known:   []events.KnownNode{{Node: "home", Site: "home"}},
 	}})

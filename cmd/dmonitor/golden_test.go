@@ -103,7 +103,7 @@ func goldenPast(t *testing.T, b *bus.Bus, now time.Time) {
 	ctx, opened := t.Context(), now.Add(-time.Minute)
 	propose := func(test string, e events.Event, status events.Status, last uint64) uint64 {
 		o := events.Outage{
-			ID: test + "-" + string(e), Outage: test, Event: e, Check: events.Check{Host: "www", Test: test}, Time: opened, Opened: opened, By: "fra",
+			ID: test + "-" + string(e), Outage: test, Event: e, Host: "www", Test: test, Time: opened, Opened: opened, By: "fra",
 			Agree: 2, Able: 2, Reason: "two sites agree",
 		}
 		for _, node := range []string{"fra", "nyc"} {
@@ -116,7 +116,7 @@ func goldenPast(t *testing.T, b *bus.Bus, now time.Time) {
 	propose("up", events.Closed, events.OK, propose("up", events.Opened, events.Fail, 0))
 	propose("down", events.Opened, events.Fail, 0)
 	noError(t, b.PutRemark(ctx, events.Remark{
-		ID: "down-acknowledged-1", Kind: events.Acknowledged, Check: events.Check{Host: "www", Test: "down"}, Outage: "down", Step: 1, Time: now, By: "ann", Reason: "on it",
+		ID: "down-acknowledged-1", Kind: events.Acknowledged, Host: "www", Test: "down", Outage: "down", Step: 1, Time: now, By: "ann", Reason: "on it",
 	}))
 	noError(t, b.PutSilence(ctx, events.Silence{ID: "now", Pattern: "www/warns", From: opened, Until: now.Add(time.Hour), By: "ann", Because: "new disk"}))
 	noError(t, b.PutSilence(ctx, events.Silence{ID: "over", Pattern: "www", From: opened, Until: opened.Add(time.Second), By: "bob"}))
@@ -126,7 +126,7 @@ func goldenPast(t *testing.T, b *bus.Bus, now time.Time) {
 	}
 	for _, from := range []time.Time{hour.AddDate(0, 0, -3), hour} {
 		s := events.Summary{
-			Period: events.Hour, Check: events.Check{Host: "www", Test: "up"}, From: from, By: "fra",
+			Period: events.Hour, Host: "www", Test: "up", From: from, By: "fra",
 			Up: events.Millis(45 * time.Minute), Down: events.Millis(15 * time.Minute),
 		}
 		noError(t, b.PutSummaries(ctx, events.Summaries{Period: s.Period, Part: events.SummaryPart(s.Check), From: s.From, Checks: []events.Summary{s}}))

@@ -120,7 +120,7 @@ func TestItself(t *testing.T) {
 				s.Members.Nodes[1].Version = "v2"
 				old := problem.New(problem.NodeLacksFeatures, events.Problem{Text: "b is too old", Remedy: "upgrade b", Since: noon, Urgent: true})
 				s.Problems = view.ProblemsOf([]events.Health{{Node: "a", Problems: []events.Problem{old}}})
-				s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleUpgrade}, Event: events.Began, Reason: old.Text, Began: noon}}
+				s.Troubles = []events.Trouble{{Kind: events.TroubleUpgrade, Event: events.Began, Reason: old.Text, Began: noon}}
 			}, false,
 			"a is the scheduler)\n  UPGRADE  a  b is too old, since " + moment(noon) + "\n  hint:  upgrade b\n\n",
 		},

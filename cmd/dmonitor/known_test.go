@@ -65,7 +65,7 @@ func TestNodeKnowsWhatTheLogsSay(t *testing.T) {
 			}
 			c := events.Check{Host: host, Test: test}
 			own.Checks = append(own.Checks, events.Definition{
-				Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Hour), Agree: 2, Edited: now,
+				Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Hour), Agree: 2, Edited: now,
 			})
 			if test != "down" {
 				continue

@@ -133,7 +133,7 @@ func TestOtherKeyIsShown(t *testing.T) {
 		t.Errorf("%+v", found)
 	}
 	s.Members.Nodes[1].Node = "b" // it was up before, with the right key
-	s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "b"}}}
+	s.Troubles = []events.Trouble{{Kind: events.TroubleNode, Node: "b"}}
 	if again := away(); len(again) != 1 || !strings.HasSuffix(again[0].Text, why) {
 		t.Errorf("with its absence in the log of troubles: %+v", again)
 	}

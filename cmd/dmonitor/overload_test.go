@@ -19,7 +19,7 @@ func TestOverloads(t *testing.T) {
 	}}
 	var results []bus.Arrived
 	add := func(node string, c events.Check, s events.Status, output string) {
-		results = append(results, bus.Arrived{Result: events.Result{Node: node, Check: c, Status: s, Output: output}})
+		results = append(results, bus.Arrived{Node: node, Check: c, Status: s, Output: output})
 	}
 	add("tokyo", blind, events.Unknown, dropped)
 	add("tokyo", up, events.OK, dropped) // the output of a plugin, not of the prober
@@ -41,7 +41,7 @@ func TestOverloads(t *testing.T) {
 		t.Errorf("no\n%sin\n%s", want, out)
 	}
 	s := view.Status{Overload: got[1:], Problems: []view.NodeProblem{
-		{Node: "tokyo", Problem: events.Problem{Kind: events.ProblemOverload, Text: "short of slots", Remedy: "repair them"}},
+		{Node: "tokyo", Kind: events.ProblemOverload, Text: "short of slots", Remedy: "repair them"},
 	}}
 	if out = screen(status{s}); !strings.Contains(out, "2 checks; it is short of slots\n  hint:  repair them\n") || strings.Count(out, "OVERLOAD") != 1 {
 		t.Errorf("want one line with the node's own reason:\n%s", out)

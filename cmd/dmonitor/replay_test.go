@@ -27,7 +27,7 @@ var sshCheck = events.Check{Host: "www.example.com", Test: "ssh"}
 func newStory(t *testing.T) *story {
 	s := &story{t: t, state: round.New("fra"), now: time.Date(2026, 3, 1, 3, 0, 0, 0, time.UTC), log: map[string][]byte{}}
 	def := events.Definition{
-		Run:      events.Run{Check: sshCheck, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+		Check: sshCheck, Plugin: "ssh", Timeout: events.Millis(time.Second),
 		Interval: events.Millis(time.Minute), Agree: 2,
 	}
 	s.apply(round.CatalogChanged{Checks: []events.Definition{def}})

@@ -40,7 +40,7 @@ func newStorm(t *testing.T) *storm {
 		id := fmt.Sprintf("%016x", i)
 		c := events.Check{Host: "db", Test: fmt.Sprintf("t%02d", i)}
 		source.Checks = append(source.Checks, events.Definition{
-			Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 1, Edited: now,
+			Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 1, Edited: now,
 		})
 		_, err := s.member.Propose(t.Context(), events.Outage{
 			ID: events.EventID(id, events.Opened), Outage: id, Event: events.Opened, Check: c, Time: now, Opened: now, Agree: 1, Able: 1, Round: id, By: "fra",

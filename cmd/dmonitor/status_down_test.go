@@ -16,7 +16,7 @@ func statusOfStorm(output func(host int) string) status {
 	add := func(c events.Check, output string) {
 		votes := []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: output}}
 		o := events.Outage{Outage: c.Host, Event: events.Opened, Check: c, Opened: time.Now(), Votes: votes}
-		states.Described = append(states.Described, events.DescribedCheck{Definition: events.Definition{Run: events.Run{Check: c}}, Outage: &o})
+		states.Described = append(states.Described, events.DescribedCheck{Check: c, Outage: &o})
 	}
 	for i := range 60 {
 		host := fmt.Sprintf("api%02d", i)
@@ -58,7 +58,7 @@ func TestOldOutagesDontHideAStorm(t *testing.T) {
 		}
 		votes := []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: c.Test + " has failed"}}
 		o := events.Outage{Outage: c.String(), Event: events.Opened, Check: c, Opened: opened, Votes: votes}
-		states.Described = append(states.Described, events.DescribedCheck{Definition: events.Definition{Run: events.Run{Check: c}}, Outage: &o})
+		states.Described = append(states.Described, events.DescribedCheck{Check: c, Outage: &o})
 	}
 	text := screen(judged(view.Facts{Known: view.KnownFrom(&states)}))
 	if !strings.Contains(text, "https on 52 hosts") || !strings.Contains(text, "and 5 more outages") {
@@ -72,7 +72,7 @@ func TestAStormFitsOneScreen(t *testing.T) {
 		c := events.Check{Host: fmt.Sprintf("host%02d.example.com", i%50), Test: fmt.Sprint("test", i/50)}
 		votes := []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: "refused"}}
 		o := events.Outage{Outage: c.String(), Event: events.Opened, Check: c, Opened: time.Now(), Votes: votes}
-		states.Described = append(states.Described, events.DescribedCheck{Definition: events.Definition{Run: events.Run{Check: c}}, Outage: &o})
+		states.Described = append(states.Described, events.DescribedCheck{Check: c, Outage: &o})
 	}
 	s := judged(view.Facts{Known: view.KnownFrom(&states)})
 	text, _, _ := strings.Cut(screen(s), "\n\n") // Ten lines follow, about three nodes.

@@ -13,7 +13,7 @@ import (
 func TestStatusShowsTheLatestReason(t *testing.T) {
 	opened := statusOf("fra", "nyc").Down[0]
 	opened.Votes = []events.NodeVote{{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Output: "expires in 5 days"}}
-	def := events.Definition{Run: events.Run{Check: down, Plugin: "ssh"}, Interval: events.Millis(time.Minute), Agree: 1}
+	def := events.Definition{Check: down, Plugin: "ssh", Interval: events.Millis(time.Minute), Agree: 1}
 	for name, c := range map[string]struct {
 		status       events.Status
 		output, want string
@@ -22,12 +22,12 @@ func TestStatusShowsTheLatestReason(t *testing.T) {
 		"another number":    {events.Fail, "expires in 4 days", "fra: expires in 4 days"},
 		"the node abstains": {events.Unknown, "no such plugin", "fra: expires in 5 days"},
 	} {
-		got := screen(judged(view.Facts{Known: view.Known{
+		got := screen(judged(view.Facts{
 			Catalog: events.Catalog{Checks: map[events.Check]events.Definition{down: def}},
 			Nodes:   []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}},
 			Last:    map[events.Check]bus.Committed{down: {Seq: 1, Outage: opened}},
 			Results: []bus.Arrived{resultOf("fra", down, c.status, c.output)},
-		}}))
+		}))
 		if !strings.Contains(got, ")\n         "+c.want+"\n\n") {
 			t.Errorf("%s: no %q in\n%s", name, c.want, got)
 		}

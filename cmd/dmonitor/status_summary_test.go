@@ -16,7 +16,7 @@ func failedByFra(checks int, last *events.States) (f view.Facts) {
 	s := events.States{Present: []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}}
 	describe := func(host, fails, passes string) events.DescribedCheck {
 		return events.DescribedCheck{
-			Definition: events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh"}, Agree: 2, Interval: events.Millis(time.Hour)},
+			Host: host, Test: "ssh", Plugin: "ssh", Agree: 2, Interval: events.Millis(time.Hour),
 			Votes: []events.NodeVote{
 				{Node: fails, Site: fails, Vote: events.Down, Status: events.Fail, Output: "FAIL no route", Time: time.Now()},
 				{Node: passes, Site: passes, Vote: events.Up, Status: events.OK, Time: time.Now()},

@@ -27,7 +27,7 @@ func statusOf(nodes ...string) status {
 	catalog := events.Catalog{Checks: map[events.Check]events.Definition{}}
 	for _, c := range []events.Check{up, down, blind} {
 		catalog.Checks[c] = events.Definition{
-			Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 2,
+			Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 2,
 		}
 	}
 	var present []events.Presence
@@ -36,7 +36,7 @@ func statusOf(nodes ...string) status {
 		present = append(present, events.Presence{Node: n, Site: n, Plugins: []string{"ssh"}})
 	}
 	results = append(results, resultOf(nodes[0], up, events.OK, "fine"))
-	results = append(results, bus.Arrived{Time: time.Now(), Result: events.Result{ID: "r", Node: "fra", Site: "fra", Check: blind, Status: events.Unknown}})
+	results = append(results, bus.Arrived{Time: time.Now(), ID: "r", Node: "fra", Site: "fra", Check: blind, Status: events.Unknown})
 	opened := time.Now().Add(-time.Minute)
 	last := map[events.Check]bus.Committed{down: {Seq: 1, Outage: events.Outage{
 		ID: "o-opened", Outage: "o", Event: events.Opened, Check: down, Time: opened, Opened: opened, Agree: 2, Able: 2,
@@ -44,13 +44,13 @@ func statusOf(nodes ...string) status {
 			{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail}, {Node: "nyc", Site: "nyc", Vote: events.Down, Status: events.Fail},
 		},
 	}}}
-	return judged(view.Facts{Known: view.Known{Catalog: catalog, Nodes: present, Last: last, Results: results}})
+	return judged(view.Facts{Catalog: catalog, Nodes: present, Last: last, Results: results})
 }
 
 func judged(f view.Facts) status { return status{view.StatusOf(&f, time.Now())} }
 
 func resultOf(node string, c events.Check, s events.Status, output string) bus.Arrived {
-	return bus.Arrived{Time: time.Now(), Result: events.Result{ID: "r", Node: node, Site: node, Check: c, Status: s, Output: output}}
+	return bus.Arrived{Time: time.Now(), ID: "r", Node: node, Site: node, Check: c, Status: s, Output: output}
 }
 
 // screen returns the status as text.
@@ -92,7 +92,7 @@ func TestStatusShowsCausesFirst(t *testing.T) {
 	catalog := events.Catalog{Checks: map[events.Check]events.Definition{}, Hosts: map[string]events.HostFile{web.Host: {Host: web.Host, Parents: []string{gw.Host}}}}
 	last := map[events.Check]bus.Committed{}
 	for i, c := range []events.Check{web, other, gw} { // the oldest first
-		catalog.Checks[c] = events.Definition{Run: events.Run{Check: c, Plugin: c.Test}, Agree: 2, Interval: events.Millis(time.Minute)}
+		catalog.Checks[c] = events.Definition{Check: c, Plugin: c.Test, Agree: 2, Interval: events.Millis(time.Minute)}
 		opened := time.Now().Add(time.Duration(i-9) * time.Second)
 		last[c] = bus.Committed{Seq: 1, Outage: events.Outage{
 			ID: c.Host, Outage: c.Host, Event: events.Opened, Check: c, Time: opened, Opened: opened, Agree: 2, Able: 2, Votes: []events.NodeVote{
@@ -102,7 +102,7 @@ func TestStatusShowsCausesFirst(t *testing.T) {
 			},
 		}}
 	}
-	s := judged(view.Facts{Known: view.Known{Catalog: catalog, Last: last}})
+	s := judged(view.Facts{Catalog: catalog, Last: last})
 	var got []string
 	for line := range strings.Lines(screen(s)) {
 		if check, ok := strings.CutPrefix(line, "  DOWN   "); ok {
@@ -128,7 +128,7 @@ func TestStatusShowsWarnings(t *testing.T) {
 	catalog := events.Catalog{Checks: map[events.Check]events.Definition{}}
 	for _, c := range []events.Check{up, down, blind} {
 		catalog.Checks[c] = events.Definition{
-			Run: events.Run{Check: c, Plugin: "ssh"}, Agree: 1, Interval: events.Millis(time.Minute), Nodes: map[bool][]string{true: {"fra"}}[c == blind],
+			Check: c, Plugin: "ssh", Agree: 1, Interval: events.Millis(time.Minute), Nodes: map[bool][]string{true: {"fra"}}[c == blind],
 		}
 	}
 	present := []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}
@@ -138,7 +138,7 @@ func TestStatusShowsWarnings(t *testing.T) {
 		resultOf("fra", blind, events.OK, "OK"), resultOf("nyc", blind, events.Warning, "it ran there once"),
 	}
 	s := judged(view.Facts{
-		Known: view.Known{Catalog: catalog, Nodes: present, Results: results}, Members: view.Nodes{Nodes: []view.Node{{Node: "fra", Up: true}, {Address: "tokyo:2929"}}},
+		Catalog: catalog, Nodes: present, Results: results, Members: view.Nodes{Nodes: []view.Node{{Node: "fra", Up: true}, {Address: "tokyo:2929"}}},
 	})
 	if want := "2 OK, 1 warning; 2 of 3 nodes up"; s.Summary != want {
 		t.Errorf("summary %q, want %q", s.Summary, want)
@@ -163,7 +163,7 @@ func TestStatusShowsTroubles(t *testing.T) {
 	s := statusOf("fra", "nyc")
 	s.Recipients = 1
 	s.Troubles = []events.Trouble{{
-		TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Began: time.Now(), Reason: "tokyo has not said for 1m0s that it is there",
+		Kind: events.TroubleNode, Node: "tokyo", Began: time.Now(), Reason: "tokyo has not said for 1m0s that it is there",
 	}}
 	s.Failed = []events.Delivery{{Trouble: "node-tokyo-1-1", Recipient: "ops@example.com", Answer: "550 no such user"}}
 	out := screen(s)
@@ -180,7 +180,7 @@ func TestStatusShowsTroubles(t *testing.T) {
 func TestStatusRepeatsNothing(t *testing.T) {
 	s, began := statusOf("fra", "nyc"), time.Now().Add(-time.Hour)
 	why := "node tokyo is down: no message from it since " + moment(began)
-	s.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Began: began, Reason: why}}
+	s.Troubles = []events.Trouble{{Kind: events.TroubleNode, Node: "tokyo", Began: began, Reason: why}}
 	s.Blind = []board.BlindCheck{board.BlindCheck{Check: blind, Able: 1, Agree: 2}.With(
 		board.NodeDown("fra"), board.NodeDown("nyc"), board.NoVote("osaka", events.Unknown, "no key"), board.NoPlugin("paris", "x"), board.NoPlugin("rome", "x"),
 	)}
@@ -208,7 +208,7 @@ func TestStatusUnfitPlugins(t *testing.T) {
 func TestStatusShowsWhatIsQuiet(t *testing.T) {
 	s, now := statusOf("fra", "nyc"), time.Now()
 	s.Acknowledged = []events.Remark{{Outage: "another", By: "bob"}, {Outage: s.Down[0].Outage, By: "ann", Time: now, Reason: "on it"}}
-	s.Silences = []view.Silence{{Active: true, Silence: events.Silence{Pattern: "www.*", Until: now.Add(2 * time.Hour), By: "ann", Because: "new firewall"}}}
+	s.Silences = []view.Silence{{Active: true, Pattern: "www.*", Until: now.Add(2 * time.Hour), By: "ann", Because: "new firewall"}}
 	s.Maintenance = view.MaintenanceAt(events.Catalog{Hosts: map[string]events.HostFile{
 		"db": {Windows: []events.Window{{From: now.Add(-time.Hour), Until: now.Add(time.Hour), Because: "new kernel"}}},
 		"gw": {Windows: []events.Window{{From: now.Add(-2 * time.Hour), Until: now.Add(-time.Hour)}}},
@@ -232,9 +232,9 @@ func TestStatusShowsWhatIsQuiet(t *testing.T) {
 func TestStatusNamesSuspectedChecks(t *testing.T) {
 	catalog := events.Catalog{Checks: map[events.Check]events.Definition{}}
 	for _, c := range []events.Check{up, down} {
-		catalog.Checks[c] = events.Definition{Run: events.Run{Check: c, Plugin: "ssh"}, Agree: 2, Interval: events.Millis(time.Minute)}
+		catalog.Checks[c] = events.Definition{Check: c, Plugin: "ssh", Agree: 2, Interval: events.Millis(time.Minute)}
 	}
-	f := view.Facts{Known: view.Known{Catalog: catalog}}
+	f := view.Facts{Catalog: catalog}
 	f.Nodes = []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}
 	earlier := resultOf("fra", up, events.Fail, "FAIL refused")
 	earlier.Time = earlier.Time.Add(-2 * time.Minute)
@@ -261,7 +261,7 @@ func TestStatusNamesSuspectedChecks(t *testing.T) {
 
 // Repeated failures have a line of their own, beside another warning of the check.
 func TestStatusNamesFlakyChecks(t *testing.T) {
-	def := events.Definition{Run: events.Run{Check: up, Plugin: "ssh"}, Agree: 1, Interval: events.Millis(time.Minute)}
+	def := events.Definition{Check: up, Plugin: "ssh", Agree: 1, Interval: events.Millis(time.Minute)}
 	var f view.Facts
 	f.Catalog.Checks = map[events.Check]events.Definition{up: def}
 	f.Nodes = []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}}
@@ -275,7 +275,7 @@ func TestStatusNamesFlakyChecks(t *testing.T) {
 
 // tokyo reaches fra and nyc, which can't reach each other. Any arbiter may answer the command on tokyo, and that of fra doesn't hear nyc.
 func TestStatusCountsANodeThatTheAnsweringOneMisses(t *testing.T) {
-	f := view.Facts{Known: view.Known{Nodes: []events.Presence{{Node: "fra", Site: "fra"}, {Node: "tokyo", Site: "tokyo"}}}}
+	f := view.Facts{Nodes: []events.Presence{{Node: "fra", Site: "fra"}, {Node: "tokyo", Site: "tokyo"}}}
 	f.Members.Links.Cuts = [][2]string{{"fra", "nyc"}}
 	if got := judged(f).Summary; !strings.HasSuffix(got, "3 of 3 nodes up") {
 		t.Errorf("the summary is %q", got)
@@ -293,7 +293,7 @@ func TestStatusCountsNodesInOneWay(t *testing.T) {
 		"a node behind NAT that has started alone": {member("home", embed.Listed{Addr: "x:2929"}, embed.Listed{Addr: "y:2929"}), []events.Presence{home}, "1 of 2 nodes up"},
 	} {
 		members := view.MergeNodes([]bus.Member{c.member}, c.present, "home")
-		if text := screen(judged(view.Facts{Known: view.Known{Nodes: c.present}, Members: members})); strings.Count(text, c.want) != 2 {
+		if text := screen(judged(view.Facts{Nodes: c.present, Members: members})); strings.Count(text, c.want) != 2 {
 			t.Errorf("%s: want %s in both lines:\n%s", name, c.want, text)
 		}
 	}

@@ -66,7 +66,7 @@ func (c whomCmd) ofChecks(a *app, pattern string, at time.Time) error {
 	if len(checks) == 0 && events.ValidateHost(pattern) == nil { // Senders may report on any host.
 		catalog.Alerts = map[events.Check]events.Reported{}
 		for name := range catalog.Inbound {
-			catalog.Alerts[events.Check{Host: pattern, Test: name}] = events.Reported{Alert: events.Alert{Title: "an alert from " + name}, By: name}
+			catalog.Alerts[events.Check{Host: pattern, Test: name}] = events.Reported{Title: "an alert from " + name, By: name}
 		}
 		checks = catalog.Matching(pattern)
 	}

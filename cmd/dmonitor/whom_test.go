@@ -18,7 +18,7 @@ func TestWhom(t *testing.T) {
 	week := events.Turn{Days: 7, First: "2026-11-02", At: "09:00", People: []string{"ntfy/ann", "bob@x.example"}, Line: 2}
 	ssh := events.Check{Host: "www", Test: "ssh"}
 	define := func(c events.Check, recipients ...string) events.Definition {
-		return events.Definition{Run: events.Run{Check: c}, Recipients: recipients}
+		return events.Definition{Check: c, Recipients: recipients}
 	}
 	root := events.Recipient{Address: "root@x.example", Operator: true, Hosts: []string{"off"}}
 	for name, c := range map[string]struct {

@@ -26,7 +26,7 @@ func TestPrintWhy(t *testing.T) {
 	var out bytes.Buffer
 	printWhy(&out, why.Explain(why.Evidence{
 		Check: check, At: at(-7000), Now: at(3_600_000),
-		Definition: &events.Definition{Run: events.Run{Check: check}, Agree: 2, Edited: at(-86_400_000), From: "fra"},
+		Definition: &events.Definition{Check: check, Agree: 2, Edited: at(-86_400_000), From: "fra"},
 		Rounds: []events.Round{{
 			ID: "r", Check: check, Verdict: events.Dismissed, Started: at(0), Ended: at(212), Agree: 2, Able: 3,
 			Votes: []events.NodeVote{
@@ -64,7 +64,7 @@ func TestVoteRows(t *testing.T) {
 // If two nodes agree before the third one can answer, that is no timeout of the third one.
 func TestPrintWhyNotWaitedFor(t *testing.T) {
 	check, now := events.Check{Host: "www.example.com", Test: "ssh"}, time.Now()
-	e := why.Evidence{Check: check, At: now, Now: now, Definition: &events.Definition{Run: events.Run{Check: check}, Agree: 2}}
+	e := why.Evidence{Check: check, At: now, Now: now, Definition: &events.Definition{Check: check, Agree: 2}}
 	r := events.Round{ID: "r", Check: check, Verdict: events.DeclaredDown, Started: now, Ended: now, Agree: 2, Able: 3, Outage: "o", Votes: []events.NodeVote{
 		{Node: "fra", Site: "fra", Vote: events.Down, Status: events.Fail, Time: now},
 		{Node: "nyc", Site: "nyc", Vote: events.Down, Status: events.Fail, Time: now},
@@ -88,7 +88,7 @@ func TestPrintAnswersNamesRecipients(t *testing.T) {
 	check := events.Check{Host: "www.example.com", Test: "ssh"}
 	now := time.Now()
 	opened := now.Add(-time.Minute)
-	e := why.Evidence{Check: check, At: now, Now: now, Definition: &events.Definition{Run: events.Run{Check: check}, Agree: 2}}
+	e := why.Evidence{Check: check, At: now, Now: now, Definition: &events.Definition{Check: check, Agree: 2}}
 	e.Outages = []events.Outage{{ID: "o-opened", Outage: "o", Event: events.Opened, Check: check, Time: opened, Opened: opened, Agree: 2, Able: 3}}
 	for _, node := range []string{"fra", "nyc"} {
 		e.Nodes = append(e.Nodes, events.Presence{Node: node, Site: node})

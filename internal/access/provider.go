@@ -88,9 +88,10 @@ func (g *Guard) client(ctx context.Context, cat events.Catalog, returnTo string)
 	if err != nil {
 		return client{}, fmt.Errorf("read its description: %w", err)
 	}
-	c := client{provider: provider, logins: cat.Logins, Config: oauth2.Config{
+	c := client{
+		provider: provider, logins: cat.Logins,
 		ClientID: p.ClientID, Endpoint: provider.Endpoint(), RedirectURL: returnTo, Scopes: scopesOf(p),
-	}}
+	}
 	_ = provider.Claims(&c.offers) // They stay empty.
 	c.Endpoint.AuthStyle = oauth2.AuthStyleInParams
 	if !p.HasSecret {

@@ -15,7 +15,7 @@ import (
 
 var (
 	t0  = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	set = &settings{HTTPS: events.HTTPS{Authority: "https://ca.test"}}
+	set = &settings{Authority: "https://ca.test"}
 )
 
 func lasting(life time.Duration) record {
@@ -64,7 +64,7 @@ func TestRenewalFollowsTheLifetime(t *testing.T) {
 		}
 	}
 	r := lasting(90 * day)
-	if !r.due(&settings{HTTPS: events.HTTPS{Authority: "https://other.test"}}).IsZero() {
+	if !r.due(&settings{Authority: "https://other.test"}).IsZero() {
 		t.Error("another authority isn't asked at once")
 	}
 	if r.Got = t0.Add(400 * day); !r.due(set).After(r.Got.Add(7 * day)) {

@@ -150,7 +150,7 @@ func TestRecentMessagesAreNotFetchedAgain(t *testing.T) {
 	put := func(f *followed, from, until int) {
 		for i := from; i < until; i++ {
 			f.must(f.b.PutDelivery(t.Context(), events.Delivery{
-				Notice: fmt.Sprint("n", i), Outcome: events.Sent, Outage: "o", Event: events.Opened, Check: events.Check{Host: "www", Test: "ssh"},
+				Notice: fmt.Sprint("n", i), Outcome: events.Sent, Outage: "o", Event: events.Opened, Host: "www", Test: "ssh",
 				Recipient: "ann@example.com", Time: time.Now(), Attempts: 1, By: "a",
 			}))
 		}

@@ -110,7 +110,7 @@ func contribution(node string, hosts ...string) events.Contribution {
 	c := events.Contribution{Node: node, Time: noon}
 	for _, h := range hosts {
 		c.Checks = append(c.Checks, events.Definition{
-			Run:      events.Run{Check: check(h), Plugin: "ssh", Timeout: events.Millis(10 * time.Second)},
+			Check: check(h), Plugin: "ssh", Timeout: events.Millis(10 * time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: noon,
 		})
 	}

@@ -21,7 +21,7 @@ func TestUnheardMembersAreASite(t *testing.T) {
 	for alone, want := range map[bool]int{true: 1, false: 2} {
 		b := &Bus{membership: fixedAlone{is: alone}}
 		cat := events.Merge(b.withUnheard([]events.Contribution{
-			{Node: "home", Checks: []events.Definition{{Run: events.Run{Check: www}, Agree: 2, AutoAgree: true}}},
+			{Node: "home", Checks: []events.Definition{{Check: www, Agree: 2, AutoAgree: true}}},
 			{Node: events.RevokedName, Known: []events.KnownNode{{Node: "home", Site: "home"}}},
 		}))
 		if got := cat.Checks[www].Agree; got != want {

@@ -22,7 +22,7 @@ func TestBetterConnected(t *testing.T) {
 	} {
 		reports := []memberReport{
 			{Name: "a", Reaches: []string{"a", "b"}, Known: known{"a:1": "a", "b:1": "b", "c:1": "c"}},
-			{Name: "b", Reaches: strings.Fields(c.reaches), diskReport: diskReport{Disk: c.disk}},
+			{Name: "b", Reaches: strings.Fields(c.reaches), Disk: c.disk},
 		}
 		if got := betterConnected("a", reports); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)

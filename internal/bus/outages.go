@@ -68,7 +68,7 @@ func (b *Bus) LastOutage(ctx context.Context, c events.Check) (Committed, error)
 	}
 	got, ok := all[c]
 	if !ok {
-		return Committed{Outage: events.Outage{Check: c}, Seq: newest[c]}, ErrNotFound
+		return Committed{Check: c, Seq: newest[c]}, ErrNotFound
 	}
 	return got, nil
 }

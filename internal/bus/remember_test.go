@@ -18,7 +18,7 @@ import (
 
 func contributed(node, host string) events.Contribution {
 	return events.Contribution{Node: node, Time: time.Now(), Checks: []events.Definition{{
-		Run:      events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+		Host: host, Test: "ssh", Plugin: "ssh", Timeout: events.Millis(time.Second),
 		Interval: events.Millis(time.Minute), Agree: 2, Edited: time.Now(),
 	}}}
 }

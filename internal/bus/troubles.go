@@ -61,7 +61,7 @@ func (b *Bus) LastTroubles(ctx context.Context) (map[events.TroubleKey]Committed
 	})
 	for key, seq := range newest {
 		if _, ok := last[key]; !ok {
-			last[key] = CommittedTrouble{Trouble: events.Trouble{TroubleKey: key}, Seq: seq}
+			last[key] = CommittedTrouble{TroubleKey: key, Seq: seq}
 		}
 	}
 	return last, err

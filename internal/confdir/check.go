@@ -19,7 +19,7 @@ func parseCheck(file string, data []byte, c events.Check, d Defaults, edited tim
 
 // newCheckParser returns a parser that has read the file.
 func newCheckParser(file string, data []byte, c events.Check, d Defaults, edited time.Time) *checkParser {
-	p := &checkParser{lines: lines{file: file}, def: d.definition(c, edited), at: map[string]int{}}
+	p := &checkParser{file: file, def: d.definition(c, edited), at: map[string]int{}}
 	fields := p.fields(data, checkKeys)
 	for _, f := range fields {
 		p.at[f.key] = f.line

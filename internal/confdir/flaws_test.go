@@ -182,8 +182,10 @@ func TestNameWithUmlaut(t *testing.T) {
 // A node may be known by several names, so their number says nothing about sites.
 func TestFlawsCountNodes(t *testing.T) {
 	t.Parallel()
-	d := events.Definition{Agree: 3}
-	d.Check = events.Check{Host: "a", Test: "ssh"}
+	d := events.Definition{
+		Agree: 3,
+		Check: events.Check{Host: "a", Test: "ssh"},
+	}
 	c := events.Catalog{Checks: map[events.Check]events.Definition{d.Check: d}}
 	got := Flaws(c, []string{"fra", "fra-example-com", "nyc", "nyc-example-com"}, 2)
 	if want := "3 nodes have to report DOWN, and this cluster has 2 nodes"; len(got) != 1 || !strings.Contains(got[0].String(), want) {

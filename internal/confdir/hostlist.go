@@ -22,7 +22,7 @@ const MaxHostList = 16 << 20
 // file_sd. It returns each host once, in lower case, in the order of the file. If there is a problem, it returns none: half a list would
 // end the monitoring of the others.
 func ParseHostList(file string, data []byte) ([]string, Problems) {
-	l := &hostList{lines: lines{file: file}, seen: map[string]bool{}}
+	l := &hostList{file: file, seen: map[string]bool{}}
 	if len(data) > MaxHostList {
 		l.report(0, fmt.Sprintf("larger than %d MiB", MaxHostList>>20), "make several groups of these hosts")
 		return nil, l.problems

@@ -109,7 +109,7 @@ func (d Defaults) filled() Defaults {
 func (d Defaults) definition(c events.Check, edited time.Time) events.Definition {
 	d = d.filled()
 	return events.Definition{
-		Run:      events.Run{Check: c, Plugin: c.Test, Timeout: events.Millis(min(d.Timeout, d.Interval))},
+		Check: c, Plugin: c.Test, Timeout: events.Millis(min(d.Timeout, d.Interval)),
 		Interval: events.Millis(d.Interval),
 		Agree:    d.Agree,
 		Remind:   events.Millis(d.Remind),

@@ -212,7 +212,7 @@ func TestACheckThatIsOffIsNoMistakeOfAPage(t *testing.T) {
 
 func TestAPausedCheckIsNoMistakeOfAPage(t *testing.T) {
 	page := events.StatusPage{Name: "home", Components: []events.Component{{Name: "Pool", Checks: []string{"pool/pump", "pool", "pond"}}}}
-	c := events.Catalog{Pages: []events.StatusPage{page}, Paused: []events.Pause{{Check: events.Check{Host: "pool", Test: "pump"}}}}
+	c := events.Catalog{Pages: []events.StatusPage{page}, Paused: []events.Pause{{Host: "pool", Test: "pump"}}}
 	if got := Flaws(c, nil, 0); len(got) != 1 || !strings.Contains(got[0].Message, `"pond" matches no check`) {
 		t.Error(got.Err())
 	}

@@ -28,7 +28,7 @@ func TestWithAuto(t *testing.T) {
 		"the word in a note is no key":            {1, "note: we agree", auto, "2 true false"},
 		"a node without defaults changes nothing": {1, "", confdir.Defaults{}, "1 false false"},
 	} {
-		stored := events.Definition{Run: events.Run{Check: events.Check{Host: "www", Test: "ping"}}, Agree: c.stored}
+		stored := events.Definition{Host: "www", Test: "ping", Agree: c.stored}
 		d := WithAuto(stored, []byte(c.text), c.now)
 		if got := fmt.Sprint(d.Agree, d.AutoAgree, d.OwnAgree); got != c.want {
 			t.Errorf("%s: %s, want %s", rule, got, c.want)

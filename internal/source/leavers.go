@@ -53,11 +53,12 @@ func Leavers(c events.Catalog) (all []Leaver) {
 		if !wasRemoved || p.Edited.After(removed) {
 			continue
 		}
-		all = append(all, Leaver{Removed: removed, Problem: confdir.Problem{
+		all = append(all, Leaver{
+			Removed: removed,
 			File:    confdir.PersonFile(p.Name),
 			Message: fmt.Sprintf("an apply has removed this file, but %s has a copy, so %s can still log in", p.From, p.Name),
 			Remedy:  "remove that copy, too; to keep it, edit it",
-		}})
+		})
 	}
 	return all
 }

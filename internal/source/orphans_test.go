@@ -60,7 +60,7 @@ func TestThousandsOfOrphansFitInOneNote(t *testing.T) {
 	c := catalogOf(t, map[string]string{"alert.d/ops@example.com": "hosts: gw\noperator: true"})
 	for i := range 5000 {
 		check := events.Check{Host: fmt.Sprintf("h%04d", i), Test: "ping"}
-		d := events.Definition{Run: events.Run{Check: check}}
+		d := events.Definition{Check: check}
 		if i < 2 {
 			d.From = events.StoreName
 		}

@@ -15,7 +15,7 @@ func TestSpellingOfOneFolder(t *testing.T) {
 	names := Spelling{}
 	names.Add("GW")
 	names.Add("DB1")
-	early := events.Definition{Run: events.Run{Check: events.Check{Host: "DB1", Test: "ssh"}}}
+	early := events.Definition{Host: "DB1", Test: "ssh"}
 	late := early
 	late.Host, late.Edited, late.Note = "db1", late.Edited.AddDate(0, 0, 1), "newer"
 	got := names.snapshot(confdir.Snapshot{

@@ -62,7 +62,7 @@ func StreamLevels(ctx context.Context, b *bus.Bus, shares map[string]alert.Share
 			return nil, fmt.Errorf("ask how full %s is: %w", name, err)
 		}
 		state := s.CachedInfo().State
-		levels[name] = alert.Level{Share: alert.Share{Messages: int(state.Msgs), Bytes: int(state.Bytes)}, Last: state.LastSeq}
+		levels[name] = alert.Level{Messages: int(state.Msgs), Bytes: int(state.Bytes), Last: state.LastSeq}
 	}
 	return levels, nil
 }

@@ -50,7 +50,7 @@ func otherEditsOf(before, after events.Catalog, since, now time.Time) (all []edi
 			if action == "" || action == change.Added && c.After.Edited.Before(since) {
 				continue
 			}
-			e := edit{AuditEntry: AuditEntry{Kind: AuditKind(kind), Action: string(action), Target: c.File}}
+			e := edit{Kind: AuditKind(kind), Action: string(action), Target: c.File}
 			switch kind {
 			case change.Person: // editsOf says that it came or went.
 				e.Detail, e.quiet = strings.Join(settings, ", "), action != change.Changed

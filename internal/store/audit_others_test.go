@@ -16,7 +16,7 @@ func everyKind(key string, edits ...func(*events.Contribution)) []events.Contrib
 	at := time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 	c := events.Contribution{
 		Node: "fra", Time: at,
-		Checks:     []events.Definition{{Run: events.Run{Check: events.Check{Host: "a", Test: "ssh"}, Plugin: "ssh"}, Interval: events.Millis(time.Minute), Edited: at}},
+		Checks:     []events.Definition{{Host: "a", Test: "ssh", Plugin: "ssh", Interval: events.Millis(time.Minute), Edited: at}},
 		Recipients: []events.Recipient{{Address: "slack/ops", Sealed: key + ".hush", Edited: at}},
 		Rotas:      []events.Rota{{Name: "ops", Edited: at, Turns: []events.Turn{{Days: 7, First: "2020-01-06", At: "09:00", People: []string{"ann@example.com"}}}}},
 		Pages:      []events.StatusPage{{Name: "shop", Title: "Shop", Edited: at}},

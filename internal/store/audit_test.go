@@ -38,7 +38,7 @@ func filesOf(minutes map[string]int) []events.Contribution {
 	c := events.Contribution{Node: "fra", Time: time.Now()}
 	for host, n := range minutes {
 		c.Checks = append(c.Checks, events.Definition{
-			Run: events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh"}, Interval: events.Millis(time.Duration(n) * time.Minute), Edited: c.Time,
+			Host: host, Test: "ssh", Plugin: "ssh", Interval: events.Millis(time.Duration(n) * time.Minute), Edited: c.Time,
 		})
 	}
 	return []events.Contribution{c}
@@ -78,7 +78,7 @@ func TestEditsAreRecordedOnce(t *testing.T) {
 		last := filesOf(map[string]int{"a": 2, "c": 5})
 		see(t, last, skips)
 		see(t, last, one, two, slow)
-		last[0].Checks = append(slices.Clone(last[0].Checks), events.Definition{Run: events.Run{Check: events.Check{Host: "by-api", Test: "ssh"}}})
+		last[0].Checks = append(slices.Clone(last[0].Checks), events.Definition{Host: "by-api", Test: "ssh"})
 		for i := range 2 { // Only touched.
 			last[0].Checks[i].Edited = last[0].Checks[i].Edited.Add(-time.Hour)
 		}
@@ -126,7 +126,7 @@ func TestAuditOfOrders(t *testing.T) {
 		ok(err)
 		const outage = "0123456789abcdef"
 		ok(b.PutRemark(ctx, events.Remark{
-			ID: events.RemarkID(outage, events.Acknowledged, 1), Outage: outage, Check: events.Check{Host: "www", Test: "ssh"}, Kind: events.Acknowledged, Step: 1,
+			ID: events.RemarkID(outage, events.Acknowledged, 1), Outage: outage, Host: "www", Test: "ssh", Kind: events.Acknowledged, Step: 1,
 			Time: time.Now().Add(time.Second), By: "kim@example.com", Reason: "on it",
 		}))
 		form := AuditEntry{ID: "x", Time: time.Now().Add(2 * time.Second), Kind: AuditCheck, By: "ann", Action: "added", Target: "db1/ssh", AsFile: true, Detail: "nonsense"}

@@ -144,7 +144,7 @@ func (c Check) revised(what AuditEntry) Check {
 	c.Revision, c.By, c.Changed = strings.ToLower(rand.Text()[:12]), what.By, what.Time
 	c.Unaudited = append(slices.Clone(c.Unaudited), what)
 	if c.Deleted {
-		c.Text, c.Pause, c.Definition = "", nil, events.Definition{Run: events.Run{Check: c.Definition.Check}}
+		c.Text, c.Pause, c.Definition = "", nil, events.Definition{Check: c.Definition.Check}
 	}
 	return c
 }

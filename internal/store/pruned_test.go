@@ -67,7 +67,7 @@ func TestAlertsArePrunedWhateverBecomesOfTheReport(t *testing.T) {
 				s.must(s.b.Store(ctx, shiftsKind.subject(shiftsName("ops")), []byte("damaged")))
 				s.must(s.b.PutDelivery(ctx, events.Delivery{
 					Notice: "n1", Outcome: events.Sent, Outage: "o1", Event: events.Opened, Recipient: "ann@example.com", Time: now, By: "a",
-					Check:  events.Check{Host: "db", Test: "disk" + events.AlertMark + "0123456789ab"},
+					Host: "db", Test: "disk" + events.AlertMark + "0123456789ab",
 					Answer: rand.Text() + rand.Text() + rand.Text(),
 				}))
 				if c.room > 0 {

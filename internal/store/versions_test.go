@@ -44,7 +44,7 @@ func (a *archive) save(name, text string) History {
 	}
 	r, err := files.NewReader(a.folder, a.ring != nil)
 	a.must(err)
-	h, err := a.Add(a.Context(), a.history("tokyo"), Draft{Version: Version{Time: a.now}, Folder: r, Vanished: a.vanished}, a.ring)
+	h, err := a.Add(a.Context(), a.history("tokyo"), Draft{Time: a.now, Folder: r, Vanished: a.vanished}, a.ring)
 	a.must(err)
 	return h
 }

@@ -81,9 +81,10 @@ func KnownFrom(s *events.States) Known {
 			k.Last[d.Check] = bus.Committed{Outage: *d.Outage, Seq: 1}
 		}
 		for _, v := range d.Votes {
-			k.Results = append(k.Results, bus.Arrived{Time: v.Time, Result: events.Result{
-				ID: v.Result, Node: v.Node, Site: v.Site, Check: d.Check, Status: v.Status, Output: v.Output, Elapsed: v.Elapsed, Response: v.Response,
-			}})
+			k.Results = append(k.Results, bus.Arrived{
+				Time: v.Time,
+				ID:   v.Result, Node: v.Node, Site: v.Site, Check: d.Check, Status: v.Status, Output: v.Output, Elapsed: v.Elapsed, Response: v.Response,
+			})
 		}
 	}
 	for i := range s.Listed {

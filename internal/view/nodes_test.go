@@ -38,7 +38,7 @@ func TestGoneProbers(t *testing.T) {
 	m := member("a", embed.Listed{Addr: "a:2929", Name: "a"}, embed.Listed{Addr: "b:2929"})
 	m.Known, m.Dropped, m.Former = map[string]string{"b:2929": "b"}, []string{"c"}, map[string]time.Time{"old": noon}
 	missing := func(node string, e events.TroubleEvent, prober, retired bool) events.Trouble {
-		return events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: node}, Event: e, Began: noon, Prober: prober, Retired: retired}
+		return events.Trouble{Kind: events.TroubleNode, Node: node, Event: e, Began: noon, Prober: prober, Retired: retired}
 	}
 	later := noon.Add(time.Minute)
 	for _, c := range []struct {

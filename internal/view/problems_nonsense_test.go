@@ -82,7 +82,7 @@ func linesWithoutWords(all []events.Health, majorityLost bool, now time.Time) st
 	s := Status{Scheduler: "fra", Problems: ProblemsOf(all), FileConflicts: []change.Conflict{{File: "secrets.d/shop"}}}
 	if majorityLost {
 		s.Trouble = NoMajority
-		page.Troubles = []board.OpenTrouble{{Trouble: events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}}}
+		page.Troubles = []board.OpenTrouble{{Kind: events.TroubleMajority}}
 	}
 	s.CheckItself(now)
 	causes := page.Causes()

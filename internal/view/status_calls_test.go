@@ -40,7 +40,7 @@ func TestMissedCallIsNoProblemOnceSomebodyIsReached(t *testing.T) {
 		"only a program is reached":       {aftermath{deliveries: all{missed, to("webhook/log", events.Sent, "", 6)}}, 1},
 		"the fallback's SMS fails":        {aftermath{deliveries: all{missed, bob, to("twilio/bob", events.Failed, phone.Undelivered(30034, "twilio/bob"), 7)}}, 2},
 		"it is acknowledged":              {aftermath{deliveries: all{missed}, acknowledged: map[string]bool{"a": true}}, 0},
-		"it is silenced":                  {aftermath{deliveries: all{missed}, silences: []Silence{{Silence: events.Silence{Pattern: "db"}, Active: true}}}, 0},
+		"it is silenced":                  {aftermath{deliveries: all{missed}, silences: []Silence{{Pattern: "db", Active: true}}}, 0},
 		"her phone is unreachable":        {aftermath{deliveries: all{to("call/ann", events.Failed, "the call did not get through", 5), bob}}, 1},
 	} {
 		c.catalog = catalog

@@ -25,8 +25,8 @@ func TestOneCauseIsOneLine(t *testing.T) {
 		s.Nodes = append(s.Nodes, events.Presence{Node: node, Site: node, Withheld: []events.Withheld{{Plugin: "ping", Why: "no right"}}})
 	}
 	s.Troubles = []events.Trouble{
-		{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}, Reason: "too few nodes can run 3 checks"},
-		{TroubleKey: events.TroubleKey{Kind: events.TroubleReach}, Recipients: []string{events.EverybodyByMail}, Reason: "node nyc reports: no mail server"},
+		{Kind: events.TroubleBlind, Reason: "too few nodes can run 3 checks"},
+		{Kind: events.TroubleReach, Recipients: []string{events.EverybodyByMail}, Reason: "node nyc reports: no mail server"},
 	}
 	want := []string{
 		"false MAIL fra, nyc, sgp  no mail server", // The trouble makes it urgent.
@@ -51,7 +51,7 @@ func TestOneCauseIsOneLine(t *testing.T) {
 
 // A lost majority is one line, which names the members that don't answer. One with another cluster key has another cause.
 func TestLostMajorityIsOneLine(t *testing.T) {
-	s := Status{Trouble: NoMajority, Troubles: []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}}}
+	s := Status{Trouble: NoMajority, Troubles: []events.Trouble{{Kind: events.TroubleMajority}}}
 	s.Members.Nodes = []Node{{Node: "nyc", Address: "n:1"}, {Address: "s:1"}, {Address: "t:1", Untrusted: "it has another cluster key"}}
 	s.Problems = []NodeProblem{{"fra", problem.New(problem.QueueFails, events.Problem{
 		Urgent: true, Cause: "JetStream system temporarily unavailable", Text: "no queue: JetStream system temporarily unavailable",
@@ -64,7 +64,7 @@ func TestLostMajorityIsOneLine(t *testing.T) {
 
 func TestASingleNodeBlamesItsDisk(t *testing.T) {
 	one := Nodes{Nodes: []Node{{Node: "fra", Member: true, Up: true}, {Node: "a remote prober", Up: true}}}
-	stored := events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Code: "lone", By: "fra"}
+	stored := events.Trouble{Kind: events.TroubleMajority, Code: "lone", By: "fra"}
 	for _, s := range []Status{{Members: one, Trouble: one.whyNoLeader()}, {Members: one, Troubles: []events.Trouble{stored}}} {
 		f := s.ByCause(time.Now())[0]
 		if !strings.Contains(f.Text, "disk") || !strings.Contains(f.Remedy, "disk") || strings.Contains(f.Text+f.Remedy, "majority") {
@@ -101,9 +101,9 @@ func TestSlowLeaderIsNoLostMajority(t *testing.T) {
 
 // Another node would not help a check whose plugin says UNKNOWN. It would help one whose node is down.
 func TestEachBlindCauseHasItsRemedy(t *testing.T) {
-	s := Status{Troubles: []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}}}}
+	s := Status{Troubles: []events.Trouble{{Kind: events.TroubleBlind}}}
 	for _, why := range []board.Obstacle{board.NodeDown("nyc"), board.NoVote("fra", events.Unknown, "c.pem has expired")} {
-		s.Blind = append(s.Blind, board.BlindCheck{Check: events.Check{Host: "db", Test: "https"}, Agree: 2}.With(why))
+		s.Blind = append(s.Blind, board.BlindCheck{Host: "db", Test: "https", Agree: 2}.With(why))
 	}
 	got := s.blindOnce(time.Now())
 	if len(got) != 2 || !strings.HasPrefix(got[0].Remedy, "start or add a node") || !strings.HasPrefix(got[1].Remedy, "repair what the plugin") {

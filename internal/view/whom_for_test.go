@@ -11,7 +11,7 @@ import (
 func TestWhomCountsFromTheEndOfFor(t *testing.T) {
 	check, at := events.Check{Host: "www", Test: "ssh"}, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	c := events.Merge([]events.Contribution{{
-		Node: "a", Checks: []events.Definition{{Run: events.Run{Check: check}, For: events.Millis(2 * time.Minute)}},
+		Node: "a", Checks: []events.Definition{{Check: check, For: events.Millis(2 * time.Minute)}},
 		Recipients: []events.Recipient{{Address: "ann@example.com"}, {Address: "bob@example.com", After: events.Millis(5 * time.Minute)}},
 	}})
 	e := Whom(c, nil, check, at)
@@ -30,7 +30,7 @@ func TestWhomPromisesNoSuppressionByAParentThatWaitsLonger(t *testing.T) {
 	gw, kid := events.Check{Host: "gw", Test: "flag"}, events.Check{Host: "kid", Test: "flag"}
 	for wait, suppresses := range map[time.Duration]bool{0: false, 29 * time.Second: false, 30 * time.Second: true} {
 		c := events.Merge([]events.Contribution{{Node: "a", Recipients: []events.Recipient{{Address: "ann@example.com"}}, Checks: []events.Definition{
-			{Run: events.Run{Check: gw}, For: events.Millis(30 * time.Second)}, {Run: events.Run{Check: kid}, For: events.Millis(wait)},
+			{Check: gw, For: events.Millis(30 * time.Second)}, {Check: kid, For: events.Millis(wait)},
 		}}})
 		c.Hosts = map[string]events.HostFile{"kid": {Parents: []string{"gw"}}}
 		e := Whom(c, nil, kid, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC))
@@ -42,7 +42,7 @@ func TestWhomPromisesNoSuppressionByAParentThatWaitsLonger(t *testing.T) {
 }
 
 func TestWhomHasNoWaitIfNobodyIsWanted(t *testing.T) {
-	def := events.Definition{Run: events.Run{Check: events.Check{Host: "www", Test: "ssh"}}, For: events.Millis(time.Hour), NoRecipients: true}
+	def := events.Definition{Host: "www", Test: "ssh", For: events.Millis(time.Hour), NoRecipients: true}
 	c := events.Merge([]events.Contribution{{Node: "a", Checks: []events.Definition{def}}})
 	if e := Whom(c, nil, def.Check, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)); len(e.Withheld) > 0 {
 		t.Errorf("withheld: %+v", e.Withheld)

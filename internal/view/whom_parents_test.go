@@ -11,7 +11,7 @@ import (
 func TestWhomSaysWhenAParentStopsSuppressing(t *testing.T) {
 	gw, db, ssh := events.Check{Host: "gw", Test: "flag"}, events.Check{Host: "kid", Test: "db"}, events.Check{Host: "kid", Test: "ssh"}
 	c := events.Merge([]events.Contribution{{Node: "a", Recipients: []events.Recipient{{Address: "ann@example.com"}}, Checks: []events.Definition{
-		{Run: events.Run{Check: gw}}, {Run: events.Run{Check: ssh}}, {Run: events.Run{Check: db}, For: events.Millis(2 * time.Minute)},
+		{Check: gw}, {Check: ssh}, {Check: db, For: events.Millis(2 * time.Minute)},
 	}}})
 	for parent, isWay := range map[string]bool{"gw": true, "gw/flag": false} {
 		c.Hosts = map[string]events.HostFile{"kid": {Parents: []string{parent}}}

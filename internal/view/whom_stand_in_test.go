@@ -14,7 +14,7 @@ func TestWhomSaysWhyAStandInIsOnCall(t *testing.T) {
 		return events.Rota{Name: name, Turns: []events.Turn{{Days: 7, First: "2027-01-04", At: "09:00", People: people}}}
 	}
 	files := events.Contribution{
-		Node: "a", Checks: []events.Definition{{Run: events.Run{Check: check}}},
+		Node: "a", Checks: []events.Definition{{Check: check}},
 		Recipients: []events.Recipient{{Address: "fay@example.com", Else: []string{"person/bob"}}, {Address: "rota/ops"}, {Address: "rota/third"}},
 		Rotas:      []events.Rota{weekly("ops", "person/ann", "person/bob"), weekly("third", "cy@example.com"), weekly("unused", "person/bob")},
 	}

@@ -12,7 +12,7 @@ func TestWhomSaysIfWarningsGoToTheOperators(t *testing.T) {
 	check := events.Check{Host: "shop", Test: "https"}
 	for mode, want := range map[events.WarningMode]bool{"": true, events.WarningsDaily: false, events.WarningsOff: false} {
 		c := events.Merge([]events.Contribution{{
-			Node: "a", Checks: []events.Definition{{Run: events.Run{Check: check}, Recipients: []string{"web@example.com"}}},
+			Node: "a", Checks: []events.Definition{{Check: check, Recipients: []string{"web@example.com"}}},
 			Recipients: []events.Recipient{{Address: "ops@example.com", Operator: true}, {Address: "web@example.com", Warnings: mode}},
 		}})
 		rules := strings.Join(Whom(c, nil, check, time.Now()).Rules, "; ")

@@ -86,7 +86,7 @@ func TestSilenceByLabel(t *testing.T) {
 	t.Parallel()
 	onDB, onWeb, other, check := events.Check{Host: "db1", Test: "a"}, events.Check{Host: "web1", Test: "b"}, events.Check{Host: "db1", Test: "c"},
 		events.Check{Host: "db1", Test: "ssh"}
-	ours := events.Reported{Alert: events.Alert{Labels: labelled("team=Data Base", "mount=/var")}}
+	ours := events.Reported{Labels: labelled("team=Data Base", "mount=/var")}
 	c := events.Catalog{
 		Checks: map[events.Check]events.Definition{check: {}}, Groups: events.Groups{"web": {"web1": true}},
 		Alerts: map[events.Check]events.Reported{onDB: ours, onWeb: ours, other: {}},

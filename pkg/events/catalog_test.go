@@ -11,7 +11,7 @@ import (
 
 func defined(check events.Check, edited time.Time, note string) events.Definition {
 	return events.Definition{
-		Run: events.Run{Check: check, Plugin: check.Test, Timeout: events.Millis(events.DefaultTimeout)}, Agree: events.DefaultAgree,
+		Check: check, Plugin: check.Test, Timeout: events.Millis(events.DefaultTimeout), Agree: events.DefaultAgree,
 		Interval: events.Millis(events.DefaultInterval), Note: note, Edited: edited,
 	}
 }

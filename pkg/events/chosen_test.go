@@ -32,7 +32,7 @@ func TestChosen(t *testing.T) {
 	rest := slices.Delete(slices.Clone(up), 4, 5) // without n04
 	load := map[string]int{}
 	for i := range checks {
-		d := events.Definition{Run: events.Run{Check: events.Check{Host: fmt.Sprintf("www%d", i), Test: "ssh"}, Plugin: "ssh"}, Agree: 2, Sites: sites}
+		d := events.Definition{Host: fmt.Sprintf("www%d", i), Test: "ssh", Plugin: "ssh", Agree: 2, Sites: sites}
 		names, at := chosenNames(&d, up), map[string]bool{}
 		for _, n := range names {
 			load[n]++
@@ -65,7 +65,7 @@ func TestChosen(t *testing.T) {
 func TestChosenOfSome(t *testing.T) {
 	t.Parallel()
 	up := nodesAt(6)
-	d := events.Definition{Run: events.Run{Check: ssh, Plugin: "ftp"}, Agree: 1, Sites: 2}
+	d := events.Definition{Check: ssh, Plugin: "ftp", Agree: 1, Sites: 2}
 	up[1].Plugins, up[5].Plugins = []string{"ftp", "http"}, []string{"ftp"}
 	if got := chosenNames(&d, up); !slices.Equal(got, []string{"n01", "n05"}) {
 		t.Errorf("with the plugin: %v", got)
@@ -89,7 +89,7 @@ func TestChosenInAnyOrder(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range 200 {
 		up := nodesAt(1 + r.IntN(9))
-		d := events.Definition{Run: events.Run{Check: events.Check{Host: fmt.Sprintf("h%d", i), Test: "ssh"}, Plugin: "ssh"}, Sites: 1 + r.IntN(4)}
+		d := events.Definition{Host: fmt.Sprintf("h%d", i), Test: "ssh", Plugin: "ssh", Sites: 1 + r.IntN(4)}
 		want := chosenNames(&d, up)
 		r.Shuffle(len(up), func(i, j int) { up[i], up[j] = up[j], up[i] })
 		got := chosenNames(&d, up)

@@ -10,7 +10,7 @@ import (
 func TestDifference(t *testing.T) {
 	t.Parallel()
 	check := func(host string, interval time.Duration, group string) Definition {
-		return Definition{Run: Run{Check: Check{Host: host, Test: "ssh"}, Plugin: "ssh"}, Interval: Millis(interval), Group: group, Edited: time.Unix(int64(interval), 0)}
+		return Definition{Host: host, Test: "ssh", Plugin: "ssh", Interval: Millis(interval), Group: group, Edited: time.Unix(int64(interval), 0)}
 	}
 	before := Merge([]Contribution{{Node: "a", Checks: []Definition{check("same", time.Minute, ""), check("slower", time.Minute, ""), check("moved", time.Minute, ""), check("gone", 1, ""), check("far", time.Minute, "")}}})
 	after := Merge([]Contribution{{

@@ -74,7 +74,7 @@ func ExampleMerge() {
 	check := events.Check{Host: "www.example.com", Test: "ssh"}
 	define := func(edited int, timeout time.Duration) []events.Definition {
 		return []events.Definition{{
-			Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(timeout)},
+			Check: check, Plugin: "ssh", Timeout: events.Millis(timeout),
 			Interval: events.Millis(events.DefaultInterval), Agree: events.DefaultAgree, Edited: time.Unix(int64(edited), 0),
 		}}
 	}

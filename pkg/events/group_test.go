@@ -20,7 +20,7 @@ func TestOwnFolderWinsOverGroup(t *testing.T) {
 		return d
 	}
 	off := func(test string, edited time.Time) events.OffCheck {
-		return events.OffCheck{Check: events.Check{Host: ssh.Host, Test: test}, Edited: edited}
+		return events.OffCheck{Host: ssh.Host, Test: test, Edited: edited}
 	}
 	group := events.Contribution{
 		Node: "a", Checks: []events.Definition{check("ssh", "web", late), check("ftp", "web", late), check("smtp", "web", late)},

@@ -76,7 +76,7 @@ func TestCaseOfHosts(t *testing.T) {
 	if events.ValidateParent("DB1", "db1/ssh") == nil {
 		t.Error("a host is its own parent")
 	}
-	catalog := events.Merge([]events.Contribution{{Node: "a", Checks: []events.Definition{{Run: events.Run{Check: db}}}}})
+	catalog := events.Merge([]events.Contribution{{Node: "a", Checks: []events.Definition{{Check: db}}}})
 	if got, ok := catalog.Spelled(events.Check{Host: "db1", Test: "ping"}); !ok || got != db {
 		t.Errorf("spelled %s, %t", got, ok)
 	}
@@ -173,8 +173,8 @@ func TestHostsMerge(t *testing.T) {
 func TestAddress(t *testing.T) {
 	t.Parallel()
 	bare, own := *sampleContribution(), *sampleContribution()
-	bare.Checks, bare.Hosts = []events.Definition{{Run: events.Run{Check: ssh}}}, nil
-	own.Checks, own.Hosts = []events.Definition{{Run: events.Run{Check: ssh, Args: []string{"-p", "22", "www.example.com"}}}}, nil
+	bare.Checks, bare.Hosts = []events.Definition{{Check: ssh}}, nil
+	own.Checks, own.Hosts = []events.Definition{{Check: ssh, Args: []string{"-p", "22", "www.example.com"}}}, nil
 	said := events.Contribution{Node: "z", Hosts: sampleHosts()}
 	for want, c := range map[string]events.Contribution{"192.0.2.7": bare, "-p 22 www.example.com": own} {
 		cat := events.Merge([]events.Contribution{c, said})

@@ -17,7 +17,7 @@ func TestRemedyOfAnOverload(t *testing.T) {
 		{"plain", released, false},
 		{"overload", "nonsense", true},
 	} {
-		got := Trouble{TroubleKey: TroubleKey{Kind: TroubleBlind}, Code: c.code, Reason: c.reason}.Remedy(RoleUnknown)
+		got := Trouble{Kind: TroubleBlind, Code: c.code, Reason: c.reason}.Remedy(RoleUnknown)
 		if strings.Contains(got, "OVERLOAD") != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}

@@ -22,7 +22,7 @@ func (s *standInFinder) shift(r *Rota, alone Shift) Shift {
 	if chosen, known := s.chosen[name]; known {
 		return chosen
 	}
-	f := shiftFinder{rota: r, ties: s.ties, at: s.at, Shift: Shift{Until: alone.Until}}
+	f := shiftFinder{rota: r, ties: s.ties, at: s.at, Until: alone.Until}
 	for i := range s.ties.Others {
 		peer := &s.ties.Others[i]
 		if slices.Contains(s.ties.Peers[name], fold(peer.Name)) {
@@ -47,7 +47,7 @@ func (s *standInFinder) taken(peer *Rota, chooser string) (people []string, unti
 	case !f.standsIn:
 		return f.People, f.Until
 	case fold(peer.Name) > chooser:
-		others := shiftFinder{rota: peer, ties: s.ties, at: s.at, busy: f.People, Shift: Shift{Until: f.Until}}
+		others := shiftFinder{rota: peer, ties: s.ties, at: s.at, busy: f.People, Until: f.Until}
 		others.find()
 		if len(others.People) == 0 {
 			return f.People, others.Until

@@ -106,15 +106,15 @@ func TestStandInsInAChain(t *testing.T) {
 	c := tiedFolder("ann", "a bob", "b ann bob carol", "c ann carol dave")
 	c.Recipients = nil
 	c.Checks = []events.Definition{
-		{Run: events.Run{Check: events.Check{Host: "db", Test: "ssh"}}, Recipients: []string{"rota/a", "rota/b"}},
-		{Run: events.Run{Check: events.Check{Host: "www", Test: "ssh"}}, Recipients: []string{"rota/b", "rota/c"}},
+		{Host: "db", Test: "ssh", Recipients: []string{"rota/a", "rota/b"}},
+		{Host: "www", Test: "ssh", Recipients: []string{"rota/b", "rota/c"}},
 	}
 	wantOnCall(t, c, 6, "bob carol dave")
 }
 
 func TestPeers(t *testing.T) {
 	t.Parallel()
-	db := events.Definition{Run: events.Run{Check: events.Check{Host: "db1", Test: "ssh"}}}
+	db := events.Definition{Host: "db1", Test: "ssh"}
 	file := func(rota string, hosts ...string) events.Recipient {
 		return events.Recipient{Address: "rota/" + rota, Hosts: hosts}
 	}

@@ -22,13 +22,13 @@ func TestLaterFieldsAreCompared(t *testing.T) {
 	if a, b := (later{Tags: []string{"a", "b"}}), (later{Tags: []string{"b", "a"}}); !same(a, b) || compare(a, b, true) {
 		t.Error("the order of a list must count only for an exact comparison")
 	}
-	if !same(later{}, later{Check: Check{Host: "named"}, Tags: []string{}}) || same(later{Tags: []string{"a"}}, later{Tags: []string{"b"}}) {
+	if !same(later{}, later{Host: "named", Tags: []string{}}) || same(later{Tags: []string{"a"}}, later{Tags: []string{"b"}}) {
 		t.Error("a named field or an empty list counts, or an entry of a list doesn't")
 	}
 	if !same(later{Count: new(1)}, later{Count: new(1)}) || same(later{Count: new(1)}, later{Count: new(2)}) {
 		t.Error("pointers must be compared by their values")
 	}
-	for _, l := range []later{{Check: Check{Test: "a"}}, {Wait: 1}, {Share: 1}, {On: true}, {Count: new(0)}, {Tags: []string{""}}} {
+	for _, l := range []later{{Test: "a"}, {Wait: 1}, {Share: 1}, {On: true}, {Count: new(0)}, {Tags: []string{""}}} {
 		if same(l, later{}) || !same(l, l) {
 			t.Errorf("%#v is compared wrongly", l)
 		}

@@ -54,7 +54,7 @@ func samples() []sample {
 		{"waiting", sampleWaiting(), decoder[events.Waiting]},
 		{"finding", sampleFinding(), decoder[events.Finding]},
 		{"bundle", &events.Bundle{Outages: []events.Bundled{
-			{Outage: "5e91d4e7618e9e83", Check: ssh}, {Outage: "0c7d2b9a41f6e358", Check: events.Check{Host: ssh.Host, Test: "https"}},
+			{Outage: "5e91d4e7618e9e83", Check: ssh}, {Outage: "0c7d2b9a41f6e358", Host: ssh.Host, Test: "https"},
 		}}, decoder[events.Bundle]},
 		{"digest", &events.Digest{Recipient: "ops@example.com", From: at(-76 * time.Hour), Until: at(-4 * time.Hour)}, decoder[events.Digest]},
 		{"delivery", sampleDelivery(), decoder[events.Delivery]},
@@ -119,7 +119,7 @@ func sampleFinding() *events.Finding {
 		votes[i].Vote, votes[i].Status, votes[i].Output = events.Up, events.Warning, "WARNING certificate expires in 13 days"
 	}
 	return &events.Finding{
-		Kind: events.FindingWarning, Check: events.Check{Host: "www.example.com", Test: "https"}, Since: noon, Noted: noon, Output: votes[0].Output,
+		Kind: events.FindingWarning, Host: "www.example.com", Test: "https", Since: noon, Noted: noon, Output: votes[0].Output,
 		Texts: []string{"warning certificate expire in day"}, Votes: votes, By: "tokyo-1",
 	}
 }
@@ -269,7 +269,7 @@ func sampleContribution() *events.Contribution {
 			Group: "web", Source: "hosts.json", Runs: false, Hosts: 300, Tests: 2,
 			Waits: &events.WaitingList{Since: at(-10 * time.Minute), Until: at(50 * time.Minute), Hosts: 12, Gone: 288, Of: 300},
 		}},
-		Off:  []events.OffCheck{{Check: events.Check{Host: "www.example.com", Test: "ftp"}, Edited: at(-24 * time.Hour)}},
+		Off:  []events.OffCheck{{Host: "www.example.com", Test: "ftp", Edited: at(-24 * time.Hour)}},
 		Time: at(-time.Hour),
 	}
 }

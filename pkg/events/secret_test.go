@@ -41,7 +41,7 @@ func TestMergeSecrets(t *testing.T) {
 }
 
 func TestAddressOfRunWithSecrets(t *testing.T) {
-	plain := Run{Check: Check{Host: "db", Test: "queue"}, Plugin: "queue"}
+	plain := Run{Host: "db", Test: "queue", Plugin: "queue"}
 	withArgs := plain
 	withArgs.Args = []string{"-v"}
 	for _, r := range []Run{plain, withArgs} {

@@ -15,13 +15,13 @@ func TestShareTexts(t *testing.T) {
 		var all []events.Definition
 		for _, test := range []string{"http", "https"} {
 			all = append(all, events.Definition{
-				Run:   events.Run{Check: events.Check{Host: text("www.example.com"), Test: test}, Plugin: text("http"), Args: []string{text("-H"), text("10.0.0.1")}},
+				Host: text("www.example.com"), Test: test, Plugin: text("http"), Args: []string{text("-H"), text("10.0.0.1")},
 				Nodes: []string{}, Recipients: []string{text("ops@example.com")}, Note: text("restart it"),
 			})
 		}
 		// The same bytes, but in other texts.
-		return append(all, events.Definition{Run: events.Run{Args: []string{"-H1", "0.0.0.1"}}}, events.Definition{Run: events.Run{Args: []string{"a\x00b"}}},
-			events.Definition{Run: events.Run{Args: []string{"a", "b"}}})
+		return append(all, events.Definition{Args: []string{"-H1", "0.0.0.1"}}, events.Definition{Args: []string{"a\x00b"}},
+			events.Definition{Args: []string{"a", "b"}})
 	}
 	got, want := make2(), make2()
 	events.ShareTexts(got)

@@ -12,7 +12,7 @@ func TestResolved(t *testing.T) {
 	prober := KnownNode{Node: "far", Site: "far", Prober: true}
 	one, two := []KnownNode{home}, []KnownNode{home, prober}
 	auto := func(host string) Definition {
-		return Definition{Run: Run{Check: Check{Host: host, Test: "t"}}, Agree: 2, AutoAgree: true}
+		return Definition{Host: host, Test: "t", Agree: 2, AutoAgree: true}
 	}
 	with := func(d Definition, change func(*Definition)) Definition {
 		change(&d)

@@ -94,7 +94,7 @@ type ListedChecks struct {
 // Definition returns what is known about the definition of one of the tests.
 func (l *ListedChecks) Definition(test string) Definition {
 	return Definition{
-		Run: Run{Check: Check{Host: l.Host, Test: test}}, From: l.From, Group: l.Group, Recipients: l.Recipients, NoRecipients: l.NoRecipients,
+		Host: l.Host, Test: test, From: l.From, Group: l.Group, Recipients: l.Recipients, NoRecipients: l.NoRecipients,
 	}
 }
 

@@ -52,7 +52,7 @@ func configure(t *testing.T, b *bus.Bus, ids map[string]string) {
 			spec.Expect, _ = beat.ParseSchedule("every 5s", "")
 			spec.Grace, spec.Runtime = time.Second, time.Second
 		}
-		run := events.Run{Check: events.Check{Host: "db", Test: test}, Plugin: events.BeatPlugin, Args: spec.Args(), Timeout: events.Millis(time.Minute)}
+		run := events.Run{Host: "db", Test: test, Plugin: events.BeatPlugin, Args: spec.Args(), Timeout: events.Millis(time.Minute)}
 		c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: c.Time})
 	}
 	testkit.Eventually(t, "the configuration is stored", func() bool { return b.PutContribution(t.Context(), c) == nil })
@@ -303,7 +303,7 @@ func FuzzRequest(f *testing.F) {
 func TestBacklogKeepsFailures(t *testing.T) {
 	k := &Keeper{o: Options{Now: time.Now}}
 	note := func(kind beat.Kind) beat.Note {
-		return beat.Note{Record: beat.Record{Beats: []beat.Beat{{Kind: kind}}}, Text: strings.Repeat("x", beat.MaxText)}
+		return beat.Note{Beats: []beat.Beat{{Kind: kind}}, Text: strings.Repeat("x", beat.MaxText)}
 	}
 	k.keep(note(beat.Failed), true)
 	for range 2000 {

@@ -129,7 +129,7 @@ func TestKeeperLearnsOfAForgottenNode(t *testing.T) {
 			if err := b.PutContribution(t.Context(), events.Contribution{Node: node, Time: time.Now()}); err != nil {
 				t.Fatal(err)
 			}
-			k.merge(beat.Note{Check: backup, Record: beat.Record{Beats: []beat.Beat{{Time: time.Now(), Node: node, Kind: beat.Succeeded}}}})
+			k.merge(beat.Note{Check: backup, Beats: []beat.Beat{{Time: time.Now(), Node: node, Kind: beat.Succeeded}}})
 		}
 		if _, err := b.Forget(t.Context(), "gone"); err != nil {
 			t.Fatal(err)

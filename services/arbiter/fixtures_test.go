@@ -111,7 +111,7 @@ func (l *lab) configure(host string, agree int) events.Check {
 func (l *lab) configureCheck(c events.Check, agree int) events.Check {
 	l.t.Helper()
 	d := events.Definition{
-		Run:      events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(2 * time.Second)},
+		Check: c, Plugin: "ssh", Timeout: events.Millis(2 * time.Second),
 		Interval: events.Millis(time.Second), Agree: agree, Edited: time.Now(),
 	}
 	put := events.Contribution{Node: "p0", Checks: []events.Definition{d}, Time: time.Now()}

@@ -24,7 +24,7 @@ func TestFlakyCheck(t *testing.T) {
 		config := events.Contribution{Node: "p0", Time: time.Now()}
 		for _, check := range []events.Check{shop, silenced} {
 			config.Checks = append(config.Checks, events.Definition{
-				Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(2 * time.Second)},
+				Check: check, Plugin: "ssh", Timeout: events.Millis(2 * time.Second),
 				Interval: events.Millis(events.MinInterval), Agree: 2, Edited: time.Now(),
 			})
 			l.all(check, events.OK)
@@ -82,7 +82,7 @@ func TestRetriesAreFlaky(t *testing.T) {
 		shop := events.Check{Host: "shop", Test: "ssh"}
 		l.all(shop, events.OK)
 		config := events.Contribution{Node: "p0", Time: time.Now(), Checks: []events.Definition{{
-			Run:      events.Run{Check: shop, Plugin: "ssh", Timeout: events.Millis(2 * time.Second)},
+			Check: shop, Plugin: "ssh", Timeout: events.Millis(2 * time.Second),
 			Interval: events.Millis(events.MinInterval), Agree: 1, Edited: time.Now(),
 		}}}
 		if err := b.PutContribution(t.Context(), config); err != nil {

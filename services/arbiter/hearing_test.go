@@ -28,7 +28,7 @@ type hearingLab struct {
 
 func newHearingLab(t *testing.T) *hearingLab {
 	l := &hearingLab{t: t, bus: faketime.Member(t).Bus(0), clock: time.Now()}
-	l.outage = events.Outage{Outage: "0a1b", Event: events.Opened, Check: events.Check{Host: "www", Test: "ssh"}, Opened: l.clock, Format: events.Format}
+	l.outage = events.Outage{Outage: "0a1b", Event: events.Opened, Host: "www", Test: "ssh", Opened: l.clock, Format: events.Format}
 	l.start()
 	return l
 }

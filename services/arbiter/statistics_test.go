@@ -240,7 +240,7 @@ func BenchmarkResult(b *testing.B) {
 	var results []*events.Result
 	for i := range 2000 {
 		c := events.Check{Host: fmt.Sprintf("www%d.example.com", i), Test: "ssh"}
-		checks[c] = events.Definition{Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 2}
+		checks[c] = events.Definition{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 2}
 		for j, n := range []string{"fra", "nyc", "sgp"} {
 			results = append(results, &events.Result{Node: n, Site: n, Check: c, Status: events.OK, Elapsed: events.Millis((20 + 30*j + i%7) * int(time.Millisecond))})
 		}

@@ -22,7 +22,7 @@ func TestStoredConfig(t *testing.T) {
 		reads := 0
 		read := func(context.Context) (events.Catalog, error) {
 			reads++
-			return events.Merge([]events.Contribution{{Node: "n0", Checks: []events.Definition{{Run: events.Run{Check: there}}}}}), broken
+			return events.Merge([]events.Contribution{{Node: "n0", Checks: []events.Definition{{Check: there}}}}), broken
 		}
 		all := func(c events.Check, want bool) {
 			t.Helper()

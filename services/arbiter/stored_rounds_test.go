@@ -86,7 +86,7 @@ func ended(t *testing.T, c events.Check) round.Decision {
 	t.Helper()
 	s, now := round.New("n0"), time.Now()
 	def := events.Definition{
-		Run:      events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+		Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second),
 		Interval: events.Millis(time.Second), Agree: 2,
 	}
 	round.Apply(s, round.CatalogChanged{Checks: []events.Definition{def}}, now)

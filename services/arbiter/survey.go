@@ -109,7 +109,7 @@ type listedCheck struct {
 
 func newSurvey(node string, c *events.Catalog, r events.StatesRequest) *survey {
 	return &survey{
-		States:  events.States{Node: node, Others: map[events.CheckState]int{}},
+		Node: node, Others: map[events.CheckState]int{},
 		request: r, catalog: c, matched: matching(c, r.Pattern), runs: map[string]*events.DroppedRuns{}, tally: outlier.Tally{},
 	}
 }

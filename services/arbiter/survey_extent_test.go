@@ -22,7 +22,7 @@ func TestSurveyMeasuresTheExtent(t *testing.T) {
 		catalog.Groups["api"][c.Host] = true
 	}
 	for i, host := range []string{"host-000000.example.com", "host-000001.example.com"} {
-		o := events.Outage{ID: host, Outage: host, Event: events.Opened, Check: events.Check{Host: host, Test: "http0"}, Opened: now.Add(-time.Second)}
+		o := events.Outage{ID: host, Outage: host, Event: events.Opened, Host: host, Test: "http0", Opened: now.Add(-time.Second)}
 		round.Apply(state, round.Committed{Outage: &o, Seq: uint64(i + 1)}, now)
 	}
 	s := newSurvey("fra", catalog, events.StatesRequest{Unusual: true})

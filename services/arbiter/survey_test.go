@@ -25,7 +25,7 @@ func surveyed(checks int, now time.Time) (*round.State, *events.Catalog) {
 	}
 	for i := range checks {
 		c := events.Check{Host: fmt.Sprintf("host-%06d.example.com", i/5), Test: fmt.Sprintf("http%d", i%5)}
-		catalog.Checks[c] = events.Definition{Run: events.Run{Check: c, Plugin: "http"}, Interval: events.Millis(time.Minute), Agree: 2, From: "fra"}
+		catalog.Checks[c] = events.Definition{Check: c, Plugin: "http", Interval: events.Millis(time.Minute), Agree: 2, From: "fra"}
 	}
 	round.Apply(state, round.CatalogChanged{Checks: catalog.Definitions()}, now)
 	for c := range catalog.Checks {
@@ -44,7 +44,7 @@ func TestArbiterWithAllResultsAnswersFirst(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b := newLab(t, faketime.Member(t), 2).cluster.Bus(0)
 		c, now, all := events.Check{Host: "www.example.com", Test: "ssh"}, time.Now(), events.StatesRequest{List: true}
-		d := events.Definition{Run: events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Hour), Agree: 1, Edited: now}
+		d := events.Definition{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Hour), Agree: 1, Edited: now}
 		if err := b.PutContribution(t.Context(), events.Contribution{Node: "p0", Checks: []events.Definition{d}, Time: now}); err != nil {
 			t.Fatal(err)
 		}

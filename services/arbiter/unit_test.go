@@ -199,7 +199,7 @@ func TestPowerCut(t *testing.T) {
 func TestLastRuns(t *testing.T) {
 	start := time.Now()
 	at := func(node, host string, after time.Duration) bus.Arrived {
-		return bus.Arrived{Result: events.Result{Node: node, Check: events.Check{Host: host, Test: "ssh"}}, Time: start.Add(after)}
+		return bus.Arrived{Node: node, Host: host, Test: "ssh", Time: start.Add(after)}
 	}
 	last := lastRuns([]bus.Arrived{
 		at("fra", "a", time.Second), at("fra", "b", 61*time.Second), at("nyc", "b", 2*time.Second), at("sgp", "c", 61*time.Second),
@@ -255,7 +255,7 @@ func TestOldResultsAreNoVotes(t *testing.T) {
 			}
 			ctx := context.Background()
 			def := events.Definition{
-				Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+				Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second),
 				Interval: events.Millis(time.Minute), Agree: 1,
 			}
 			a.handleInput(ctx, input{in: round.CatalogChanged{Checks: []events.Definition{def}}, at: at})
@@ -306,7 +306,7 @@ func TestBehindBeginsNoRound(t *testing.T) {
 				}
 				check := events.Check{Host: "www.example.com", Test: "ssh"}
 				def := events.Definition{
-					Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+					Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second),
 					Interval: events.Millis(s.interval), Agree: s.agree,
 				}
 				round.Apply(a.state, round.CatalogChanged{Checks: []events.Definition{def}}, at)

@@ -26,7 +26,7 @@ func TestPagesOfAnAlert(t *testing.T) {
 		seq, err := s.bus.Propose(t.Context(), o, 0)
 		must(t, err)
 		_, err = s.bus.PutFinding(t.Context(), events.Finding{
-			Kind: events.FindingWarning, Check: events.Check{Host: "db", Test: "load-3c4d"}, Since: o.Time, Noted: o.Time, By: "n0",
+			Kind: events.FindingWarning, Host: "db", Test: "load-3c4d", Since: o.Time, Noted: o.Time, By: "n0",
 			ReportedBy: "grafana", Alert: &events.Alert{Title: "Load is high"},
 		}, 0)
 		must(t, err)

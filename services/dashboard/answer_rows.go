@@ -64,7 +64,7 @@ func (a answerData) own() []bus.Answered {
 	if a.Several || a.Outage.Outage == "" {
 		return a.Bundle
 	}
-	return []bus.Answered{{Committed: bus.Committed{Outage: a.Outage}, By: a.By}}
+	return []bus.Answered{{Outage: a.Outage, By: a.By}}
 }
 
 // addRows adds what the board knows about the token's outages, and the other outages that the link offers.

@@ -24,7 +24,7 @@ func TestPageOfAHeartbeatCheck(t *testing.T) {
 			Node: "files", Time: time.Now(), Checks: []events.Definition{{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: time.Now()}},
 		}))
 		failed := beat.Beat{Time: time.Now(), Node: "a", Kind: beat.Failed, Exit: 2, Elapsed: events.Millis(41 * time.Minute)}
-		must(t, store.NewBeats(s.bus).Put(t.Context(), beat.Note{Check: c, Record: beat.Record{Beats: []beat.Beat{failed}}, Text: "copying\n<script>x</script>"}))
+		must(t, store.NewBeats(s.bus).Put(t.Context(), beat.Note{Check: c, Beats: []beat.Beat{failed}, Text: "copying\n<script>x</script>"}))
 		s.until("/check/db/backup", "daily 03:00 UTC, grace 1 h", "deadline", "FAIL, exit code 2", "41 min", "copying\n&lt;script&gt;")
 		ann, viewer := s.logIn(token(t, ring, "ann", time.Now())), s.logInViewer()
 		for _, path := range []string{"/check/db/backup", "/api/check/db/backup"} {

@@ -59,7 +59,7 @@ func large(b *testing.B, hosts int) (d *Dashboard, outage string) {
 		host := fmt.Sprintf("host%d.example.com", i)
 		c.Hosts = append(c.Hosts, events.HostFile{Host: host, Groups: []string{fmt.Sprint("group", i%50)}})
 		for _, test := range tests {
-			run := events.Run{Check: events.Check{Host: host, Test: test}, Plugin: test, Timeout: events.Millis(time.Second)}
+			run := events.Run{Host: host, Test: test, Plugin: test, Timeout: events.Millis(time.Second)}
 			c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Hour), Agree: 2, Edited: at, Note: note})
 			part := events.SummaryPart(run.Check)
 			days[part] = append(days[part], events.Summary{Period: events.Day, Check: run.Check, From: yesterday, By: "fra", Up: events.Millis(events.Day.Length())})
@@ -75,7 +75,7 @@ func large(b *testing.B, hosts int) (d *Dashboard, outage string) {
 		check(nil, d.bus.PutSilence(ctx, s))
 	}
 	for _, n := range nodes {
-		all.Presence(board.LastPresence{Presence: events.Presence{Node: n, Site: n, Plugins: tests}, Time: at.Add(time.Hour)})
+		all.Presence(board.LastPresence{Node: n, Site: n, Plugins: tests, Time: at.Add(time.Hour)})
 	}
 	for i, def := range c.Checks {
 		status := events.OK

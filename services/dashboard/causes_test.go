@@ -42,7 +42,7 @@ func TestBlindChecksAreCurrent(t *testing.T) {
 		s.d.watch.withBoard(t.Context(), func(b *board.Board) {
 			b.Trouble(events.Trouble{TroubleKey: key, Event: events.Began, Began: now, Reason: "too few nodes can run a/ssh: long ago"}, 1)
 			for _, node := range []string{"fra", "nyc"} {
-				b.Presence(board.LastPresence{Presence: events.Presence{Node: node, Site: node, Plugins: []string{"ssh"}}, Time: now})
+				b.Presence(board.LastPresence{Node: node, Site: node, Plugins: []string{"ssh"}, Time: now})
 				for i, output := range []string{"wrong clock", "client.pem has expired", "client.pem has expired"} {
 					b.Result(&events.Result{Node: node, Site: node, Check: checks[i], Status: events.Unknown, Output: output}, now)
 				}

@@ -133,7 +133,7 @@ func (s *stage) configure(checks ...events.Check) {
 	c := events.Contribution{Node: "n0", Time: time.Now(), Recipients: []events.Recipient{{Address: "ops@example.com", Edited: time.Now()}}}
 	for _, check := range checks {
 		c.Checks = append(c.Checks, events.Definition{
-			Run:      events.Run{Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second)},
+			Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: time.Now(), Note: nasty,
 		})
 		c.Hosts = []events.HostFile{{Host: check.Host, Note: nasty, Runbook: "https://example.com/'\"><script>", Edited: time.Now()}}

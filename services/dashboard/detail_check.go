@@ -37,7 +37,7 @@ func (d *Dashboard) check(r *http.Request) (checkData, error) {
 	if err := c.Validate(); err != nil {
 		return checkData{}, pageError{http.StatusNotFound, "There can't be such a check: " + err.Error()}
 	}
-	data := checkData{apiCheck: apiCheck{Check: c, Rounds: []events.Round{}}}
+	data := checkData{Check: c, Rounds: []events.Round{}}
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
 		data.Detail = b.Detail(c, d.now())
 		if i := slices.IndexFunc(b.Known().Paused, func(p events.Pause) bool { return p.Check == c }); i >= 0 {
@@ -130,7 +130,7 @@ func (d *Dashboard) readLogsOf(r *http.Request, data *checkData) graph.Past {
 
 func (c *checkData) addHistory(known *graph.Past) {
 	strip := func(name string, of events.Period, n int, source string) board.Strip {
-		p := board.Past{Series: past.Series{Hours: known.Hours, Days: known.Days}}
+		p := board.Past{Hours: known.Hours, Days: known.Days}
 		if slices.Contains(c.Lacks, source) {
 			p = board.Past{} // no figure is better than an incomplete one
 		}

@@ -42,7 +42,7 @@ func TestPageOfACheckHasAllSettings(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t, Options{})
 		must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Checks: []events.Definition{{
-			Run:      events.Run{Check: shop, Plugin: shop.Test, Timeout: events.Millis(time.Second)},
+			Check: shop, Plugin: shop.Test, Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Sites: 3, Target: 99.9, Edited: time.Now(),
 		}}}))
 		body := s.until("/check/"+shop.String(), "<dt>Sites</dt><dd>3</dd>", "<dt>Target</dt><dd>99.9%</dd>")

@@ -25,7 +25,7 @@ type dutyView struct {
 }
 
 func (d *Dashboard) dutyView(r *http.Request) dutyView {
-	v := dutyView{Facts: roster.Facts{Now: d.now()}, who: d.person(r), back: r.URL.RequestURI()}
+	v := dutyView{Now: d.now(), who: d.person(r), back: r.URL.RequestURI()}
 	d.watch.withBoard(r.Context(), func(b *board.Board) { v.Catalog = b.Known() })
 	v.Book = roster.Book{Swaps: v.Catalog.Swaps, Absences: slices.DeleteFunc(slices.Clone(v.Catalog.Absences), func(a events.Absence) bool { return a.ID == "" })}
 	v.actor, v.barred = duty.Actor(v.who)

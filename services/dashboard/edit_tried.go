@@ -36,7 +36,7 @@ func (e *editData) Conditions() *sideBySide {
 	parsed.Run, _ = parsed.Unwrap()
 	d := board.Detail{Definition: &parsed.Definition}
 	for _, r := range e.Tried.Results {
-		d.Nodes = append(d.Nodes, board.NodeResult{Node: r.Node, Detail: r.Detail, Cell: board.Cell{Status: r.Status, Time: time.Now(), Elapsed: r.Elapsed, Response: r.Response}})
+		d.Nodes = append(d.Nodes, board.NodeResult{Node: r.Node, Detail: r.Detail, Status: r.Status, Time: time.Now(), Elapsed: r.Elapsed, Response: r.Response})
 	}
 	steps := d.WebSteps()
 	if len(steps) == 0 || slices.ContainsFunc(e.Ballot().Cells, func(c cell) bool { return c.Class() == "off" }) {

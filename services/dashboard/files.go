@@ -81,7 +81,7 @@ func (d *Dashboard) filesPage(w http.ResponseWriter, r *http.Request, who access
 // filePage shows the editor: with a file, with an example, or empty.
 func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.Person) {
 	q := r.URL.Query()
-	form := fileForm{File: filedesk.File{Name: q.Get("name")}}
+	form := fileForm{Name: q.Get("name")}
 	example, isExample := filedesk.ExampleOf(q.Get("example"))
 	if isExample {
 		own, _ := who.File()
@@ -141,7 +141,7 @@ func (d *Dashboard) saveFile(w http.ResponseWriter, r *http.Request, who access.
 		d.goBack(w, r, who.Name, done)
 		return
 	}
-	form := fileForm{File: filedesk.File{Name: c.Name, Text: c.Text, Revision: c.Revision, Mistakes: filedesk.MistakesIn(err)}, Deleting: c.Delete}
+	form := fileForm{Name: c.Name, Text: c.Text, Revision: c.Revision, Mistakes: filedesk.MistakesIn(err), Deleting: c.Delete}
 	code, text := editFailure(err)
 	form.Failure = text
 	if refused, ok := refusal.As(err); ok {

@@ -85,7 +85,7 @@ func TestCalendar(t *testing.T) {
 func TestNoteInTheListOfChecks(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t, Options{Public: []string{"nas"}})
-		run := events.Run{Check: events.Check{Host: "nas", Test: "http-4"}, Plugin: "http", Timeout: events.Millis(time.Second)}
+		run := events.Run{Host: "nas", Test: "http-4", Plugin: "http", Timeout: events.Millis(time.Second)}
 		check := events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: time.Now(), Note: "Jellyfin <TV>\nin the attic"}
 		must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "n0", Time: time.Now(), Checks: []events.Definition{check}}))
 		s.until("/?find=nas+jellyfin+ATTIC", ">Jellyfin &lt;TV&gt;</small>")

@@ -35,7 +35,7 @@ func TestProblemsLinkToTheRunbook(t *testing.T) {
 		now := time.Now()
 		s.reportProblems(events.Problem{Kind: "disk", Code: "disk", Text: "Almost full", Since: now}, events.Problem{Kind: "mail", Code: "mail", Text: "No mail", Urgent: true, Since: now})
 		s.d.watch.withBoard(t.Context(), func(b *board.Board) {
-			b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"}, Event: events.Began, Began: now, Reason: "gone"}, 1)
+			b.Trouble(events.Trouble{Kind: events.TroubleNode, Node: "sgp", Event: events.Began, Began: now, Reason: "gone"}, 1)
 		})
 		const link = `href="./manual/operations/runbook.html#`
 		for _, page := range []string{"/", "/nodes"} {

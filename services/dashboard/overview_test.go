@@ -29,7 +29,7 @@ func damaged(at time.Time) *board.Board {
 	}
 	b.Catalog(events.Merge([]events.Contribution{c}))
 	for node, seen := range map[string]time.Time{"fra": at, "nyc": at, "sgp": at, "syd": at.Add(-time.Hour)} {
-		b.Presence(board.LastPresence{Presence: events.Presence{Node: node, Site: node, Plugins: []string{"ping", "redis", "ssh"}}, Time: seen})
+		b.Presence(board.LastPresence{Node: node, Site: node, Plugins: []string{"ping", "redis", "ssh"}, Time: seen})
 	}
 	for _, d := range c.Checks {
 		status := events.OK

@@ -28,7 +28,7 @@ func TestReportOnCall(t *testing.T) {
 		}
 		must(t, store.NewShifts(s.bus).PutMonth(t.Context(), shifts.Report{
 			Month: "2020-04", People: []shifts.Line{{Name: "ann"}},
-			Checks: []shifts.Loud{{Check: events.Check{Host: "www.example.com", Test: "ssh"}, Outages: 4, Short: 3, For: events.Millis(time.Minute), Spared: 3}},
+			Checks: []shifts.Loud{{Host: "www.example.com", Test: "ssh", Outages: 4, Short: 3, For: events.Millis(time.Minute), Spared: 3}},
 		}))
 		s.until("/reports?month=2020-04", `data-loud="www.example.com/ssh"`, "for: 1m&#34; in hosts.d/www.example.com/ssh would have spared 3", "--since 30d")
 		s.until("/reports/oncall?month=2020-02", "is not recorded")

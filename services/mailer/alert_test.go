@@ -105,7 +105,7 @@ func TestWarningOfAnAlertThatNobodyWants(t *testing.T) {
 			events.Recipient{Address: "operator@example.com", Operator: true, Warnings: events.WarningsNow})
 		for _, sender := range []string{"rota", "db"} {
 			f := events.Finding{
-				Kind: events.FindingWarning, Check: events.Check{Host: "www", Test: sender}, Since: now, Noted: time.Now(), By: "osaka-1",
+				Kind: events.FindingWarning, Host: "www", Test: sender, Since: now, Noted: time.Now(), By: "osaka-1",
 				ReportedBy: sender, Alert: &events.Alert{Title: "from " + sender},
 			}
 			if _, err := b.PutFinding(t.Context(), f, 0); err != nil {

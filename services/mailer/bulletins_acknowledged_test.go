@@ -19,7 +19,7 @@ func TestAcknowledgedOutageIsNotForgotten(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in, now := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()
 		def := events.Definition{
-			Run:      events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+			Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Recipients: []string{"rota/db"}, Edited: now,
 		}
 		opened := now.Add(-72 * time.Hour)
@@ -67,7 +67,7 @@ func TestAcknowledgedOutageIsNotForgotten(t *testing.T) {
 func TestReasonsAreAwaitedOnlyAfterTheStart(t *testing.T) {
 	t.Parallel()
 	m := &Mailer{began: time.Now()}
-	all := []digest.Finding{{Finding: events.Finding{Check: ssh}}}
+	all := []digest.Finding{{Check: ssh}}
 	for name, c := range map[string]struct {
 		output string
 		after  time.Duration

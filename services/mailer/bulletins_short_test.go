@@ -16,7 +16,7 @@ func TestDigestHasShortOutages(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b, in, now := faketime.Member(t).Bus(0), (&smtptest.Inbox{}).Serve(t), time.Now()
 		def := events.Definition{
-			Run:      events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+			Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, For: events.Millis(2 * time.Minute), Edited: now,
 		}
 		ops := events.Recipient{Address: "ops@example.com", Operator: true}

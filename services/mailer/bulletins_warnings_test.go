@@ -23,7 +23,7 @@ import (
 
 func warnFinding(host string, noted time.Time) events.Finding {
 	return events.Finding{
-		Kind: events.FindingWarning, Check: events.Check{Host: host, Test: "https"}, Since: noted, Noted: noted, By: "fra",
+		Kind: events.FindingWarning, Host: host, Test: "https", Since: noted, Noted: noted, By: "fra",
 		Output: "certificate expires in 13 days", Texts: []string{"certificate expire in day"},
 	}
 }

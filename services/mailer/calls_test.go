@@ -46,7 +46,7 @@ func newNight(t *testing.T, recipient string, settings ...string) *night {
 	edited := time.Now().Add(-time.Hour)
 	c := events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: []events.Recipient{{Address: recipient, Else: []string{"webhook/bob"}, Edited: edited}}}
 	for _, host := range []string{"db.example.com", "www.example.com"} {
-		run := events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+		run := events.Run{Host: host, Test: "ssh", Plugin: "ssh", Timeout: events.Millis(time.Second)}
 		c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 2, Edited: edited})
 	}
 	if err := n.bus.PutContribution(t.Context(), c); err != nil {

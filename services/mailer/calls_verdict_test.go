@@ -71,7 +71,7 @@ func TestAnswerCountsWhereNobodyCanAcknowledge(t *testing.T) {
 		"by turn":              func(_ *night, s *outbox.Send) { s.Turn = true },
 		"the majority is lost": func(n *night, _ *outbox.Send) { n.cluster.Stop(0) },
 		"a problem of dmonitor itself": func(_ *night, s *outbox.Send) {
-			problem := &events.Trouble{Trouble: "t", Event: events.Began, TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}}
+			problem := &events.Trouble{Trouble: "t", Event: events.Began, Kind: events.TroubleMajority}
 			s.Items[0].Outage, s.Items[0].Trouble = events.Outage{}, problem
 		},
 	} {

@@ -15,8 +15,10 @@ func TestOperatorKnowsOfAChatByTheLogs(t *testing.T) {
 		m, _ := idle(t, b, "")
 		catalog := catalogOf(events.Recipient{Address: ann, Operator: true})
 		now := time.Now()
-		trouble := events.Trouble{Step: 1, Event: events.Began, Time: now, Began: now, Recipients: []string{chat}, Reason: "archived", By: "a"}
-		trouble.Kind = events.TroubleReach
+		trouble := events.Trouble{
+			Step: 1, Event: events.Began, Time: now, Began: now, Recipients: []string{chat}, Reason: "archived", By: "a",
+			Kind: events.TroubleReach,
+		}
 		trouble.Trouble = events.TroubleID(trouble.TroubleKey, now)
 		trouble.ID = events.TroubleEventID(trouble.Trouble, 1)
 		if _, err := b.ProposeTrouble(t.Context(), trouble, 0); err != nil {

@@ -28,7 +28,7 @@ func TestAWrongSettingStopsNoPager(t *testing.T) {
 				}))
 				t.Cleanup(ntfy.Close)
 				b, now := faketime.Member(t).Bus(0), time.Now()
-				check := events.Definition{Run: events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Hour), Agree: 2}
+				check := events.Definition{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Hour), Agree: 2}
 				files := events.Contribution{Node: "fra", Time: now, Checks: []events.Definition{check}, Recipients: []events.Recipient{{Address: "ntfy/ann"}}}
 				if err := b.PutContribution(t.Context(), files); err != nil {
 					t.Fatal(err)

@@ -72,7 +72,7 @@ func (c *chats) edit(ctx context.Context, recipient string, way route, change ch
 
 // options returns what a notification would be written with now, so that an edited message still offers the earlier outages.
 func (c *chats) options(recipient string, way route, change chat.Change, event events.Outage) letter.Options {
-	items := []letter.Item{{Notice: events.Notice{Recipient: recipient, Outage: event}}}
+	items := []letter.Item{{Recipient: recipient, Outage: event}}
 	o := c.m.withOtherOutages(items, c.m.letterOptions(), change.Sent)
 	o.StillDown = "" // Nobody would edit the message again when those have ended.
 	o.Answer = c.m.answerToken

@@ -29,7 +29,7 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 		now := time.Now()
 		files := events.Contribution{Node: "osaka-1", Time: now, Recipients: []events.Recipient{{Address: "ntfy/oncall", Edited: now}, {Address: "ops@example.com", Edited: now}}}
 		for _, host := range []string{"a", "b", "c", "d"} {
-			run := events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+			run := events.Run{Host: host, Test: "ssh", Plugin: "ssh", Timeout: events.Millis(time.Second)}
 			files.Checks = append(files.Checks, events.Definition{Run: run, Interval: events.Millis(time.Hour), Agree: 2, Edited: now})
 			files.Hosts = append(files.Hosts, events.HostFile{Host: host, Groups: []string{"api"}, Edited: now})
 		}
@@ -58,7 +58,7 @@ func TestLaterMessagesKnowTheEarlierOutages(t *testing.T) {
 			}
 		}
 		second := outageOf(files.Checks[1].Check, "r1", events.Opened, now, now)
-		items := []letter.Item{{Notice: events.Notice{Recipient: "ops@example.com", Outage: second}}}
+		items := []letter.Item{{Recipient: "ops@example.com", Outage: second}}
 		extent := func() string { return m.withOtherOutages(items, m.letterOptions(), m.now()).Extent }
 		testkit.Eventually(t, "the results are read", func() bool { return strings.Contains(extent(), "1 of the other 2 answered") })
 		time.Sleep(time.Minute)
@@ -104,7 +104,7 @@ func TestAPushWithoutItsBundleAcknowledgesItsOwnOutage(t *testing.T) {
 		commit(t, b, own, 0)
 		other := events.Check{Host: "a", Test: "ssh"}
 		earlier := letter.Open{Check: other, Outage: events.OutageID(other, "r1"), Escalates: true, SamePeople: true}
-		items := []letter.Item{{Notice: events.Notice{Recipient: "ntfy/oncall", Outage: own}}}
+		items := []letter.Item{{Recipient: "ntfy/oncall", Outage: own}}
 		n := letter.Notify(items, letter.Options{Now: now, Answer: m.answerToken, Earlier: []letter.Open{earlier}}, nil)
 		reply := answered(t, func() (string, error) {
 			return newAnswers(m).handle(t.Context(), []string{"ntfy/oncall"}, channels.Answer{Token: n.Subjects[0].Answer, Time: time.Now()})

@@ -29,7 +29,7 @@ func configureWeb(t *testing.T, b *bus.Bus) {
 	c := events.Contribution{Node: "osaka-1", Time: time.Now(), Recipients: []events.Recipient{{Address: "ops@example.com", Edited: time.Now()}}}
 	for _, test := range web {
 		c.Checks = append(c.Checks, events.Definition{
-			Run:      events.Run{Check: webCheck(test), Plugin: test, Timeout: events.Millis(time.Second)},
+			Check: webCheck(test), Plugin: test, Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: time.Now(),
 		})
 	}

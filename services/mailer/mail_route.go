@@ -61,7 +61,7 @@ func newMailRoutes(o Options, own *smtp.Client) *mailRoutes {
 	if r.sender == "" {
 		r.fallback = proc.DefaultSender(context.Background())
 	}
-	r.now = &mailRoute{mailSettings: mailSettings{from: r.fallback}, client: own, defaultServer: !r.fixed, defaultSender: r.sender == ""}
+	r.now = &mailRoute{from: r.fallback, client: own, defaultServer: !r.fixed, defaultSender: r.sender == ""}
 	return r
 }
 

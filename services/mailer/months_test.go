@@ -45,7 +45,7 @@ func TestMonthlyReports(t *testing.T) {
 		web, db := events.Check{Host: "www.example.com", Test: "http"}, events.Check{Host: "db.example.com", Test: "ssh"}
 		definition := func(c events.Check, target float64) events.Definition {
 			return events.Definition{
-				Run: events.Run{Check: c, Plugin: c.Test, Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 1, Target: target,
+				Check: c, Plugin: c.Test, Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 1, Target: target,
 			}
 		}
 		err := b.PutContribution(t.Context(), events.Contribution{

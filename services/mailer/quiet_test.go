@@ -29,7 +29,7 @@ func configure(t *testing.T, b *bus.Bus, remind time.Duration) {
 	}
 	for _, check := range []events.Check{ssh, gateway} {
 		c.Checks = append(c.Checks, events.Definition{
-			Run:      events.Run{Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second)},
+			Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Second), Agree: 2, Remind: events.Millis(remind), Edited: time.Now(),
 		})
 	}

@@ -15,8 +15,10 @@ func TestNonsenseInTheAcknowledgementOfAReply(t *testing.T) {
 		code, reason string
 		want         int
 	}{{remarkcode.SMS, "nonsense", 1}, {remarkcode.Plain, bySMS, 0}, {"", bySMS, 1}} {
-		is := bus.Answered{By: &events.Remark{Code: c.code, Reason: c.reason, Time: time.Now()}}
-		is.Event = events.Opened
+		is := bus.Answered{
+			By:    &events.Remark{Code: c.code, Reason: c.reason, Time: time.Now()},
+			Event: events.Opened,
+		}
 		if got := acknowledgedSince([]bus.Answered{is}, is.By.Time); len(got) != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}

@@ -21,7 +21,7 @@ func team(t *testing.T, b *bus.Bus, change func(*events.Contribution), recipient
 	c := events.Contribution{
 		Node: "osaka-1", Time: time.Now(), Recipients: recipients,
 		Checks: []events.Definition{{
-			Run:      events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+			Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Second), Agree: 2, Edited: long,
 		}},
 		Rotas: []events.Rota{{Name: "ops", Edited: long, Turns: []events.Turn{

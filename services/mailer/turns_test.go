@@ -23,7 +23,7 @@ func TestReminderOfTurn(t *testing.T) {
 		}
 		err := b.PutContribution(t.Context(), events.Contribution{
 			Node: "osaka-1", Time: now,
-			Checks:     []events.Definition{{Run: events.Run{Check: o.Check, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 2}},
+			Checks:     []events.Definition{{Check: o.Check, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 2}},
 			Recipients: []events.Recipient{{Address: "ann@example.com", Hosts: []string{"off"}, TurnReminder: events.Millis(24 * time.Hour)}, {Address: "bob@example.com", Hosts: []string{"off"}}},
 			Rotas: []events.Rota{{Name: "ops", Turns: []events.Turn{
 				{Window: events.Window{From: begins, Until: begins.Add(time.Hour)}, People: []string{"ann@example.com"}, Because: "swapped with bob"},

@@ -35,7 +35,7 @@ func TestJobsGiveWayToABacklog(t *testing.T) {
 			for i := range c.checks {
 				check := events.Check{Host: fmt.Sprintf("host-%d.example.com", i), Test: "ssh"}
 				due := time.Unix(1_800_000_000, 0).Add(time.Duration(turn) * c.apart)
-				p.handleJob(t.Context(), events.Job{ID: events.JobID(check, "fra", due), Due: due, Interval: events.Millis(c.interval), Run: events.Run{Check: check}})
+				p.handleJob(t.Context(), events.Job{ID: events.JobID(check, "fra", due), Due: due, Interval: events.Millis(c.interval), Check: check})
 				for _, s := range c.statuses {
 					p.last.recordStatus(check, s)
 				}
@@ -64,7 +64,7 @@ func TestThreeNodesTakeTurnsInABacklog(t *testing.T) {
 		nodes[n].recordStatus(check, events.Fail)
 	}
 	skips := func(i int, now time.Time) bool {
-		job := events.Job{Due: start.Add(time.Duration(i) * 20 * time.Second), Interval: events.Millis(time.Minute), Run: events.Run{Check: check}}
+		job := events.Job{Due: start.Add(time.Duration(i) * 20 * time.Second), Interval: events.Millis(time.Minute), Check: check}
 		return nodes[i%3].givesWay(&job, now)
 	}
 	before := false

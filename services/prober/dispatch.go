@@ -91,7 +91,7 @@ func (p *Prober) answer(ctx, own context.Context, o *admit.Request) plugin.Answe
 
 // noAnswer stands for a plugin that is not run.
 func noAnswer(why string) plugin.Answer {
-	return plugin.Answer{Verdict: plugin.Verdict{Status: events.Unknown, Output: why}, Started: time.Now()}
+	return plugin.Answer{Status: events.Unknown, Output: why, Started: time.Now()}
 }
 
 // result returns the result of a request.

@@ -118,7 +118,7 @@ func (s *stage) gate(name string) (open func()) {
 
 func run(test string) events.Run {
 	return events.Run{
-		Check: events.Check{Host: "www.example.com", Test: test}, Plugin: test, Timeout: events.Millis(5 * time.Minute),
+		Host: "www.example.com", Test: test, Plugin: test, Timeout: events.Millis(5 * time.Minute),
 	}
 }
 

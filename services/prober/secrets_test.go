@@ -39,7 +39,7 @@ func TestRunWithSecrets(t *testing.T) {
 		{"db", "queue:../cluster.key", "unknown: the plugin name dmonitor-secrets is reserved, and this node has nothing to run for it"},
 	} {
 		a := p.run(t.Context(), events.Run{
-			Check: events.Check{Host: c.host, Test: "queue"}, Plugin: events.SecretsPlugin, Args: []string{c.head}, Timeout: events.Millis(time.Minute),
+			Host: c.host, Test: "queue", Plugin: events.SecretsPlugin, Args: []string{c.head}, Timeout: events.Millis(time.Minute),
 		})
 		if got := string(a.Status) + ": " + a.Output; got != c.want {
 			t.Errorf("%s on %s: %s", c.head, c.host, got)

@@ -29,7 +29,7 @@ func (r tracedRunner) Run(ctx context.Context, run events.Run, _ ...plugin.Secre
 		return plugin.Answer{Stopped: true}
 	}
 	probe := &events.Probe{Address: netip.MustParseAddr("192.0.2.7"), Port: 443}
-	return plugin.Answer{Started: time.Now(), Verdict: plugin.Verdict{Status: events.OK, Probe: probe}}
+	return plugin.Answer{Started: time.Now(), Status: events.OK, Probe: probe}
 }
 
 // The node has one slot, and its traces hang.

@@ -30,7 +30,7 @@ type scripted struct {
 func (s *scripted) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) plugin.Answer {
 	word := s.script[s.tries]
 	s.tries++
-	a := plugin.Answer{Path: "check_http", Started: time.Now(), Verdict: plugin.Verdict{Status: events.Fail, Output: strconv.Itoa(s.tries), Retry: retry.Harmless}}
+	a := plugin.Answer{Path: "check_http", Started: time.Now(), Status: events.Fail, Output: strconv.Itoa(s.tries), Retry: retry.Harmless}
 	switch word {
 	case "ok", "unknown":
 		a.Status = events.Status(word)
@@ -143,7 +143,7 @@ func TestOvertakenFailureIsNoVote(t *testing.T) {
 type refused struct{ Runner }
 
 func (refused) Run(context.Context, events.Run, ...plugin.Secret) plugin.Answer {
-	return plugin.Answer{Path: "check_http", Started: time.Now(), Verdict: plugin.Verdict{Status: events.Fail, Retry: retry.Harmless}}
+	return plugin.Answer{Path: "check_http", Started: time.Now(), Status: events.Fail, Retry: retry.Harmless}
 }
 
 // Of many checks that fail in the same moment, most vote at once. Afterwards, a single failure has its retries again.

@@ -18,7 +18,7 @@ func TestFilesOfTheFuture(t *testing.T) {
 		c := contribution("tokyo", "a", "@a")
 		c.Checks[0].Edited = time.Now().AddDate(10, 0, 0)
 		c.Hosts[0].Edited, c.Hosts[0].Planned = time.Now().AddDate(10, 0, 0), time.Now().AddDate(20, 0, 0)
-		off := events.OffCheck{Check: events.Check{Host: "b", Test: "ssh"}, Edited: time.Now().AddDate(10, 0, 0)}
+		off := events.OffCheck{Host: "b", Test: "ssh", Edited: time.Now().AddDate(10, 0, 0)}
 		read := func(note string) (check, host time.Time) {
 			t.Helper()
 			c.Checks[0].Note = note

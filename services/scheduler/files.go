@@ -137,7 +137,7 @@ func (k *fileKeeper) store(ctx context.Context, stamps files.Stamps, vanished []
 	if err != nil {
 		return err
 	}
-	d := store.Draft{Version: store.Version{Time: time.Now().UTC(), Node: k.node}, Vanished: vanished}
+	d := store.Draft{Time: time.Now().UTC(), Node: k.node, Vanished: vanished}
 	if d.Folder, err = files.NewReader(os.DirFS(k.dir), ring != nil); err != nil {
 		return err
 	}

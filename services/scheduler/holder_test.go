@@ -12,7 +12,7 @@ import (
 func TestHolderOf(t *testing.T) {
 	t.Parallel()
 	check := func(host, test, group, from string) events.Definition {
-		return events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: test}}, Group: group, From: from}
+		return events.Definition{Host: host, Test: test, Group: group, From: from}
 	}
 	c := events.Catalog{
 		Checks:  map[events.Check]events.Definition{},

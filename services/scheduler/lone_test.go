@@ -11,7 +11,7 @@ import (
 func TestCheckIsLoneUnlessItsFileAsksForOneNode(t *testing.T) {
 	t.Parallel()
 	check := func(host, plugin string) events.Run {
-		return events.Run{Check: events.Check{Host: host, Test: "t"}, Plugin: plugin}
+		return events.Run{Host: host, Test: "t", Plugin: plugin}
 	}
 	s := newState()
 	s.setChecks([]events.Definition{

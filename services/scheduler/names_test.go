@@ -71,7 +71,7 @@ func TestKnownNodes(t *testing.T) {
 	id := events.TroubleID(events.TroubleKey{Kind: events.TroubleNode, Node: "paris"}, long)
 	gone := events.Trouble{
 		Trouble: id, ID: events.TroubleEventID(id, 1), Step: 1, Event: events.Began, Time: long, Began: long, Reason: "node paris is gone", By: "tokyo",
-		TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "paris"},
+		Kind: events.TroubleNode, Node: "paris",
 	}
 	if _, err := b.ProposeTrouble(t.Context(), gone, 0); err != nil {
 		t.Fatal(err)

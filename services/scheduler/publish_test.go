@@ -53,7 +53,7 @@ func (r *recorder) ids() []string {
 
 func definition(host string, interval time.Duration, nodes ...string) events.Definition {
 	return events.Definition{
-		Run:      events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(50 * time.Millisecond)},
+		Host: host, Test: "ssh", Plugin: "ssh", Timeout: events.Millis(50 * time.Millisecond),
 		Interval: events.Millis(interval), Agree: 1, Nodes: nodes,
 	}
 }

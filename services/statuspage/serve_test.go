@@ -180,7 +180,7 @@ func TestUncommittedEvents(t *testing.T) {
 			t.Errorf("%s while %s: %s with %d incidents", event, check, p.State, len(p.Incidents))
 		}
 	}
-	s.hear(events.Uncommitted{Outage: &events.Outage{Event: events.Opened, Check: events.Check{Host: "pay", Test: "disk-1"}, Alert: &events.Alert{}}})
+	s.hear(events.Uncommitted{Outage: &events.Outage{Event: events.Opened, Host: "pay", Test: "disk-1", Alert: &events.Alert{}}})
 	if len(s.uncommitted) > 0 {
 		t.Error("the page has taken an alert")
 	}

@@ -222,9 +222,10 @@ func TestNames(t *testing.T) {
 		strings.Repeat("a", 63), strings.Repeat("a", 64), strings.Repeat("a", 253), strings.Repeat("a", 254), strings.Repeat("~", 512), strings.Repeat("~", 513),
 	}
 	validID := func(s string) error {
-		r := events.Confirmation{ID: s, Run: events.Run{
-			Check: events.Check{Host: "a", Test: "b"}, Plugin: "b", Timeout: events.Millis(time.Second),
-		}}
+		r := events.Confirmation{
+			ID:   s,
+			Host: "a", Test: "b", Plugin: "b", Timeout: events.Millis(time.Second),
+		}
 		return r.Validate()
 	}
 	for schema, validate := range map[string]func(string) error{

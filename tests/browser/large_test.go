@@ -21,7 +21,7 @@ func (s *scene) fleet(group string, hosts int, outputs ...string) {
 		host := fmt.Sprintf("%s%02d.example.com", group, i+1)
 		c.Hosts = append(c.Hosts, events.HostFile{Host: host, Groups: []string{group}})
 		for test, plugin := range map[string]string{"health": "https", "ssh": "ssh"} {
-			run := events.Run{Check: events.Check{Host: host, Test: test}, Plugin: plugin, Timeout: events.Millis(time.Second)}
+			run := events.Run{Host: host, Test: test, Plugin: plugin, Timeout: events.Millis(time.Second)}
 			c.Checks = append(c.Checks, events.Definition{Run: run, Interval: events.Millis(5 * time.Minute), Agree: s.agree(), Group: group, Edited: began})
 		}
 		if i < len(outputs) {

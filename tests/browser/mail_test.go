@@ -42,7 +42,7 @@ func TestMailsOnAPhone(t *testing.T) {
 				Node: node, Site: node[:5], Vote: events.Down, Status: events.Timeout, Output: "no answer within 10s", Time: now, Elapsed: events.Millis(10 * time.Second),
 			})
 		}
-		items = append(items, letter.Item{Notice: events.Notice{ID: events.NoticeID(id, o.Event, "ops@example.com"), Recipient: "ops@example.com", Created: now, Outage: o}, Attempt: 1})
+		items = append(items, letter.Item{ID: events.NoticeID(id, o.Event, "ops@example.com"), Recipient: "ops@example.com", Created: now, Outage: o, Attempt: 1})
 	}
 	b := newTab(t, 360, 740)
 	for name, l := range map[string]letter.Letter{

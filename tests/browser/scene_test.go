@@ -158,7 +158,7 @@ func (s *scene) configure() {
 			}
 			c.Hosts = append(c.Hosts, file)
 			for _, test := range tests {
-				run := events.Run{Check: events.Check{Host: file.Host, Test: test}, Plugin: test, Timeout: events.Millis(sceneInterval)}
+				run := events.Run{Host: file.Host, Test: test, Plugin: test, Timeout: events.Millis(sceneInterval)}
 				def := events.Definition{Run: run, Interval: events.Millis(sceneInterval), Agree: s.agree(), Edited: edited}
 				if host == "api" && test != "cert" && test != "ping" {
 					def.Plugin, def.Target = "https", 99.9

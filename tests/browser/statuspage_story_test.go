@@ -48,9 +48,10 @@ func shopStory(t *testing.T, now time.Time, language string) *customer.Facts {
 	}
 	f.Catalog.Pages = []events.StatusPage{page}
 	past := now.Add(-26 * day).Truncate(day)
-	f.Planned = []customer.Planned{{Page: "shop", Maintenance: customer.Maintenance{
-		ID: "m", Text: in("Faster search", "Schnellere Suche"), From: past, Until: past.Add(time.Hour), Components: []string{page.Components[1].Name},
-	}}}
+	f.Planned = []customer.Planned{{
+		Page: "shop",
+		ID:   "m", Text: in("Faster search", "Schnellere Suche"), From: past, Until: past.Add(time.Hour), Components: []string{page.Components[1].Name},
+	}}
 	store := func(at time.Time) {
 		f.Now = at
 		*f = *f.Advanced()

@@ -163,8 +163,10 @@ func (s *stage) finish() (v verdict, notices, others int) {
 			deliveries = append(deliveries, x...)
 		} else {
 			others++
-			own := delivery{by: l.By, began: l.Began, took: l.Taken, messageID: l.MessageID, among: 1}
-			own.notice = notice{l.MessageID, "about dmonitor itself", strings.Join(l.To, " ")}
+			own := delivery{
+				by: l.By, began: l.Began, took: l.Taken, messageID: l.MessageID, among: 1,
+				notice: notice{l.MessageID, "about dmonitor itself", strings.Join(l.To, " ")},
+			}
 			deliveries, want[own.notice] = append(deliveries, own), true
 			if own.recipient != recipients[1] {
 				s.t.Errorf("%q was sent to %q, who isn't an operator", l.Subject, l.To)

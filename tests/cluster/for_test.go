@@ -43,7 +43,7 @@ func newForStage(t *testing.T, wait time.Duration) *forStage {
 		t.Fatal(err)
 	}
 	def := events.Definition{
-		Run:      events.Run{Check: forCheck, Plugin: "tcp", Args: []string{"-H", "127.0.0.1", "-p", port}, Timeout: events.Millis(time.Second)},
+		Check: forCheck, Plugin: "tcp", Args: []string{"-H", "127.0.0.1", "-p", port}, Timeout: events.Millis(time.Second),
 		Interval: events.Millis(time.Second), Agree: 2, For: events.Millis(wait), Edited: time.Now(),
 	}
 	if err := s.bus.PutContribution(t.Context(), events.Contribution{Node: "desk", Time: time.Now(), Checks: []events.Definition{def}}); err != nil {

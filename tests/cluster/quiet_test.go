@@ -96,7 +96,7 @@ func putGateway(t *testing.T, b *bus.Bus, gateway events.Check, behind string) *
 	err = b.PutContribution(t.Context(), events.Contribution{
 		Node: "desk", Time: time.Now(), Hosts: []events.HostFile{{Host: behind, Parents: []string{gateway.Host}, Edited: time.Now()}},
 		Checks: []events.Definition{{
-			Run:      events.Run{Check: gateway, Plugin: "tcp", Args: []string{"-H", "127.0.0.1", "-p", port}, Timeout: events.Millis(time.Second)},
+			Check: gateway, Plugin: "tcp", Args: []string{"-H", "127.0.0.1", "-p", port}, Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Second), Agree: 2, Edited: time.Now(),
 		}},
 	})

@@ -24,8 +24,8 @@ func deliveriesIn(l rig.Letter) (all []delivery, ok bool) {
 	correction := strings.Contains(strings.Join(strings.Fields(l.Text), " "), "repeats the current state")
 	of := func(to, check, event, thread string) delivery {
 		return delivery{
-			notice: notice{thread: thread, event: event, recipient: to},
-			check:  check, by: l.By, began: l.Began, took: l.Taken, messageID: l.MessageID,
+			thread: thread, event: event, recipient: to,
+			check: check, by: l.By, began: l.Began, took: l.Taken, messageID: l.MessageID,
 			correction: correction,
 		}
 	}
@@ -129,9 +129,9 @@ func TestCorrectionsInMails(t *testing.T) {
 	const to = "ops@example.com"
 	now := time.Now()
 	item := func(host string, e events.Event) letter.Item {
-		o := events.Outage{Outage: "of-" + host, Event: e, Check: events.Check{Host: host, Test: "t"}, Opened: now, Time: now}
+		o := events.Outage{Outage: "of-" + host, Event: e, Host: host, Test: "t", Opened: now, Time: now}
 		id := events.CorrectionNoticeID(events.NoticeID(o.Outage, e, to), "stale")
-		return letter.Item{Notice: events.Notice{ID: id, Recipient: to, Created: now, Outage: o}, Correction: true}
+		return letter.Item{ID: id, Recipient: to, Created: now, Outage: o, Correction: true}
 	}
 	for _, items := range [][]letter.Item{{item("a", events.Opened)}, {item("a", events.Closed)}, {item("a", events.Closed), item("b", events.Opened)}} {
 		m := letter.WriteGroup(items, letter.Options{Now: now})

@@ -438,7 +438,7 @@ func (s *rightsStage) forgets(t *testing.T) {
 func (s *rightsStage) orders(t *testing.T) {
 	ctx := t.Context()
 	ssh := events.Check{Host: "down.example.com", Test: "ssh"}
-	def := events.Definition{Run: events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 1}
+	def := events.Definition{Check: ssh, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 1}
 	if err := s.Bus(0).PutContribution(ctx, events.Contribution{Node: "n0", Checks: []events.Definition{def}}); err != nil {
 		t.Fatal(err)
 	}

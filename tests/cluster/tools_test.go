@@ -160,7 +160,7 @@ func (s *toolStage) commit(n *rig.Node, count int) {
 	for range count {
 		host := fmt.Sprint("host-", len(s.want)+1)
 		o := events.Outage{
-			ID: host + "-removed", Outage: host, Event: events.Removed, Check: events.Check{Host: host, Test: "ssh"},
+			ID: host + "-removed", Outage: host, Event: events.Removed, Host: host, Test: "ssh",
 			Time: time.Now(), Opened: time.Now(), Agree: 2, Reason: strings.Repeat("long ", 80),
 		}
 		rig.Until(s.t, "an event is stored", func() bool {

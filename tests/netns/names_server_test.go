@@ -46,7 +46,7 @@ func answerName(question []byte, names map[string][]netip.Addr) ([]byte, error) 
 		addresses, has = names[everyName]
 	}
 	msg := dnsmessage.Message{
-		Header:    dnsmessage.Header{ID: head.ID, Response: true, Authoritative: true, RecursionDesired: head.RecursionDesired, RecursionAvailable: true},
+		ID: head.ID, Response: true, Authoritative: true, RecursionDesired: head.RecursionDesired, RecursionAvailable: true,
 		Questions: []dnsmessage.Question{q},
 	}
 	switch {

@@ -22,7 +22,7 @@ func FillResults(t testing.TB, n *Node) {
 	Until(t, "the stream of results is full", func() bool {
 		for i := range 100 {
 			r := events.Result{
-				ID: "earlier", Node: n.Name, Site: n.Name, Check: events.Check{Host: fmt.Sprintf("removed-%d.example.com", i%10), Test: "http"},
+				ID: "earlier", Node: n.Name, Site: n.Name, Host: fmt.Sprintf("removed-%d.example.com", i%10), Test: "http",
 				Status: events.OK, Output: "OK", Detail: strings.Repeat("x", 500), Started: time.Now(),
 			}
 			data, err := events.Encode(&r)

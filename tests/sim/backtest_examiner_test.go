@@ -327,7 +327,7 @@ func steadyCases() map[string]tieCase {
 		return func(l *lived) {
 			f := failsEarlier(l, -75, -15)
 			for _, state := range states {
-				m := &message{to: "bob", arrived: f.from, items: []letter.Item{{Notice: events.Notice{Outage: events.Outage{Outage: f.id()}}}}}
+				m := &message{to: "bob", arrived: f.from, items: []letter.Item{{Outage: events.Outage{Outage: f.id()}}}}
 				m.Subjects = []events.Subject{{Outage: f.id(), State: state}}
 				l.post = append(l.post, m)
 			}
@@ -392,7 +392,7 @@ func withAbsence(person string, w events.Window) func(*lived) {
 
 func namingKim(with func(*lived)) func(*lived) {
 	return func(l *lived) {
-		l.files.Checks = []events.Definition{{Run: events.Run{Check: tiedFailure.check}, Recipients: []string{"person/kim"}}}
+		l.files.Checks = []events.Definition{{Check: tiedFailure.check, Recipients: []string{"person/kim"}}}
 		with(l)
 	}
 }

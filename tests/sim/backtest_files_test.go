@@ -68,7 +68,7 @@ func filesOf(seeds []uint64) events.Contribution {
 
 func setChecks(d dice, c *events.Contribution) {
 	for _, check := range pastChecks {
-		def := events.Definition{Run: events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(timeout)}, Interval: events.Millis(interval), Agree: 2}
+		def := events.Definition{Check: check, Plugin: "ssh", Timeout: events.Millis(timeout), Interval: events.Millis(interval), Agree: 2}
 		def.Recipients = oneOf(d, nil, nil, nil, nil, []string{rota}, []string{boss, "person/kim"})
 		def.NoRecipients = def.Recipients == nil && d.IntN(8) == 0
 		c.Checks = append(c.Checks, def)

@@ -125,7 +125,7 @@ func live(seed uint64, f fate, files events.Contribution) *lived {
 	for i := range 3 {
 		n := newNode(w, i)
 		n.skew = 0
-		n.presence = outbox.Present{Presence: events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}}
+		n.presence = outbox.Present{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}
 		w.nodes = append(w.nodes, n)
 	}
 	w.bus.open(w)

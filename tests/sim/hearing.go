@@ -86,7 +86,7 @@ func emptyHearing(seed uint64) *Hearing {
 	w.net.w, w.people.w = w, w
 	for i := range 3 {
 		n := newNode(w, i)
-		n.presence = outbox.Present{Presence: events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}}
+		n.presence = outbox.Present{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}
 		w.nodes = append(w.nodes, n)
 	}
 	w.bus.open(w)

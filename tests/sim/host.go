@@ -84,7 +84,7 @@ func (w *World) planHosts(few bool) {
 func (w *World) addCheck(c events.Check, remind time.Duration) *host {
 	h := &host{check: c, name: c.String(), blindFrom: map[string]time.Time{}, fooled: map[string]time.Time{}}
 	h.def = events.Definition{
-		Run:      events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(timeout)},
+		Check: c, Plugin: "ssh", Timeout: events.Millis(timeout),
 		Interval: events.Millis(interval), Agree: w.agree, Remind: events.Millis(remind), Note: "see-" + c.Host + "-" + c.Test, Edited: longAgo,
 	}
 	w.hosts = append(w.hosts, h)

@@ -90,7 +90,7 @@ func (n *node) stop() {
 	n.stopping = true
 	n.w.changed()
 	n.step(outbox.Stop{})
-	n.w.net.tell(n, ofAsks, outbox.Present{Presence: events.Presence{Node: n.name, Site: n.site, Leaving: true}})
+	n.w.net.tell(n, ofAsks, outbox.Present{Node: n.name, Site: n.site, Leaving: true})
 	life := n.life
 	n.w.after(stopWithin, func() {
 		if n.life == life {

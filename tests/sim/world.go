@@ -128,7 +128,7 @@ func New(seed uint64) *World {
 		w.nodes[members-1].site = w.nodes[0].site
 	}
 	for _, n := range w.nodes {
-		n.presence = outbox.Present{Presence: events.Presence{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}}
+		n.presence = outbox.Present{Node: n.name, Site: n.site, Plugins: []string{"ssh"}, Arbiter: true}
 	}
 	w.bus.open(w)
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}

@@ -91,10 +91,8 @@ func (p *prometheus) web(c *check, m *tree, target, hostname, family string) (pr
 	}
 	r := request{
 		url: target, statuses: cmp.Or(strings.Join(m.get("valid_status_codes").texts(), ","), "200-299"), method: m.str("method"), body: m.str("body"),
-		client: client{
-			insecure: m.get("tls_config", "insecure_skip_verify").true(), family: family, proxy: m.str("proxy_url"),
-			caFile: m.str("tls_config", "ca_file"), cert: m.str("tls_config", "cert_file"), key: m.str("tls_config", "key_file"),
-		},
+		insecure: m.get("tls_config", "insecure_skip_verify").true(), family: family, proxy: m.str("proxy_url"),
+		caFile: m.str("tls_config", "ca_file"), cert: m.str("tls_config", "cert_file"), key: m.str("tls_config", "key_file"),
 	}
 	if no, yes := m.get("no_follow_redirects"), m.get("follow_redirects"); !no.true() && !yes.isFalse() {
 		r.redirects = usualRedirects

@@ -245,10 +245,11 @@ func (g *gatus) web(c *check, e *tree) (problem string) {
 func (g *gatus) step(c *check, e *tree) (r request, logins []request, problem string) {
 	conditions, problem := g.conditions(c, e)
 	settings := e.get("client")
-	r = request{url: e.str("url"), method: e.str("method"), body: g.body(c, e), client: client{
+	r = request{
+		url: e.str("url"), method: e.str("method"), body: g.body(c, e),
 		insecure: settings.get("insecure").true(), family: g.family(e), proxy: settings.str("proxy-url"),
 		cert: settings.str("tls", "certificate-file"), key: settings.str("tls", "private-key-file"),
-	}}
+	}
 	settings.get("tls").ignore("renegotiation") // dmonitor allows it, and keeps cookies.
 	settings.ignore("store-cookies")
 	_, rest, _ := strings.Cut(r.url, "://")

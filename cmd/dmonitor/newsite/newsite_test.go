@@ -26,7 +26,7 @@ func catalogOf(t *testing.T, files map[string]string) events.Catalog {
 
 func reached(node, check, address string, status events.Status) bus.Arrived {
 	host, test, _ := strings.Cut(check, "/")
-	r := events.Result{Node: node, Check: events.Check{Host: host, Test: test}, Status: status}
+	r := events.Result{Node: node, Host: host, Test: test, Status: status}
 	if address != "" {
 		r.Probe = &events.Probe{Address: netip.MustParseAddr(address)}
 	}

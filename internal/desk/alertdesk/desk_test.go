@@ -49,8 +49,10 @@ func TestClosingWaitsForEachAlert(t *testing.T) {
 func TestClosingWaitsForTheArbiter(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b := faketime.Member(t).Bus(0)
-		open := events.DescribedCheck{Outage: &events.Outage{}}
-		open.Check = alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"})
+		open := events.DescribedCheck{
+			Outage: &events.Outage{},
+			Check:  alert.CheckOf(alert.Report{Action: alert.Fire, Sender: "script", Key: "1", Host: "a"}),
+		}
 		var asked atomic.Int32
 		_, err := b.AnswerStates(func(_ events.StatesRequest, send func(*events.States, bool) error) error {
 			s := events.States{Node: "fra"}

@@ -65,7 +65,7 @@ func TestNamesOfOthersAreTaken(t *testing.T) {
 		folder, err := files.NewReader(treeOf(team.folder(t).files), true)
 		must(t, err)
 		versions := store.NewVersions(s.Bus)
-		_, err = versions.Add(t.Context(), store.History{Source: "gone"}, store.Draft{Version: store.Version{Node: "gone", Time: time.Now()}, Folder: folder}, s.ring())
+		_, err = versions.Add(t.Context(), store.History{Source: "gone"}, store.Draft{Node: "gone", Time: time.Now(), Folder: folder}, s.ring())
 		must(t, err)
 		for name, why := range map[string]string{
 			"fra": "is a node", "tokyo": "is a node", "nyc": "is a node", "gone": "was a node", "was": "fra.old", "fra.old": "no name", "*": "no name",

@@ -49,7 +49,7 @@ func TestAPersonWhoIsLeftInAnotherSourceIsReported(t *testing.T) {
 func TestRemovingASenderThatHasReportedNeedsYes(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		heard := store.Heard{LastRequests: store.LastRequests{Accepted: store.Request{Time: s.Now()}}}
+		heard := store.Heard{Accepted: store.Request{Time: s.Now()}}
 		sub, err := store.ServeReception(s.Bus, func() store.Reception {
 			return store.Reception{Senders: map[string]store.Heard{"prom": heard, "unused": {}}}
 		})
@@ -70,7 +70,7 @@ func TestRenamingAJobThatHasReportedNeedsYes(t *testing.T) {
 		}
 		s.want(Request{}, jobOn("db0"), Applied)
 		s.want(Request{}, jobOn("db1"), Applied)
-		note := beat.Note{Check: events.Check{Host: "db1", Test: "backup"}}
+		note := beat.Note{Host: "db1", Test: "backup"}
 		note.Beats = []beat.Beat{{Kind: beat.Succeeded, Node: "fra", Time: s.Now()}}
 		must(t, store.NewBeats(s.Bus).Put(t.Context(), note))
 		s.want(Request{}, jobOn("pg1"), Unconfirmed)

@@ -15,7 +15,7 @@ import (
 func TestWithoutAMajorityThereIsNoResult(t *testing.T) {
 	t.Parallel()
 	c := bustest.New(t, 3)
-	s := &stage{t: t, Applier: Applier{Bus: c.Bus(0), Now: time.Now}}
+	s := &stage{t: t, Bus: c.Bus(0), Now: time.Now}
 	s.want(Request{}, hosts("h", 2, ""), Applied)
 	c.Stop(1)
 	c.Stop(2)

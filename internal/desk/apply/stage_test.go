@@ -98,10 +98,11 @@ type stage struct {
 func newStage(t *testing.T) *stage {
 	t.Helper()
 	ring := bustest.NewRing(t)
-	return &stage{t: t, Applier: Applier{
+	return &stage{
+		t:   t,
 		Bus: faketime.Member(t).Bus(0), Node: Node{Name: "fra"}, Key: func() *key.Ring { return ring }, Now: time.Now,
 		nodes: []feature.Node{{Name: "fra", Format: events.Format}, {Name: "tokyo", Format: events.Format, Down: true}},
-	}}
+	}
 }
 
 // want applies files as the source git, and checks the outcome and parts of what people read.

@@ -21,7 +21,7 @@ func (a Applier) write(ctx context.Context, p plan, s state) (store.Version, err
 			err = a.may(ctx, storing)
 		}
 		if err == nil {
-			pending := store.Draft{Version: store.Version{Time: p.next.Time, By: p.next.Source.By, Pending: true}, Folder: folder}
+			pending := store.Draft{Time: p.next.Time, By: p.next.Source.By, Pending: true, Folder: folder}
 			h, err = versions.Add(ctx, h, pending, a.ring())
 		}
 		hasNewVersion := h.Newest().Number > s.history.Newest().Number

@@ -93,7 +93,7 @@ func endless(begin func()) Try {
 
 func checksOn(hosts ...string) (all []events.Definition) {
 	for _, host := range hosts {
-		run := events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+		run := events.Run{Host: host, Test: "ssh", Plugin: "ssh", Timeout: events.Millis(time.Second)}
 		all = append(all, events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1})
 	}
 	return all

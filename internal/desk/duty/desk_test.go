@@ -111,7 +111,7 @@ func TestOthersFinishAChange(t *testing.T) {
 		testkit.Eventually(t, "bob is on call, and the audit says so", func() bool { return s.onCall() == "bob" && len(s.audit()) == 1 })
 
 		// Another node publishes an older state. If that were empty, as at the start, a slow follower would see no change.
-		older := events.Pause{Check: events.Check{Host: "web.test", Test: "ssh"}, By: "ann", Since: time.Now()}
+		older := events.Pause{Host: "web.test", Test: "ssh", By: "ann", Since: time.Now()}
 		s.must(s.bus.PutContribution(ctx, events.Contribution{Node: events.StoreName, Time: time.Now(), Paused: []events.Pause{older}}))
 		testkit.Eventually(t, "bob is on call again", func() bool { return s.onCall() == "bob" })
 

@@ -99,7 +99,7 @@ func TestANodeThatLagsStoresNoIncident(t *testing.T) {
 		time.Sleep(time.Minute)
 		now := time.Now()
 		o := events.Outage{
-			V: 1, ID: "a1-opened", Outage: "a1", Event: events.Opened, Check: events.Check{Host: "www1", Test: "https"}, Time: now, Opened: now,
+			V: 1, ID: "a1-opened", Outage: "a1", Event: events.Opened, Host: "www1", Test: "https", Time: now, Opened: now,
 			Agree: 1, Able: 1, Round: "a1", Reason: "down", By: "tokyo",
 			Votes: []events.NodeVote{{Node: "tokyo", Site: "tokyo", Vote: events.Down, Status: events.Fail, Time: now}},
 		}

@@ -163,11 +163,11 @@ func TestGroupPromises(t *testing.T) {
 		n := rapid.IntRange(2, 4).Draw(t, "notices")
 		for range n {
 			o := events.Outage{
-				Outage: nasty(t, "outage"), Check: events.Check{Host: nasty(t, "host"), Test: nasty(t, "test")}, Time: decided, Opened: decided,
+				Outage: nasty(t, "outage"), Host: nasty(t, "host"), Test: nasty(t, "test"), Time: decided, Opened: decided,
 				Event: rapid.SampledFrom([]events.Event{events.Opened, events.Closed, "x\ny"}).Draw(t, "event"),
 				Votes: []events.NodeVote{{Node: nasty(t, "node"), Site: nasty(t, "site"), Output: nasty(t, "output"), Vote: events.Down}},
 			}
-			items = append(items, Item{Notice: events.Notice{ID: nasty(t, "id"), Recipient: nasty(t, "recipient"), Outage: o, Remark: anyRemark(t)}, Failure: nasty(t, "failure")})
+			items = append(items, Item{ID: nasty(t, "id"), Recipient: nasty(t, "recipient"), Outage: o, Remark: anyRemark(t), Failure: nasty(t, "failure")})
 		}
 		l := WriteGroup(items, Options{From: nasty(t, "from"), Now: decided.Add(time.Hour), Uncommitted: nasty(t, "mailer")})
 		checkSheet(t, l)

@@ -92,8 +92,8 @@ func TestPromisesHoldForAnyInput(t *testing.T) {
 		o := events.Outage{
 			Outage: nasty(t, "outage"), By: nasty(t, "by"), Reason: nasty(t, "reason"), Note: nasty(t, "note"),
 			Event: rapid.SampledFrom([]events.Event{events.Opened, events.Closed, events.Removed, "x\ny"}).Draw(t, "event"),
-			Check: events.Check{Host: nasty(t, "host"), Test: nasty(t, "test")},
-			Time:  time.Unix(rapid.Int64Range(0, 1<<34).Draw(t, "decided"), 0), Opened: time.Unix(rapid.Int64Range(0, 1<<34).Draw(t, "opened"), 0),
+			Host:  nasty(t, "host"), Test: nasty(t, "test"),
+			Time: time.Unix(rapid.Int64Range(0, 1<<34).Draw(t, "decided"), 0), Opened: time.Unix(rapid.Int64Range(0, 1<<34).Draw(t, "opened"), 0),
 			Agree: rapid.Int().Draw(t, "agree"), Able: rapid.Int().Draw(t, "able"), Votes: votes,
 		}
 		n := events.Notice{ID: nasty(t, "id"), Recipient: nasty(t, "recipient"), Outage: o, Created: o.Time, HostNote: nasty(t, "host's note"), Runbook: nasty(t, "runbook")}

@@ -13,24 +13,24 @@ import (
 func TestARecoveryEndsWithHerOtherOutages(t *testing.T) {
 	now := time.Date(2026, 3, 3, 3, 0, 0, 0, time.UTC)
 	item := func(host string, e events.Event) Item {
-		o := events.Outage{Outage: host, Check: events.Check{Host: host, Test: "ssh"}, Event: e, Opened: now.Add(-time.Hour), Time: now}
-		return Item{Notice: events.Notice{ID: host, Recipient: "ntfy/ann", Outage: o}}
+		o := events.Outage{Outage: host, Host: host, Test: "ssh", Event: e, Opened: now.Add(-time.Hour), Time: now}
+		return Item{ID: host, Recipient: "ntfy/ann", Outage: o}
 	}
 	open := []Open{
-		{Check: events.Check{Host: "a", Test: "ssh"}, Outage: "a", Hers: true, Opened: now},
-		{Check: events.Check{Host: "customer", Test: "ssh"}, Outage: "customer", Opened: now},
-		{Check: events.Check{Host: "a", Test: "ping"}, Outage: "a2", Hers: true},
-		{Check: events.Check{Host: "pay", Test: "health"}, Outage: "pay", Hers: true, Acknowledged: &events.Remark{By: "ann"}},
+		{Host: "a", Test: "ssh", Outage: "a", Hers: true, Opened: now},
+		{Host: "customer", Test: "ssh", Outage: "customer", Opened: now},
+		{Host: "a", Test: "ping", Outage: "a2", Hers: true},
+		{Host: "pay", Test: "health", Outage: "pay", Hers: true, Acknowledged: &events.Remark{By: "ann"}},
 	}
 	for i := range 4 {
 		host := fmt.Sprint("h", i)
-		open = append(open, Open{Check: events.Check{Host: host, Test: "ssh"}, Outage: host, Hers: true, Opened: now.Add(time.Duration(i-9) * time.Second)})
+		open = append(open, Open{Host: host, Test: "ssh", Outage: host, Hers: true, Opened: now.Add(time.Duration(i-9) * time.Second)})
 	}
 	c := &events.Catalog{Checks: map[events.Check]events.Definition{}}
 	for _, x := range open {
 		c.Checks[x.Check] = events.Definition{}
 	}
-	open = append(open, Open{Check: events.Check{Host: "removed", Test: "ssh"}, Outage: "removed", Hers: true})
+	open = append(open, Open{Host: "removed", Test: "ssh", Outage: "removed", Hers: true})
 	const want = "Still down: a/ping, pay/health (ann has it), h3/ssh, and 3 more"
 	for _, items := range [][]Item{{item("a", events.Closed)}, {item("a", events.Closed), item("b", events.Opened)}} {
 		o := Options{Now: now, StillDown: StillDown(c, items, open)}
@@ -48,10 +48,10 @@ func TestARecoveryEndsWithHerOtherOutages(t *testing.T) {
 
 // An alert of another tool is in no catalog, as a check that was removed isn't. But it goes on.
 func TestStillDownHasAlerts(t *testing.T) {
-	ended := events.Outage{Outage: "a", Check: events.Check{Host: "a", Test: "ssh"}, Event: events.Closed}
+	ended := events.Outage{Outage: "a", Host: "a", Test: "ssh", Event: events.Closed}
 	alert := events.Check{Host: "db", Test: "disk" + events.AlertMark + strings.Repeat("a", events.AlertDigits)}
 	open := []Open{{Check: alert, Outage: "db", Hers: true, Title: "Disk is full"}}
-	if got := StillDown(&events.Catalog{}, []Item{{Notice: events.Notice{ID: "a", Outage: ended}}}, open); got != "Still down: db: Disk is full" {
+	if got := StillDown(&events.Catalog{}, []Item{{ID: "a", Outage: ended}}, open); got != "Still down: db: Disk is full" {
 		t.Errorf("got %q", got)
 	}
 }

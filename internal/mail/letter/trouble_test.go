@@ -29,7 +29,7 @@ func blindOf(e events.TroubleEvent, step, total int, reason string) events.Troub
 	t.Total = total
 	for i := range min(total, events.MaxBlindListed) {
 		t.Checks = append(t.Checks, events.BlindCheck{
-			Check: events.Check{Host: fmt.Sprintf("h%03d.example.com", i), Test: "ssh"}, Able: 1, Agree: 2, Reason: reason,
+			Host: fmt.Sprintf("h%03d.example.com", i), Test: "ssh", Able: 1, Agree: 2, Reason: reason,
 		})
 	}
 	return t
@@ -159,15 +159,13 @@ func TestTroublePromises(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		tr := events.Trouble{
 			ID: nasty(t, "id"), Trouble: nasty(t, "trouble"), Reason: nasty(t, "reason"), By: nasty(t, "by"), Total: rapid.Int().Draw(t, "total"),
-			TroubleKey: events.TroubleKey{
-				Kind: rapid.SampledFrom(append([]events.TroubleKind{"x\ny"}, events.TroubleKinds...)).Draw(t, "kind"), Node: nasty(t, "node"),
-			},
+			Kind: rapid.SampledFrom(append([]events.TroubleKind{"x\ny"}, events.TroubleKinds...)).Draw(t, "kind"), Node: nasty(t, "node"),
 			Event: rapid.SampledFrom(append([]events.TroubleEvent{"x\ny"}, events.TroubleEvents...)).Draw(t, "event"),
 			Time:  decided, Began: decided,
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "checks") {
 			tr.Checks = append(tr.Checks, events.BlindCheck{
-				Check: events.Check{Host: nasty(t, "host"), Test: nasty(t, "test")}, Able: rapid.Int().Draw(t, "able"), Reason: nasty(t, "why"),
+				Host: nasty(t, "host"), Test: nasty(t, "test"), Able: rapid.Int().Draw(t, "able"), Reason: nasty(t, "why"),
 			})
 		}
 		n := events.Notice{ID: nasty(t, "notice"), Recipient: nasty(t, "recipient"), Trouble: &tr}

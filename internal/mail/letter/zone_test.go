@@ -27,7 +27,7 @@ func TestTimesAreInTheReadersZone(t *testing.T) {
 		"remarks":  func(o Options) Letter { return WriteGroup(remarkedItems(), o) },
 		"was down": func(o Options) Letter { return WriteGroup(append(storm(1), ends(storm(1), time.Minute)...), o) },
 		"drill": func(o Options) Letter {
-			return WriteDrill(Drill{Drill: drill.Drill{Person: "ann", Began: decided, Steps: []drill.Step{{To: "ops@example.com"}}}}, o)
+			return WriteDrill(Drill{Person: "ann", Began: decided, Steps: []drill.Step{{To: "ops@example.com"}}}, o)
 		},
 		"test": func(o Options) Letter { return WriteTrial(Trial{Node: "fra", By: "ann"}, o) },
 	}

@@ -100,7 +100,7 @@ func (s *sender) next(w *world) told {
 	case dice < 3 && len(s.sent) > 0:
 		return s.sent[w.rand.IntN(len(s.sent))] // a duplicate, however late
 	case dice == 3:
-		return told{Report: alert.Report{Action: alert.Close, Check: alert.CheckOf(r.Report), By: "ann"}}
+		return told{Action: alert.Close, Check: alert.CheckOf(r.Report), By: "ann"}
 	case dice == 4:
 		r.Action = alert.Acknowledge
 		return r

@@ -119,7 +119,7 @@ func TestTroubles(t *testing.T) {
 	t.Parallel()
 	cause := alike.Causes([]alike.Report{urgent(report("nyc", "channel", "This node can't notify x/a: no program"), "x/a")})[0]
 	trouble := events.Trouble{
-		TroubleKey: events.TroubleKey{Kind: events.TroubleReach}, Recipients: []string{"x/a"}, By: "fra",
+		Kind: events.TroubleReach, Recipients: []string{"x/a"}, By: "fra",
 		Reason: "node nyc reports: This node can't notify x/a: no program",
 	}
 	if got := troublecode.Reason(trouble); !cause.Repeats(trouble) || got != trouble.Reason {

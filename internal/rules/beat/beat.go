@@ -70,7 +70,7 @@ func (b Beat) Validate() error {
 		return errors.New("the summary is not one clean line")
 	}
 	// The node and the numbers become parts of a result.
-	r := events.Result{ID: "beat", Node: b.Node, Site: b.Node, Check: events.Check{Host: "localhost", Test: "beat"}, Status: events.OK, Perf: b.Perf}
+	r := events.Result{ID: "beat", Node: b.Node, Site: b.Node, Host: "localhost", Test: "beat", Status: events.OK, Perf: b.Perf}
 	return r.Validate()
 }
 

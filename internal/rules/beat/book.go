@@ -94,7 +94,7 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 		}
 		if e.Schedule != c.Spec.Expect.String() || e.Since.After(now.Add(ahead)) {
 			e.Since = now
-			news = append(news, Note{Check: c.Check, Record: Record{Schedule: c.Spec.Expect.String(), Since: now}})
+			news = append(news, Note{Check: c.Check, Schedule: c.Spec.Expect.String(), Since: now})
 		}
 		e.spec, e.edited, e.Schedule = c.Spec, c.Edited, c.Spec.Expect.String()
 	}
@@ -157,7 +157,7 @@ func (b *Book) Receive(c events.Check, in Beat, now time.Time) Note {
 	if e.spec.Expect != nil && b.hasPeers() && !slices.Contains(e.usual(e.spec.Expect.period), b.node) {
 		e.unshared = true
 	}
-	n := Note{Check: c, Record: Record{Schedule: e.Schedule, Since: e.Since, Beats: []Beat{in}}}
+	n := Note{Check: c, Schedule: e.Schedule, Since: e.Since, Beats: []Beat{in}}
 	e.watch(in)
 	e.unwatch(n.Beats)
 	e.Merge(n.Record, now)
@@ -230,7 +230,7 @@ func (b *Book) Follow(o *events.Outage, now time.Time) {
 
 // Answer returns what this node knows about a check.
 func (b *Book) Answer(c events.Check, now time.Time) Answer {
-	a := Answer{Node: b.node, Note: Note{Check: c}}
+	a := Answer{Node: b.node, Check: c}
 	if e := b.entries[c]; e != nil {
 		a.Record, a.Listening = e.Record, b.listened(c, e, now)
 	}

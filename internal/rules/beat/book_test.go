@@ -53,7 +53,7 @@ func play(t *testing.T, args, script string) Verdict {
 		case "off", "on":
 			up = what == "on"
 		case "also": // A third node, c, receives a beat.
-			b.Merge(Note{Check: backup, Record: Record{Beats: []Beat{{Time: now, Node: "c", Kind: Succeeded}}}}, now)
+			b.Merge(Note{Check: backup, Beats: []Beat{{Time: now, Node: "c", Kind: Succeeded}}}, now)
 		case "hear": // c is heard for the last time.
 			b.Heard("c", now)
 		case "roams":
@@ -299,7 +299,7 @@ func FuzzTail(f *testing.F) {
 	f.Add([]byte(strings.Repeat("ä\x00", MaxText)))
 	f.Fuzz(func(t *testing.T, output []byte) {
 		text := Tail(output)
-		n := Note{Check: backup, Text: text, Record: Record{Beats: []Beat{{Time: time.Unix(1, 0), Node: "a", Kind: Failed, Summary: LastLines(text)}}}}
+		n := Note{Check: backup, Text: text, Beats: []Beat{{Time: time.Unix(1, 0), Node: "a", Kind: Failed, Summary: LastLines(text)}}}
 		if err := n.Validate(); err != nil {
 			t.Fatalf("%v: %q", err, text)
 		}

@@ -13,7 +13,7 @@ import (
 func TestASecretAddressIsComparedWithNoOther(t *testing.T) {
 	t.Parallel()
 	e := cause.Evidence{Test: "https", Votes: both(events.PhaseAnswer, events.FaultWrong, address(netip.Addr{}))}
-	e.Tried = []cause.Tried{{Node: "nyc", Time: at(5), Attempt: events.Attempt{Address: second}}}
+	e.Tried = []cause.Tried{{Node: "nyc", Time: at(5), Address: second}}
 	if w := cause.Locate(e).Where; w == nil || w.Kind != events.WhereApplication {
 		t.Errorf("got %+v", w)
 	}

@@ -18,7 +18,7 @@ var (
 )
 
 func check(host, test string) events.Definition {
-	return events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: test}, Plugin: test}, Edited: edited}
+	return events.Definition{Host: host, Test: test, Plugin: test, Edited: edited}
 }
 
 // folder has a file of every kind.
@@ -56,7 +56,7 @@ func folder() events.Contribution {
 			{Host: "mail", Address: "192.0.2.7", Edited: edited, Planned: edited, Windows: []events.Window{{From: edited, Until: now.Add(time.Hour)}}},
 			{Host: "www", Groups: []string{"web"}, Group: "web", Parents: []string{"router"}, Edited: edited},
 		},
-		Off:   []events.OffCheck{{Check: events.Check{Host: "www", Test: "ping"}, Edited: edited}},
+		Off:   []events.OffCheck{{Host: "www", Test: "ping", Edited: edited}},
 		Lists: []events.GroupList{{Group: "web", Source: "hosts", Hosts: 1}},
 	}
 }

@@ -14,10 +14,11 @@ import (
 func TestLaterSettingOfACheck(t *testing.T) {
 	all := checkSettings
 	t.Cleanup(func() { checkSettings = all })
-	checkSettings = append(slices.Clip(all), setting.Setting{Key: "later", Kind: setting.Kind{
+	checkSettings = append(slices.Clip(all), setting.Setting{
+		Key:   "later",
 		Words: func(d *events.Definition) []string { return strings.Fields(d.Group) },
 		Plain: func(d *events.Definition) string { return d.Group },
-	}})
+	})
 	without, with := OfCheck(&events.Definition{}, ""), OfCheck(&events.Definition{Group: "x"}, "")
 	var names []string
 	for _, s := range without {
@@ -35,7 +36,7 @@ func TestLaterSettingOfACheck(t *testing.T) {
 
 func TestZeroRetriesDifferFromTheDefault(t *testing.T) {
 	t.Parallel()
-	once := events.Definition{Run: events.Run{Retries: new(0)}}
+	once := events.Definition{Retries: new(0)}
 	_, changed := Compare(OfCheck(&unset, ""), OfCheck(&once, ""))
 	if !slices.Equal(changed, []string{"retries from the default to 0"}) {
 		t.Errorf("got %q", changed)

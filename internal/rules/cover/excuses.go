@@ -107,7 +107,7 @@ func (e *Excuses) Find(c events.Check, during beat.Span, heard, now time.Time) (
 func (e *Excuses) silenced(c events.Check) (all []beat.Excuse) {
 	for _, s := range e.silences {
 		if e.catalog.Groups.Match(s.Pattern, c) {
-			all = append(all, beat.Excuse{Span: beat.Span{From: s.From, To: s.Until}, Why: "a silence"})
+			all = append(all, beat.Excuse{From: s.From, To: s.Until, Why: "a silence"})
 		}
 	}
 	return all
@@ -116,7 +116,7 @@ func (e *Excuses) silenced(c events.Check) (all []beat.Excuse) {
 // maintained returns the maintenance of a host between two times.
 func (e *Excuses) maintained(host string, from, to time.Time) (all []beat.Excuse) {
 	for _, w := range e.former.Windows(&e.catalog, host, from, to) {
-		all = append(all, beat.Excuse{Span: beat.Span{From: w.From, To: w.Until}, Why: "maintenance"})
+		all = append(all, beat.Excuse{From: w.From, To: w.Until, Why: "maintenance"})
 	}
 	return all
 }
@@ -128,7 +128,7 @@ func (e *Excuses) cutOff(c events.Check, now time.Time) (all []beat.Excuse) {
 	if len(parents) == 0 || !HaveRecipientsOf(&e.catalog, c, parents) {
 		return nil
 	}
-	all = []beat.Excuse{{Span: beat.Span{To: now}, Why: "an outage of the host's parents", CutOff: true}}
+	all = []beat.Excuse{{To: now, Why: "an outage of the host's parents", CutOff: true}}
 	for _, p := range parents {
 		var both []beat.Excuse
 		for _, x := range all {

@@ -147,7 +147,7 @@ func TestASilenceIsKeptForTheLongestPeriodOfAJob(t *testing.T) {
 // The parent's check ssh is down from 2 to 5.
 func TestExcusesFollowTheConfiguration(t *testing.T) {
 	e := NewExcuses()
-	e.Outage(&events.Outage{Check: events.Check{Host: "gw", Test: "ssh"}, Event: events.Closed, Opened: hour(2), Time: hour(5)})
+	e.Outage(&events.Outage{Host: "gw", Test: "ssh", Event: events.Closed, Opened: hour(2), Time: hour(5)})
 	for _, step := range []struct {
 		rule, checks, wwwBehind string
 		excused                 bool
@@ -157,7 +157,7 @@ func TestExcusesFollowTheConfiguration(t *testing.T) {
 		{"the job becomes a parent", "db/sync gw/ssh", "db", false},
 	} {
 		c := network(step.checks, map[string]string{"db": "gw", "www": step.wwwBehind})
-		c.Checks[job] = events.Definition{Run: events.Run{Plugin: events.BeatPlugin}}
+		c.Checks[job] = events.Definition{Plugin: events.BeatPlugin}
 		e.Catalog(c, hour(0))
 		if until := excusedUntil(e); until.IsZero() == step.excused {
 			t.Errorf("%s: the job is excused until %v", step.rule, until)

@@ -14,7 +14,7 @@ func network(checks string, parents map[string]string) events.Catalog {
 	for name := range strings.FieldsSeq(checks) {
 		host, test, _ := strings.Cut(name, "/")
 		check := events.Check{Host: host, Test: test}
-		c.Checks[check] = events.Definition{Run: events.Run{Check: check}}
+		c.Checks[check] = events.Definition{Check: check}
 	}
 	for host, names := range parents {
 		c.Hosts[host] = events.HostFile{Parents: strings.Fields(names)}
@@ -49,7 +49,7 @@ func TestAParentCoversAnOrphanOnlyIfTheOperatorsHearOfIt(t *testing.T) {
 	for to, want := range map[string]bool{"": true, "ops@example.com": true, "net@example.com": false} {
 		c := network("db/sync gw/ping", nil)
 		c.Recipients = []events.Recipient{{Address: "ops@example.com", Operator: true, Hosts: []string{"other"}}}
-		c.Checks[gateway] = events.Definition{Run: events.Run{Check: gateway}, Recipients: strings.Fields(to)}
+		c.Checks[gateway] = events.Definition{Check: gateway, Recipients: strings.Fields(to)}
 		if got := HaveRecipientsOf(&c, job, []events.Check{gateway}); got != want {
 			t.Errorf("the parent notifies %q: got %v", to, got)
 		}

@@ -62,7 +62,7 @@ func TestWitnessConnectsToItsHost(t *testing.T) {
 		"dmonitor-web --url=https://cdn.test --address=db.test": true,
 	} {
 		words := strings.Fields(command)
-		if got := isWitness("gw", events.Definition{Run: events.Run{Plugin: words[0], Args: words[1:]}}); got != want {
+		if got := isWitness("gw", events.Definition{Plugin: words[0], Args: words[1:]}); got != want {
 			t.Errorf("%s: %v", command, got)
 		}
 	}

@@ -12,7 +12,7 @@ func TestFactsOfAWarning(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	token := func(name string, left time.Duration) Entry {
-		return Entry{Credential: Credential{Form: OperatorToken, Name: name, Expires: now.Add(left)}}
+		return Entry{Form: OperatorToken, Name: name, Expires: now.Add(left)}
 	}
 	w := token("ann", 9*day).warning(now)
 	if w.Left != 9*day {

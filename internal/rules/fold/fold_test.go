@@ -28,7 +28,7 @@ func api() *events.Catalog {
 }
 
 func down(host, output string) Outage {
-	return Outage{Check: events.Check{Host: host, Test: "health"}, ID: host, Opened: t0, Output: output}
+	return Outage{Host: host, Test: "health", ID: host, Opened: t0, Output: output}
 }
 
 func failed(n int) (all []Outage) {
@@ -40,7 +40,7 @@ func failed(n int) (all []Outage) {
 
 func alert(host, name, title string) Outage {
 	a := &events.Alert{Title: title, Labels: []events.AlertLabel{{Name: "alertname", Value: name}}}
-	return Outage{Check: events.Check{Host: host, Test: title}, Opened: t0, Alert: a, ReportedBy: "prometheus"}
+	return Outage{Host: host, Test: title, Opened: t0, Alert: a, ReportedBy: "prometheus"}
 }
 
 // results says that all checks were OK so long after t0. A second node has another status for one check.

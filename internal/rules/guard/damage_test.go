@@ -21,7 +21,7 @@ func TestAFolderMayRemoveAQuarterOfItsChecks(t *testing.T) {
 	t.Parallel()
 	checks := func(hosts string) (all []events.Definition) {
 		for host := range strings.FieldsSeq(hosts) {
-			all = append(all, events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: "ssh"}}})
+			all = append(all, events.Definition{Host: host, Test: "ssh"})
 		}
 		return all
 	}

@@ -30,7 +30,7 @@ func TestAnswerable(t *testing.T) {
 			{Address: "slack/db", Hosts: []string{"db", "shop"}},
 		},
 	}
-	of := func(host string) *events.Outage { return &events.Outage{Check: events.Check{Host: host, Test: "ssh"}} }
+	of := func(host string) *events.Outage { return &events.Outage{Host: host, Test: "ssh"} }
 	alert := of("shop")
 	alert.Alert = &events.Alert{Manual: true, Recipients: []string{"rota/db"}}
 	for name, test := range map[string]struct {

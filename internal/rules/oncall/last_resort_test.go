@@ -77,7 +77,7 @@ func TestTheNetBeginsWithItsFormat(t *testing.T) {
 
 func TestAnAlertThatNamesItsRecipientsIsNoOrphan(t *testing.T) {
 	www := events.Check{Host: "www", Test: "ssh"}
-	alert := events.Reported{Alert: events.Alert{Manual: true, Recipients: []string{"ann@example.com"}}}
+	alert := events.Reported{Manual: true, Recipients: []string{"ann@example.com"}}
 	if oncall.Orphan(events.Catalog{Alerts: map[events.Check]events.Reported{www: alert}}, www) {
 		t.Error("it is an orphan")
 	}

@@ -62,7 +62,7 @@ func TestReplaces(t *testing.T) {
 		"a person without a file": {"person/zed", "", "person/zed", false},
 		"a rota":                  {"rota/ops", "ann", "ntfy/ann", false},
 	} {
-		s := Step{Recipient: events.Recipient{Address: c.recipient}, To: []string{c.to}, Own: Own{Name: c.owner}}
+		s := Step{Recipient: events.Recipient{Address: c.recipient}, To: []string{c.to}, Name: c.owner}
 		if Replaces(&s) != c.want {
 			t.Errorf("%s: want %t", name, c.want)
 		}

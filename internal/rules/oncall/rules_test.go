@@ -45,7 +45,7 @@ func TestRuling(t *testing.T) {
 func TestASendersFileDoesNotRuleManualAlerts(t *testing.T) {
 	t.Parallel()
 	c := withAlert(events.Inbound{Rules: []events.AlertRule{{Labels: severity("*"), Recipients: []string{"db@x"}}}})
-	c.Alerts[disk] = events.Reported{By: "prometheus", Alert: events.Alert{Severity: "high", Manual: true}}
+	c.Alerts[disk] = events.Reported{By: "prometheus", Severity: "high", Manual: true}
 	if routing, _ := RulesOf(c, disk); routing != nil || Ruling(c, disk) != nil {
 		t.Errorf("the rule %v counts: %q", routing, Ruling(c, disk))
 	}

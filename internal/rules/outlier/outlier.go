@@ -45,7 +45,7 @@ func (t Tally) Add(def *events.Definition, results []Result) {
 	for _, r := range results {
 		n := t[r.Node]
 		if n == nil {
-			n = &count{Outlier: events.Outlier{Node: r.Node}}
+			n = &count{Node: r.Node}
 			t[r.Node] = n
 		}
 		if passes(r) {

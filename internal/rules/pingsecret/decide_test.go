@@ -9,7 +9,7 @@ import (
 
 func job(args ...string) events.Definition {
 	args = append(args, "--expect=every 1h")
-	return events.Definition{Run: events.Run{Check: events.Check{Host: "db", Test: "backup"}, Plugin: events.BeatPlugin, Args: args}}
+	return events.Definition{Host: "db", Test: "backup", Plugin: events.BeatPlugin, Args: args}
 }
 
 func TestDecide(t *testing.T) {
@@ -54,7 +54,7 @@ func TestWhichChecksNeedTheSecret(t *testing.T) {
 		"a heartbeat check":             {job(), true, true},
 		"one with an id":                {job("--id=x"), false, false},
 		"one that this node can't read": {job("--newer=1"), false, true},
-		"another check":                 {events.Definition{Run: events.Run{Plugin: "ssh"}}, false, false},
+		"another check":                 {events.Definition{Plugin: "ssh"}, false, false},
 	} {
 		may, _ := CheckMayNeed(c.check, beat.Specs{})
 		if needs := CheckNeeds(c.check); needs != c.needs || may != c.may {

@@ -55,7 +55,7 @@ func TestEntriesGoInTheirOrder(t *testing.T) {
 func TestAnOutageStaysUntilItsEndIsOld(t *testing.T) {
 	story, other := Story{ID: "a", Pattern: "web"}, Story{ID: "b", Pattern: "web"}
 	event := func(s Story, ends bool, at time.Time) Entry {
-		return Entry{Stored: at, About: About{Story: s, Ends: ends}}
+		return Entry{Stored: at, Story: s, Ends: ends}
 	}
 	for name, c := range map[string]struct {
 		Course

@@ -55,8 +55,8 @@ func TestAFullLogMakesRoomBehindWhatStays(t *testing.T) {
 }
 
 func TestAFullLogAlsoTakesAnOutageThatHasEndedLately(t *testing.T) {
-	end := Entry{Stored: ago(2), About: About{Story: openOutage, Ends: true}}
-	s := scanOf(200, Entry{Stored: ago(3), About: About{Story: openOutage}}, end, Entry{Stored: ago(1)})
+	end := Entry{Stored: ago(2), Story: openOutage, Ends: true}
+	s := scanOf(200, Entry{Stored: ago(3), Story: openOutage}, end, Entry{Stored: ago(1)})
 	if got := s.Removal(map[string]Course{openOutage.Pattern: {Last: end}}); got.Before != 3 || got.Count != 2 {
 		t.Errorf("%+v", got)
 	}
@@ -68,7 +68,7 @@ func TestAnEntryWithoutABelievableTimeGoesOnce(t *testing.T) {
 		t.Errorf("among old ones: %+v", got)
 	}
 	// The first scan has seen it, and the extended one sees it again.
-	open := Entry{Stored: ago(2), About: About{Story: openOutage}}
+	open := Entry{Stored: ago(2), Story: openOutage}
 	courses := map[string]Course{openOutage.Pattern: {Last: open}}
 	s := scanOf(100, open, undated, Entry{Stored: ago(1)})
 	s.Extend(courses)
@@ -81,7 +81,7 @@ func TestAnEntryWithoutABelievableTimeGoesOnce(t *testing.T) {
 
 func TestAScanNamesEachStoryOnce(t *testing.T) {
 	other := Story{ID: "b", Pattern: "web"}
-	of := func(s Story) Entry { return Entry{Stored: ago(100), About: About{Story: s}} }
+	of := func(s Story) Entry { return Entry{Stored: ago(100), Story: s} }
 	if got := scanOf(0, of(openOutage), of(Story{}), of(other), of(openOutage)).Stories(); !slices.Equal(got, []Story{openOutage, other}) {
 		t.Errorf("%+v", got)
 	}

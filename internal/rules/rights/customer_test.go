@@ -10,7 +10,7 @@ import (
 func TestWhichPagesACustomerSees(t *testing.T) {
 	source := events.Contribution{Node: "n", Hosts: []events.HostFile{{Host: "www.acme.test", Groups: []string{"acme"}}}}
 	for _, host := range []string{"www.acme.test", "www.rival.test"} {
-		source.Checks = append(source.Checks, events.Definition{Run: events.Run{Check: events.Check{Host: host, Test: "http"}}})
+		source.Checks = append(source.Checks, events.Definition{Host: host, Test: "http"})
 	}
 	catalog := events.Merge([]events.Contribution{source})
 	for _, c := range []struct {

@@ -9,7 +9,7 @@ import (
 // A check's file is in the folder of its host or of its group.
 func TestFileOf(t *testing.T) {
 	t.Parallel()
-	run := events.Run{Check: events.Check{Host: "www", Test: "ssh"}}
+	run := events.Run{Host: "www", Test: "ssh"}
 	for want, d := range map[string]events.Definition{
 		"hosts.d/www/ssh":  {Run: run},
 		"groups.d/web/ssh": {Run: run, Group: "web"},

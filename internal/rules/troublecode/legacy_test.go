@@ -45,8 +45,8 @@ func TestNodeByOldWordsAndNonsense(t *testing.T) {
 		{"plain", "node sgp is down: this node has waited since " + since, "", false},
 	} {
 		x := events.Trouble{
-			TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"},
-			Began:      time.Date(2026, 3, 1, 3, 0, 0, 0, time.UTC), By: "fra", Code: c.code, Reason: c.reason,
+			Kind: events.TroubleNode, Node: "sgp",
+			Began: time.Date(2026, 3, 1, 3, 0, 0, 0, time.UTC), By: "fra", Code: c.code, Reason: c.reason,
 		}
 		if Reason(x) != cmp.Or(c.shown, c.reason) || SaysSince(x, since) != c.saysSince {
 			t.Errorf("%+v: got %q, %v", c, Reason(x), SaysSince(x, since))
@@ -84,7 +84,7 @@ func TestQuotesByOldWordsAndNonsense(t *testing.T) {
 func TestOnlyANodesTroubleWithAnAuthorNamesWhoHasWaited(t *testing.T) {
 	t.Parallel()
 	for kind, by := range map[events.TroubleKind]string{events.TroubleDisk: "fra", events.TroubleNode: ""} {
-		trouble := events.Trouble{TroubleKey: events.TroubleKey{Kind: kind}, By: by, Reason: "nyc: this node has waited"}
+		trouble := events.Trouble{Kind: kind, By: by, Reason: "nyc: this node has waited"}
 		if got := Reason(trouble); got != trouble.Reason {
 			t.Errorf("%s by %q: %s", kind, by, got)
 		}

@@ -13,8 +13,8 @@ import (
 func TestAdvice(t *testing.T) {
 	t.Parallel()
 	c := Contents{Sources: []Source{
-		{Row: source.Row{Name: "git", Kind: events.SourceApplied, Version: 7}, Keys: []string{"old"}},
-		{Row: source.Row{Name: "tokyo", Kind: events.SourceNode}, Keys: []string{"old"}, Stored: []files.File{{Path: "plugins/check_x", Omitted: files.Program}}},
+		{Name: "git", Kind: events.SourceApplied, Version: 7, Keys: []string{"old"}},
+		{Name: "tokyo", Kind: events.SourceNode, Keys: []string{"old"}, Stored: []files.File{{Path: "plugins/check_x", Omitted: files.Program}}},
 	}}
 	const apply, plugin = "apply the source git again: the backup has version 7", "files of tokyo, which no backup has: plugins/check_x"
 	for _, one := range []struct {

@@ -36,7 +36,7 @@ func must(t *testing.T, err error) {
 }
 
 func define(host, plugin string, args ...string) events.Definition {
-	run := events.Run{Check: events.Check{Host: host, Test: "api"}, Plugin: plugin, Args: args, Timeout: events.Millis(time.Second)}
+	run := events.Run{Host: host, Test: "api", Plugin: plugin, Args: args, Timeout: events.Millis(time.Second)}
 	return events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 1, Edited: noon}
 }
 

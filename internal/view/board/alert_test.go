@@ -11,7 +11,7 @@ import (
 // Ended alerts neither pile up, nor displace the outages of checks.
 func TestEndedAlertsAreBounded(t *testing.T) {
 	b, at := New(), time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	b.Outage(&events.Outage{Outage: "own", Event: events.Closed, Check: events.Check{Host: "www", Test: "ssh"}, Opened: at, Time: at})
+	b.Outage(&events.Outage{Outage: "own", Event: events.Closed, Host: "www", Test: "ssh", Opened: at, Time: at})
 	for i := range 2 * maxSpans {
 		c, a := events.Check{Host: "www", Test: fmt.Sprint("disk-", i)}, &events.Alert{Title: "Disk"}
 		b.Outage(&events.Outage{Outage: c.Test, Event: events.Closed, Check: c, Opened: at, Time: at.Add(time.Minute), Alert: a})

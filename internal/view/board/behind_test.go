@@ -36,7 +36,7 @@ func TestBehind(t *testing.T) {
 		for _, host := range []string{"db", "gw", "sw", "web"} {
 			for _, test := range []string{"http", "ping", "ssh"} {
 				merged.Checks = append(merged.Checks, events.Definition{
-					Run: events.Run{Check: events.Check{Host: host, Test: test}, Plugin: test, Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 2, Edited: noon,
+					Host: host, Test: test, Plugin: test, Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 2, Edited: noon,
 				})
 			}
 		}
@@ -93,7 +93,7 @@ func TestOutageThatIsNotifiedIsNotBehindItsParent(t *testing.T) {
 	b := board.New()
 	b.Catalog(events.Merge([]events.Contribution{{
 		Node: "fra", Hosts: []events.HostFile{{Host: "db", Parents: []string{"gw"}, Edited: noon}},
-		Checks: []events.Definition{{Run: events.Run{Check: gw}}, {Run: events.Run{Check: db}}},
+		Checks: []events.Definition{{Check: gw}, {Check: db}},
 	}}))
 	child := opened(db, "db", noon.Add(-time.Hour))
 	b.Outage(opened(gw, "gw", child.Opened))

@@ -42,7 +42,7 @@ func (b BlindCheck) Remedy() string {
 	for _, o := range b.obstacles {
 		code = troublecode.Merge(code, o.code)
 	}
-	return Remedy(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleBlind}, Code: string(code)}, events.RoleUnknown)
+	return Remedy(events.Trouble{Kind: events.TroubleBlind, Code: string(code)}, events.RoleUnknown)
 }
 
 // Cause returns a key that checks share if they are blind for the same reason.

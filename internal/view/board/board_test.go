@@ -24,7 +24,7 @@ func catalog(checks ...events.Check) events.Catalog {
 	c := events.Contribution{Node: "fra", Recipients: []events.Recipient{{Address: "ops@example.com"}}}
 	for _, check := range checks {
 		c.Checks = append(c.Checks, events.Definition{
-			Run: events.Run{Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Minute), Agree: 2, Edited: noon.Add(-time.Hour),
+			Check: check, Plugin: check.Test, Timeout: events.Millis(time.Second), Interval: events.Millis(time.Minute), Agree: 2, Edited: noon.Add(-time.Hour),
 		})
 	}
 	return events.Merge([]events.Contribution{c})
@@ -34,7 +34,7 @@ func known(checks ...events.Check) *board.Board {
 	b := board.New()
 	b.Catalog(catalog(checks...))
 	for _, n := range []string{"fra", "nyc"} {
-		b.Presence(board.LastPresence{Presence: events.Presence{Node: n, Site: n, Plugins: []string{"http", "ping", "ssh"}}, Time: noon})
+		b.Presence(board.LastPresence{Node: n, Site: n, Plugins: []string{"http", "ping", "ssh"}, Time: noon})
 	}
 	return b
 }
@@ -76,9 +76,9 @@ func TestSummary(t *testing.T) {
 	want(board.Down, "1 DOWN, 2 OK; 2 of 2 nodes up")
 	b.Outage(closed(ssh, "a", noon.Add(-time.Minute), noon))
 	want(board.OK, "3 OK; 2 of 2 nodes up")
-	b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Event: events.Began}, 1)
+	b.Trouble(events.Trouble{Kind: events.TroubleNode, Node: "tokyo", Event: events.Began}, 1)
 	want(board.Trouble, "3 OK; 2 of 3 nodes up")
-	b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "tokyo"}, Event: events.Ended, Retired: true}, 2)
+	b.Trouble(events.Trouble{Kind: events.TroubleNode, Node: "tokyo", Event: events.Ended, Retired: true}, 2)
 	want(board.OK, "3 OK; 2 of 2 nodes up")
 	if o := b.Overview(noon.Add(time.Minute)); o.State != board.Trouble || o.Summary != "0 of 2 nodes up; last known: 3 OK" {
 		t.Errorf("after a minute without a message: %s: %q", o.State, o.Summary)
@@ -92,12 +92,12 @@ func TestMajority(t *testing.T) {
 	if b.Majority(nil, noon) || !b.Majority(errors.New("2 of 3 members away"), noon) || b.Majority(errors.New("fra away"), noon.Add(time.Minute)) {
 		t.Error("news are what has changed")
 	}
-	b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began}, 1)
+	b.Trouble(events.Trouble{Kind: events.TroubleMajority, Event: events.Began}, 1)
 	o := b.Overview(noon.Add(time.Minute))
 	if o.State != board.Trouble || len(o.Troubles) != 1 || !strings.HasSuffix(o.Troubles[0].Reason, ": fra away") || !o.Troubles[0].Began.Equal(noon) {
 		t.Errorf("%s: %+v", o.State, o.Troubles)
 	}
-	b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Ended}, 2)
+	b.Trouble(events.Trouble{Kind: events.TroubleMajority, Event: events.Ended}, 2)
 	if o := b.Overview(noon); !b.Majority(nil, noon) || len(o.Troubles) != 1 || len(b.Overview(noon).Troubles) != 0 {
 		t.Error("it has not ended, although there is a majority again")
 	}
@@ -113,13 +113,13 @@ func TestBlind(t *testing.T) {
 		},
 		"one can't": func(b *board.Board) { saw(b, ssh, "nyc", events.Unknown, noon) },
 		"one has no such plugin": func(b *board.Board) {
-			b.Presence(board.LastPresence{Presence: events.Presence{Node: "nyc", Site: "nyc", Plugins: []string{"http"}}, Time: noon})
+			b.Presence(board.LastPresence{Node: "nyc", Site: "nyc", Plugins: []string{"http"}, Time: noon})
 		},
 		"one is gone": func(b *board.Board) {
-			b.Presence(board.LastPresence{Presence: events.Presence{Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}, Time: noon.Add(-time.Minute)})
+			b.Presence(board.LastPresence{Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}, Time: noon.Add(-time.Minute)})
 		},
 		"both are of one site": func(b *board.Board) {
-			b.Presence(board.LastPresence{Presence: events.Presence{Node: "nyc", Site: "fra", Plugins: []string{"ssh"}}, Time: noon})
+			b.Presence(board.LastPresence{Node: "nyc", Site: "fra", Plugins: []string{"ssh"}, Time: noon})
 		},
 	} {
 		b := known(ssh)
@@ -142,8 +142,8 @@ func TestMatrix(t *testing.T) {
 	t.Parallel()
 	cert := events.Check{Host: "www.example.com", Test: "cert"}
 	b := known(ssh, http, ping, cert)
-	b.Presence(board.LastPresence{Presence: events.Presence{Node: "fra", Site: "fra", Plugins: []string{"cert", "http", "ping", "ssh"}}, Time: noon})
-	b.Presence(board.LastPresence{Presence: events.Presence{Node: "nyc", Site: "nyc", Plugins: []string{"cert", "http", "ping", "ssh"}}, Time: noon})
+	b.Presence(board.LastPresence{Node: "fra", Site: "fra", Plugins: []string{"cert", "http", "ping", "ssh"}, Time: noon})
+	b.Presence(board.LastPresence{Node: "nyc", Site: "nyc", Plugins: []string{"cert", "http", "ping", "ssh"}, Time: noon})
 	saw(b, http, "fra", events.OK, noon.Add(-time.Second))
 	saw(b, ssh, "fra", events.OK, noon.Add(-9*time.Second))
 	saw(b, ssh, "nyc", events.OK, noon.Add(-time.Hour))
@@ -288,10 +288,8 @@ func TestStrip(t *testing.T) {
 		return events.Summary{Period: p, From: noon.Truncate(p.Length()).Add(-time.Duration(back) * p.Length()), Up: events.Millis(up), Down: events.Millis(down)}
 	}
 	p := board.Past{
-		Series: past.Series{
-			Hours: []events.Summary{sum(events.Hour, 1, 45*time.Minute, 15*time.Minute), sum(events.Hour, 0, 10*time.Minute, 10*time.Minute)},
-			Days:  []events.Summary{sum(events.Day, 1, 23*time.Hour, time.Hour)},
-		},
+		Hours:   []events.Summary{sum(events.Hour, 1, 45*time.Minute, 15*time.Minute), sum(events.Hour, 0, 10*time.Minute, 10*time.Minute)},
+		Days:    []events.Summary{sum(events.Day, 1, 23*time.Hour, time.Hour)},
 		Outages: []board.Span{{Opened: noon.Add(-150 * time.Minute), Closed: noon.Add(-140 * time.Minute)}, {Opened: noon.Add(-10 * time.Minute)}},
 	}
 	s := p.Strip("4 hours", events.Hour, 4, noon)
@@ -399,7 +397,7 @@ func BenchmarkFirstPage(b *testing.B) {
 func TestReservedPluginsAreNotListed(t *testing.T) {
 	t.Parallel()
 	b := known(ssh)
-	b.Presence(board.LastPresence{Presence: events.Presence{Node: "ams", Plugins: []string{events.SecretsPlugin, events.WebPlugin, "ssh"}}, Time: noon})
+	b.Presence(board.LastPresence{Node: "ams", Plugins: []string{events.SecretsPlugin, events.WebPlugin, "ssh"}, Time: noon})
 	if got := b.Nodes(noon)[0].Plugins; !slices.Equal(got, []string{"ssh"}) {
 		t.Errorf("the plugins are %q", got)
 	}

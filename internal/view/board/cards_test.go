@@ -50,8 +50,10 @@ func TestNextCountsFromTheEndOfAWait(t *testing.T) {
 func TestCardQuotesThePresentFailure(t *testing.T) {
 	t.Parallel()
 	for status, want := range map[events.Status]string{events.Fail: "now", events.OK: "at first"} {
-		c := board.Card{Now: []events.NodeVote{{Vote: status.Vote(), Status: status, Output: "now"}}}
-		c.Votes = []events.NodeVote{{Vote: events.Down, Status: events.Fail, Output: "at first"}}
+		c := board.Card{
+			Now:   []events.NodeVote{{Vote: status.Vote(), Status: status, Output: "now"}},
+			Votes: []events.NodeVote{{Vote: events.Down, Status: events.Fail, Output: "at first"}},
+		}
 		if got := c.Output(); got != want {
 			t.Errorf("a node reports %s, and the card says %q", status, got)
 		}

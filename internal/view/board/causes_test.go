@@ -13,7 +13,7 @@ import (
 func TestSharedWarnings(t *testing.T) {
 	t.Parallel()
 	warned := func(host, output string) board.Warned {
-		return board.Warned{Check: events.Check{Host: host, Test: "x"}, Outputs: []board.SharedOutput{{Nodes: []string{"nyc"}, Output: output}}}
+		return board.Warned{Host: host, Test: "x", Outputs: []board.SharedOutput{{Nodes: []string{"nyc"}, Output: output}}}
 	}
 	const expires = "WARNING this node's client certificate c.pem expires in 9 days; "
 	o := board.Overview{Warnings: []board.Warned{warned("a", expires+"200 in 1 ms"), warned("b", "full"), warned("c", "full"), warned("d", expires+"200 in 2 ms")}}
@@ -33,7 +33,7 @@ func TestLostMajorityIsOneProblem(t *testing.T) {
 	if c := o.Causes(); len(c.Urgent) != 1 || c.Urgent[0].Text != unqueued.Text {
 		t.Errorf("with a majority: %+v", c)
 	}
-	o.Troubles = []board.OpenTrouble{{Trouble: events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Reason: "no majority"}}}
+	o.Troubles = []board.OpenTrouble{{Kind: events.TroubleMajority, Reason: "no majority"}}
 	want := "no majority; no message from nyc and sgp; on fra: Notifications can't be queued"
 	if c := o.Causes(); len(c.Troubles) > 0 || len(c.Urgent) != 1 || c.Urgent[0].Text != want {
 		t.Errorf("without one: %+v", c)
@@ -45,7 +45,7 @@ func TestFailedJoinComesFirst(t *testing.T) {
 	t.Parallel()
 	var o board.Overview
 	for _, kind := range []string{"config", "join"} {
-		o.Problems = append(o.Problems, board.Problem{Problem: events.Problem{Kind: kind, Code: kind, Text: kind, Urgent: true}, Nodes: []string{"fra"}})
+		o.Problems = append(o.Problems, board.Problem{Kind: kind, Code: kind, Text: kind, Urgent: true, Nodes: []string{"fra"}})
 	}
 	if c := o.Causes(); len(c.Urgent) != 2 || c.Urgent[0].Kind != "join" {
 		t.Errorf("%+v", c)

@@ -19,7 +19,7 @@ func TestFindings(t *testing.T) {
 	partial := events.Finding{Kind: events.FindingPartial, Check: ping, Since: since, Votes: votes}
 	b.Finding(partial)
 	b.Finding(events.Finding{Kind: events.FindingWarning, Check: https, Since: since})
-	b.Finding(events.Finding{Kind: events.FindingPartial, Check: events.Check{Host: "removed", Test: "ping"}, Since: since})
+	b.Finding(events.Finding{Kind: events.FindingPartial, Host: "removed", Test: "ping", Since: since})
 	o := b.Overview(since)
 	if len(o.Partial) != 1 || o.Partial[0].Check != ping || Partly(o.Partial[0].Votes) != "fra reports DOWN; nyc, sin report UP" {
 		t.Errorf("partial outages %+v", o.Partial)

@@ -31,11 +31,11 @@ func grouped(groups map[string]string, names ...string) *board.Board {
 	}
 	for _, name := range names {
 		check, _ := events.ParseCheck(name)
-		c.Checks = append(c.Checks, events.Definition{Run: events.Run{Check: check, Plugin: "ssh"}, Interval: events.Millis(time.Minute), Agree: 2})
+		c.Checks = append(c.Checks, events.Definition{Check: check, Plugin: "ssh", Interval: events.Millis(time.Minute), Agree: 2})
 	}
-	b.Catalog(events.Merge([]events.Contribution{c, {Node: events.StoreName, Paused: []events.Pause{{Check: events.Check{Host: "old", Test: "ssh"}}}}}))
+	b.Catalog(events.Merge([]events.Contribution{c, {Node: events.StoreName, Paused: []events.Pause{{Host: "old", Test: "ssh"}}}}))
 	for _, node := range []string{"fra", "nyc"} {
-		b.Presence(board.LastPresence{Presence: events.Presence{Node: node, Site: node, Plugins: []string{"ssh"}}, Time: noon})
+		b.Presence(board.LastPresence{Node: node, Site: node, Plugins: []string{"ssh"}, Time: noon})
 		for _, d := range c.Checks {
 			saw(b, d.Check, node, events.OK, noon)
 		}

@@ -203,7 +203,7 @@ func (b *Board) Majority(why error, at time.Time) (news bool) {
 	b.cut = nil
 	if why != nil {
 		b.cut = &events.Trouble{
-			TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: at, Began: at,
+			Kind: events.TroubleMajority, Event: events.Began, Time: at, Began: at,
 			Reason: "there is no majority, so nothing can be committed: " + why.Error(),
 		}
 		if b.lone {

@@ -56,7 +56,7 @@ func TestWarnings(t *testing.T) {
 func TestAbsentNode(t *testing.T) {
 	t.Parallel()
 	b := known(ssh, http)
-	b.Presence(board.LastPresence{Presence: events.Presence{Node: "sgp", Site: "sgp", Plugins: []string{"ssh"}}, Time: noon.Add(-time.Minute)})
+	b.Presence(board.LastPresence{Node: "sgp", Site: "sgp", Plugins: []string{"ssh"}, Time: noon.Add(-time.Minute)})
 	saw(b, ssh, "sgp", events.Fail, noon.Add(-time.Minute))
 	saw(b, ssh, "fra", events.OK, noon)
 	saw(b, http, "sgp", events.OK, noon)
@@ -72,7 +72,7 @@ func TestAbsentNode(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	for _, n := range []string{"fra", "nyc"} {
-		b.Presence(board.LastPresence{Presence: events.Presence{Node: n, Site: n, Plugins: []string{"http", "ssh"}}, Time: noon.Add(time.Hour)})
+		b.Presence(board.LastPresence{Node: n, Site: n, Plugins: []string{"http", "ssh"}, Time: noon.Add(time.Hour)})
 	}
 	if o := b.Overview(noon.Add(time.Hour)); o.Unseen != 2 {
 		t.Errorf("after an hour without a result: %s", o.Summary)
@@ -93,7 +93,7 @@ func TestAbsentNodeCountsOnce(t *testing.T) {
 		"a remote prober":     {true, []string{"10.0.0.4:2929"}, []string{"10.0.0.4:2929", "sgp"}},
 	} {
 		b := known(ssh)
-		b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"}, Event: events.Began, Prober: c.prober}, 1)
+		b.Trouble(events.Trouble{Kind: events.TroubleNode, Node: "sgp", Event: events.Began, Prober: c.prober}, 1)
 		b.Members(func(string) events.Role { return events.RoleUnknown }, c.silent)
 		if o := b.Overview(noon); !slices.Equal(o.Absent, c.want) || o.Nodes != 2+len(c.want) {
 			t.Errorf("%s: %s, absent %v", name, o.Summary, o.Absent)
@@ -105,7 +105,7 @@ func TestAbsentNodeCountsOnce(t *testing.T) {
 func TestTroubleRemedy(t *testing.T) {
 	t.Parallel()
 	b := known(ssh)
-	b.Trouble(events.Trouble{TroubleKey: events.TroubleKey{Kind: events.TroubleNode, Node: "sgp"}, Event: events.Began}, 1)
+	b.Trouble(events.Trouble{Kind: events.TroubleNode, Node: "sgp", Event: events.Began}, 1)
 	for role, want := range map[events.Role]string{events.RoleMember: "nodes.txt", events.RoleProber: "remote prober", events.RoleUnknown: "start it again"} {
 		b.Members(func(string) events.Role { return role }, []string{"sgp", "fra"})
 		o := b.Overview(noon)

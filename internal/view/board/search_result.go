@@ -35,7 +35,7 @@ func (b *Board) SearchResult(text string, now time.Time) SearchResult {
 	for _, a := range alerts {
 		found = append(found, a.Check)
 	}
-	for _, s := range b.sections(&List{Search: Search{Find: text}}, now) {
+	for _, s := range b.sections(&List{Find: text}, now) {
 		for _, c := range s.found {
 			found = append(found, c.Check)
 		}

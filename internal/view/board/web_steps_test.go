@@ -9,7 +9,7 @@ import (
 )
 
 func webDetail(details ...string) *board.Detail {
-	d := &board.Detail{Definition: &events.Definition{Run: events.Run{Plugin: events.WebPlugin, Args: []string{"--warn=$.queue < 100"}}}}
+	d := &board.Detail{Definition: &events.Definition{Plugin: events.WebPlugin, Args: []string{"--warn=$.queue < 100"}}}
 	for _, detail := range details {
 		d.Nodes = append(d.Nodes, board.NodeResult{Detail: detail})
 	}

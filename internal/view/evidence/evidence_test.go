@@ -87,7 +87,7 @@ func TestGather(t *testing.T) {
 	must(t, member.PutContribution(ctx, events.Contribution{
 		Node: "fra", Time: now, Recipients: []events.Recipient{{Address: "ops@example.com"}},
 		Checks: []events.Definition{{
-			Run:      events.Run{Check: www, Plugin: "http", Timeout: events.Millis(time.Second)},
+			Check: www, Plugin: "http", Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: now.Add(-time.Hour),
 		}},
 		Hosts: []events.HostFile{{Host: www.Host, Windows: []events.Window{{From: now.Add(time.Hour), Until: now.Add(2 * time.Hour)}}}},
@@ -213,7 +213,7 @@ func TestGatherAfterAFastClock(t *testing.T) {
 	must(t, member.PutContribution(ctx, events.Contribution{
 		Node: "fra", Time: now, Recipients: []events.Recipient{{Address: "ops@example.com"}},
 		Checks: []events.Definition{{
-			Run:      events.Run{Check: www, Plugin: "http", Timeout: events.Millis(time.Second)},
+			Check: www, Plugin: "http", Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: now.Add(-time.Hour),
 		}},
 	}))

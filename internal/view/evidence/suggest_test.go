@@ -14,7 +14,7 @@ func TestSuggest(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cat.Checks[c] = events.Definition{Run: events.Run{Check: c}}
+		cat.Checks[c] = events.Definition{Check: c}
 	}
 	for asked, want := range map[string]string{
 		"www.example.com/htp":   "www.example.com/http www.example.com/ssh",

@@ -17,7 +17,7 @@ func TestReplyToWaitingNotification(t *testing.T) {
 	must(t, member.PutContribution(ctx, events.Contribution{
 		Node: "fra", Time: now, Recipients: []events.Recipient{{Address: "ann@example.com"}, {Address: "bob@example.com"}},
 		Checks: []events.Definition{{
-			Run:      events.Run{Check: www, Plugin: "http", Timeout: events.Millis(time.Second)},
+			Check: www, Plugin: "http", Timeout: events.Millis(time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: now.Add(-time.Hour),
 		}},
 	}))

@@ -50,8 +50,10 @@ func TestOperatorsReadDiagnoses(t *testing.T) {
 		return all[0].Where != nil && !all[0].WhereUnread
 	})
 
-	blind := events.DescribedCheck{Votes: []events.NodeVote{{Node: "sgp", Site: "sgp", Vote: events.None, Status: events.Unknown, Time: now}}}
-	blind.Check = www
+	blind := events.DescribedCheck{
+		Votes: []events.NodeVote{{Node: "sgp", Site: "sgp", Vote: events.None, Status: events.Unknown, Time: now}},
+		Check: www,
+	}
 	arbiter, err := member.AnswerStates(func(_ events.StatesRequest, send func(*events.States, bool) error) error {
 		return send(&events.States{Node: "sgp", Described: []events.DescribedCheck{blind}}, false)
 	})

@@ -24,7 +24,7 @@ func TestTheHintFitsTheSource(t *testing.T) {
 		validate, apply bool
 	}{{"fra", "", true, false}, {"fra.old", "", true, false}, {"git", "", false, true}, {"fra", "prom", false, true}, {events.StoreName, "", false, false}} {
 		check := events.Check{Host: "www", Test: "ssh"}
-		c.Checks[check] = events.Definition{Run: events.Run{Check: check}, From: x.from}
+		c.Checks[check] = events.Definition{Check: check, From: x.from}
 		r := monthly.WithAdvice(shifts.Report{Checks: []shifts.Loud{{Check: check, Sender: x.sender, For: 1}}}, c)
 		if hint := r.BacktestHint(); strings.Contains(hint, validate) != x.validate || strings.Contains(hint, apply) != x.apply {
 			t.Errorf("%+v: got %q", x, hint)
@@ -56,7 +56,7 @@ func TestAdviceNamesTodaysFile(t *testing.T) {
 		{"removed", "", ""},
 		{"ssh", "removed", ""},
 	} {
-		loud := shifts.Loud{Check: events.Check{Host: "www", Test: c.test}, Sender: c.sender, For: events.Millis(2 * time.Minute), Spared: 3}
+		loud := shifts.Loud{Host: "www", Test: c.test, Sender: c.sender, For: events.Millis(2 * time.Minute), Spared: 3}
 		stored := shifts.Report{Checks: []shifts.Loud{loud}}
 		got := monthly.WithAdvice(stored, s.Catalog("fra")).Checks[0]
 		if got.Advice() != c.want || c.want == "" && got.Spared > 0 {

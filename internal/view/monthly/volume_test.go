@@ -32,7 +32,7 @@ func TestLargeMonth(t *testing.T) {
 	parts, random := map[int][]events.Summary{}, rand.New(rand.NewPCG(1, 2))
 	for i := range checks {
 		c := events.Check{Host: fmt.Sprintf("www%d.example.com", i), Test: "https"}
-		cat.Checks[c] = events.Definition{Run: events.Run{Check: c}, Target: 99.9}
+		cat.Checks[c] = events.Definition{Check: c, Target: 99.9}
 		s := events.Summary{Period: events.Day, Check: c}
 		for _, n := range []string{"fra", "nyc", "sgp"} {
 			fast := events.Millis(time.Duration(random.IntN(1e8)))

@@ -150,7 +150,7 @@ func TestSilencesAndWarnings(t *testing.T) {
 		silence("removed", 10, 90)
 		silence("removed", 10, 20)
 		warn := func(host string, since int, a *events.Alert) {
-			f := events.Finding{Kind: events.FindingWarning, Check: events.Check{Host: host, Test: "disk"}, Since: l.at(since), Noted: l.at(since), Alert: a}
+			f := events.Finding{Kind: events.FindingWarning, Host: host, Test: "disk", Since: l.at(since), Noted: l.at(since), Alert: a}
 			if a != nil {
 				f.ReportedBy = "prometheus"
 			}

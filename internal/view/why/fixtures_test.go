@@ -22,7 +22,7 @@ func calm() why.Evidence {
 	e := why.Evidence{
 		Check: www, At: at(12), Now: at(12),
 		Definition: &events.Definition{
-			Run:      events.Run{Check: www, Plugin: "http", Timeout: events.Millis(10 * time.Second)},
+			Check: www, Plugin: "http", Timeout: events.Millis(10 * time.Second),
 			Interval: events.Millis(time.Minute), Agree: 2, Edited: three.Add(-72 * time.Hour), From: "fra",
 		},
 		Recipients:   []string{"ops@example.com"},

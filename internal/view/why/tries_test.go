@@ -25,7 +25,7 @@ func TestFailedTriesAddUp(t *testing.T) {
 	if got := sum.Shown(nil); got == nil || *got != want {
 		t.Errorf("got %+v", got)
 	}
-	if sum.Shown(&events.Definition{Run: events.Run{Plugin: events.BeatPlugin}}) != nil {
+	if sum.Shown(&events.Definition{Plugin: events.BeatPlugin}) != nil {
 		t.Error("it is shown for a heartbeat check")
 	}
 }

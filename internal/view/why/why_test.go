@@ -179,7 +179,7 @@ var stopped = []scenario{
 	{
 		"no majority in the night", agreed(), func(e *why.Evidence) {
 			e.Now = at(7200)
-			e.Troubles = []events.Trouble{{TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Began: at(-5), Time: at(-5)}}
+			e.Troubles = []events.Trouble{{Kind: events.TroubleMajority, Event: events.Began, Began: at(-5), Time: at(-5)}}
 		},
 		why.Committed, "not notified yet: the outage can't be committed, because a disk fails or too few nodes are up; if two nodes agree, or there is only one, people are notified after 30 s",
 	},

@@ -248,7 +248,7 @@ func TestRefusalIsShown(t *testing.T) {
 // Maintenance, parents and the shared message look a host up as the configuration spells it.
 func TestHostsAreSpelledAsConfigured(t *testing.T) {
 	w, c := newWorld(Options{Data: t.TempDir()}), files()
-	c.Checks = []events.Definition{{Run: events.Run{Check: events.Check{Host: "db1.test", Test: "ssh"}}}}
+	c.Checks = []events.Definition{{Host: "db1.test", Test: "ssh"}}
 	c.Hosts = []events.HostFile{{Host: "NoChecks"}}
 	w.configure(events.Merge([]events.Contribution{c}))
 	for sent, want := range map[string]string{"DB1.Test:9182": "db1.test", "nochecks": "NoChecks", "OTHER": "other"} {

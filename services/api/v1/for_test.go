@@ -18,7 +18,7 @@ func TestListsSayUntilWhenAnOutageWaits(t *testing.T) {
 		field := `"waits_until":"` + until.Format(time.RFC3339)
 		requests := []string{"GET /checks?pattern=db1", "GET /outages?state=open", "GET /outages/db1-ssh"}
 		r := events.Remark{
-			ID: events.RemarkID("db1-ssh", events.Suppressed, 1), Outage: "db1-ssh", Check: events.Check{Host: "db1", Test: "ssh"},
+			ID: events.RemarkID("db1-ssh", events.Suppressed, 1), Outage: "db1-ssh", Host: "db1", Test: "ssh",
 			Kind: events.Suppressed, Step: 1, Event: events.Opened, Cause: events.ByFor, Until: until, Time: time.Now(), By: "a",
 		}
 		s.must(s.bus.PutRemark(t.Context(), r))

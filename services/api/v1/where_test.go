@@ -41,7 +41,7 @@ func TestOutagesSayWhere(t *testing.T) {
 		until("/outages/db1-ssh", `"state":"open"`, where+`,"traces":[{`)
 		s.expect("viewer", "GET /outages/nope", "", 404, "no such outage")
 		_, err := s.bus.Propose(t.Context(), events.Outage{
-			ID: "db1-ssh-removed", Outage: "db1-ssh", Event: events.Removed, Check: events.Check{Host: "db1", Test: "ssh"}, Time: time.Now(), Opened: began, Agree: 2,
+			ID: "db1-ssh-removed", Outage: "db1-ssh", Event: events.Removed, Host: "db1", Test: "ssh", Time: time.Now(), Opened: began, Agree: 2,
 		}, 1)
 		s.must(err)
 		until("/outages/db1-ssh", `"state":"removed"`, `"node":"b"`, where)

@@ -119,7 +119,7 @@ func (t *tally) addFailedRun(r *events.Result, status events.Status, output stri
 	t.lastFailed = now
 	if t.current == nil {
 		t.current = &candidate{
-			failure: failure{began: now, runsBefore: t.runs},
+			began: now, runsBefore: t.runs,
 			first: events.NodeVote{
 				Node: r.Node, Site: r.Site, Vote: events.Down, Status: status, Output: events.Cut(output, maxOutput), Time: now, Result: r.ID,
 			},

@@ -28,7 +28,7 @@ func newStorm(node string, checks int) *storm {
 	var defs []events.Definition
 	for i := range checks {
 		check := events.Check{Host: fmt.Sprintf("h%04d", i), Test: "ssh"}
-		defs = append(defs, events.Definition{Run: events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second)}, Interval: events.Millis(time.Hour), Agree: 1})
+		defs = append(defs, events.Definition{Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Hour), Agree: 1})
 	}
 	s.apply(round.NodePresent{Presence: &events.Presence{Node: node, Site: node, Plugins: []string{"ssh"}}})
 	s.apply(round.CatalogChanged{Checks: defs})

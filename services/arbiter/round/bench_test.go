@@ -21,7 +21,7 @@ func fleet(tb testing.TB, checks int) (*round.State, []*events.Result) {
 	for i := range checks {
 		c := events.Check{Host: fmt.Sprintf("www%d.example.com", i), Test: "ssh"}
 		defs[c] = events.Definition{
-			Run:      events.Run{Check: c, Plugin: "ssh", Timeout: events.Millis(events.DefaultTimeout)},
+			Check: c, Plugin: "ssh", Timeout: events.Millis(events.DefaultTimeout),
 			Interval: events.Millis(events.DefaultInterval), Agree: 2,
 		}
 		for _, n := range nodes {

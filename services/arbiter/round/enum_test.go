@@ -56,7 +56,7 @@ func Example() {
 	check := events.Check{Host: "www.example.com", Test: "ssh"}
 	s := round.New("arbiter")
 	round.Apply(s, round.CatalogChanged{Checks: []events.Definition{{
-		Run:      events.Run{Check: check, Plugin: "ssh", Timeout: events.Millis(events.DefaultTimeout)},
+		Check: check, Plugin: "ssh", Timeout: events.Millis(events.DefaultTimeout),
 		Interval: events.Millis(events.DefaultInterval), Agree: 2,
 	}}}, now)
 	for _, node := range []string{"fra", "nyc"} {

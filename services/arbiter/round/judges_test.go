@@ -9,7 +9,7 @@ import (
 // After a restart, a check without a verdict must not end the problem of blind checks.
 func TestNobodyJudgesBeforeTheFirstVerdict(t *testing.T) {
 	name := events.Check{Host: "www.example.com", Test: "ssh"}
-	c := &check{def: &events.Definition{Run: events.Run{Check: name, Plugin: "ssh"}, Agree: 1}}
+	c := &check{def: &events.Definition{Check: name, Plugin: "ssh", Agree: 1}}
 	s := &State{checks: map[events.Check]*check{name: c}, nodes: map[string]*node{"fra": {name: "fra", site: "fra", plugins: []string{"ssh"}}}}
 	if able, _, _ := Judges(s, name); able != 0 {
 		t.Errorf("%d can judge it without a result", able)

@@ -163,7 +163,7 @@ func (a *jumble) definition() []events.Definition {
 		return nil
 	}
 	d := events.Definition{
-		Run:      events.Run{Check: theCheck, Plugin: rapid.SampledFrom([]string{"ssh", "tcp"}).Draw(a.t, "plugin"), Timeout: events.Millis(time.Second), Args: []string{"-p"}},
+		Check: theCheck, Plugin: rapid.SampledFrom([]string{"ssh", "tcp"}).Draw(a.t, "plugin"), Timeout: events.Millis(time.Second), Args: []string{"-p"},
 		Interval: events.Millis(10 * time.Second), Agree: rapid.IntRange(1, 3).Draw(a.t, "agree"), Note: "look at it",
 	}
 	if rapid.IntRange(0, 3).Draw(a.t, "some nodes") == 0 {

@@ -48,7 +48,7 @@ func (s *script) defineCheck(w []string) {
 	c := s.name(w[0])
 	o := s.options(w[1:], "interval", "timeout", "agree", "nodes", "sites", "plugin", "group")
 	d := events.Definition{
-		Run:      events.Run{Check: c, Plugin: c.Test, Timeout: events.Millis(events.DefaultTimeout)},
+		Check: c, Plugin: c.Test, Timeout: events.Millis(events.DefaultTimeout),
 		Interval: events.Millis(events.DefaultInterval), Agree: events.DefaultAgree,
 	}
 	for key, value := range o {
@@ -227,7 +227,7 @@ func (s *script) forget(w []string) {
 	c := s.name(w[0])
 	delete(s.log, c)
 	if d, ok := s.proposed[c]; ok && d.Last > 0 {
-		s.apply(round.Rewound{Committed: round.Committed{Outage: &events.Outage{Check: c}}, From: d.Last})
+		s.apply(round.Rewound{Outage: &events.Outage{Check: c}, From: d.Last})
 		s.apply(round.ProposalFailed{Check: c, ID: d.Outage.ID})
 	}
 }

@@ -67,7 +67,7 @@ func newWorld(t *rapid.T) *world {
 
 func (w *world) definition(agree int, nodes []string) *events.Definition {
 	return &events.Definition{
-		Run:      events.Run{Check: theCheck, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+		Check: theCheck, Plugin: "ssh", Timeout: events.Millis(time.Second),
 		Interval: events.Millis(10 * time.Second), Agree: agree, Nodes: nodes,
 	}
 }

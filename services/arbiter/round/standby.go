@@ -59,7 +59,7 @@ func OnDuty(up []events.Presence) []string {
 		arbiters = slices.DeleteFunc(slices.Clone(up), noArbiter)
 	}
 	names := make([]string, 0, onDuty)
-	duty := events.Definition{Run: events.Run{Check: events.Check{Host: "arbiters"}}, Sites: onDuty}
+	duty := events.Definition{Host: "arbiters", Sites: onDuty}
 	for _, i := range duty.Chosen(arbiters, make([]int, 0, onDuty)) {
 		names = append(names, arbiters[i].Node)
 	}

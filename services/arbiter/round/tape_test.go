@@ -9,7 +9,7 @@ import (
 )
 
 func sshOn(host string) events.Definition {
-	run := events.Run{Check: events.Check{Host: host, Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)}
+	run := events.Run{Host: host, Test: "ssh", Plugin: "ssh", Timeout: events.Millis(time.Second)}
 	return events.Definition{Run: run, Interval: events.Millis(time.Minute), Agree: 2}
 }
 

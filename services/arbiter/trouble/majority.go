@@ -58,7 +58,7 @@ func (s *State) publishMajority(now time.Time) {
 	dated := s.clock.Of(now)
 	t := events.Trouble{
 		Trouble: events.TroubleID(events.TroubleKey{Kind: events.TroubleMajority}, dated), Step: 1,
-		TroubleKey: events.TroubleKey{Kind: events.TroubleMajority}, Event: events.Began, Time: dated, Began: s.clock.Of(m.lost()), By: s.by,
+		Kind: events.TroubleMajority, Event: events.Began, Time: dated, Began: s.clock.Of(m.lost()), By: s.by,
 		Code: string(troublecode.Plain),
 	}
 	if m.lone {

@@ -95,7 +95,7 @@ func TestAParentWithoutAPing(t *testing.T) {
 	w.down(www)
 	w.until(10 * minute)
 	w.edit(func(c *events.Contribution) {
-		c.Checks = append(c.Checks, events.Definition{Run: events.Run{Check: smtp}})
+		c.Checks = append(c.Checks, events.Definition{Check: smtp})
 	})
 	w.want(20*minute, "15m0s www")
 }

@@ -22,7 +22,7 @@ type flapNews struct {
 
 func (w *Witness) flapNewsOf(check events.Check) *flapNews {
 	if w.flapping[check] == nil {
-		w.flapping[check] = &flapNews{story: story{verdicts: map[string]verdict{}}}
+		w.flapping[check] = &flapNews{verdicts: map[string]verdict{}}
 	}
 	return w.flapping[check]
 }

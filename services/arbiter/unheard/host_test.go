@@ -34,7 +34,7 @@ func TestAHostThatAnswersIsNotCutOff(t *testing.T) {
 			w := newWorld(t, after(2*minute, ann))
 			w.behindGateway()
 			w.edit(func(c *events.Contribution) {
-				c.Checks = append(c.Checks, events.Definition{Run: events.Run{Check: ssh, Plugin: "ssh"}, Interval: events.Millis(minute)})
+				c.Checks = append(c.Checks, events.Definition{Check: ssh, Plugin: "ssh", Interval: events.Millis(minute)})
 			})
 			w.down(gw)
 			w.deliver(gw, ann, events.Sent, "")

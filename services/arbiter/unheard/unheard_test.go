@@ -44,7 +44,7 @@ func newWorld(t *testing.T, recipients ...events.Recipient) *world {
 	w.edit(func(c *events.Contribution) {
 		c.Node, c.Recipients = "a", recipients
 		for _, check := range []events.Check{www, gw} {
-			c.Checks = append(c.Checks, events.Definition{Run: events.Run{Check: check}, Interval: events.Millis(minute)})
+			c.Checks = append(c.Checks, events.Definition{Check: check, Interval: events.Millis(minute)})
 		}
 	})
 	w.until(0)
@@ -450,7 +450,7 @@ func TestManyAreCounted(t *testing.T) {
 	w := newWorld(t, to(ann))
 	for i := range 300 {
 		c := events.Check{Host: fmt.Sprint("h", i), Test: "ssh"}
-		w.conf.Checks = append(w.conf.Checks, events.Definition{Run: events.Run{Check: c}})
+		w.conf.Checks = append(w.conf.Checks, events.Definition{Check: c})
 		w.down(c)
 	}
 	w.edit(func(*events.Contribution) {})

@@ -118,7 +118,7 @@ func (w *Witness) Committed(e *events.Outage, seq uint64) {
 
 // newOutage returns the outage of an event. before is the check's previous outage, or nil.
 func newOutage(e *events.Outage, before *outage) *outage {
-	o := &outage{Check: e.Check, id: e.Outage, opened: e.Opened, inNet: oncall.InNet(e), crashLoop: crashLoop{began: e.Opened}}
+	o := &outage{Check: e.Check, id: e.Outage, opened: e.Opened, inNet: oncall.InNet(e), began: e.Opened}
 	if a := e.Alert; a != nil && !e.Event.Ends() {
 		o.alert = &events.Reported{Alert: a.Brief(), By: e.ReportedBy}
 	}

@@ -37,7 +37,7 @@ type past struct {
 
 // newPast has three checks without reminders, and a sender.
 func newPast(recipients ...events.Recipient) *past {
-	p := &past{History: backtest.History{From: noon, Until: noon.Add(10 * day), Notified: map[string]time.Time{}}}
+	p := &past{From: noon, Until: noon.Add(10 * day), Notified: map[string]time.Time{}}
 	p.files = events.Contribution{Node: "a", Time: p.Until, Recipients: recipients, Inbound: []events.Inbound{{Name: prometheus}}}
 	p.addChecks(www, db, gw)
 	return p

@@ -73,7 +73,7 @@ func paired(log []events.Outage, earlier bool) (all []*outage) {
 }
 
 func newOutage(e *events.Outage) *outage {
-	o := &outage{opening: e, Story: backtest.Story{Outage: e.Outage, Check: e.Check, Opened: e.Opened.Round(0)}}
+	o := &outage{opening: e, Outage: e.Outage, Check: e.Check, Opened: e.Opened.Round(0)}
 	if e.Alert != nil {
 		o.Title = e.Alert.Title
 	}

@@ -163,7 +163,7 @@ func (w *world) advance() bool {
 	w.mailer.Skip(next)
 	if w.now.Sub(w.present) >= events.PresenceInterval {
 		w.present = w.now
-		w.give(outbox.Present{Presence: events.Presence{Node: node, Site: node}})
+		w.give(outbox.Present{Node: node, Site: node})
 	}
 	if planned.Equal(next) {
 		w.agenda.take()()

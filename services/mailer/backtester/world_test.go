@@ -12,7 +12,7 @@ import (
 func TestNobodyAcknowledgesAnOutageThatIsOver(t *testing.T) {
 	t.Parallel()
 	w := world{now: noon}
-	o := outage{Story: backtest.Story{Closed: noon}}
+	o := outage{Closed: noon}
 	w.answer(&o, events.Remark{Kind: events.Acknowledged})
 	if len(w.inputs)+len(o.Held) > 0 {
 		t.Errorf("the mailer gets %v, and the outage is held by %v", w.inputs, o.Held)
@@ -27,8 +27,8 @@ func TestMessageNamesTheRecipientThatIsDue(t *testing.T) {
 		Recipients: []events.Recipient{{Address: "rota/ops", After: events.Millis(time.Hour)}, {Address: zoe}},
 		Rotas:      []events.Rota{{Name: "ops", Turns: []events.Turn{{People: []string{zoe}}}}},
 	}})}
-	o := outage{Story: backtest.Story{Check: events.Check{Host: "www", Test: "ssh"}, Opened: noon}, opening: &events.Outage{}}
-	if got := w.firstMessage(&o, &letter.Item{Notice: events.Notice{Recipient: zoe, Created: noon}}); got.Recipient != zoe {
+	o := outage{Check: events.Check{Host: "www", Test: "ssh"}, Opened: noon, opening: &events.Outage{}}
+	if got := w.firstMessage(&o, &letter.Item{Recipient: zoe, Created: noon}); got.Recipient != zoe {
 		t.Errorf("she gets it as %s", got.Recipient)
 	}
 }

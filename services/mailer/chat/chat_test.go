@@ -12,7 +12,7 @@ import (
 
 func change(host, by string, kind events.RemarkKind, ends time.Time) Change {
 	check := events.Check{Host: host, Test: "ssh"}
-	return Change{Remark: events.Remark{ID: events.RemarkID(host, kind, 1), Outage: host, Check: check, Kind: kind, By: by, Ends: ends}}
+	return Change{ID: events.RemarkID(host, kind, 1), Outage: host, Check: check, Kind: kind, By: by, Ends: ends}
 }
 
 var (

@@ -30,7 +30,7 @@ func mentions(f Finding, mode events.WarningMode, silencedFor time.Duration) (ti
 		if end := ackNight.Add(silencedFor); end.After(now) {
 			f.CoveredUntil = end
 		}
-		other := Finding{Finding: events.Finding{Kind: events.FindingFlaky, Noted: now.Truncate(24 * time.Hour)}}
+		other := Finding{Kind: events.FindingFlaky, Noted: now.Truncate(24 * time.Hour)}
 		v := View{Findings: append(Forgotten([]Finding{f}, now), other), Mode: mode, Zone: time.UTC, Now: now, Failing: diskFull}
 		var due bool
 		record, due, _ = v.Next(record)

@@ -55,7 +55,7 @@ type Finding struct {
 // Own returns a warning about dmonitor itself as a finding. Key tells it from all others.
 func Own(key, text, remedy string, since, noted time.Time) Finding {
 	check := events.Check{Host: "dmonitor itself", Test: key} // No host has such a name.
-	return Finding{Finding: events.Finding{Kind: events.FindingWarning, Check: check, Since: since, Noted: noted, Output: text}, Remedy: remedy}
+	return Finding{Kind: events.FindingWarning, Check: check, Since: since, Noted: noted, Output: text, Remedy: remedy}
 }
 
 // IsOwn reports whether the finding is about dmonitor itself.

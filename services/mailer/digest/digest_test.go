@@ -52,9 +52,9 @@ func TestWrite(t *testing.T) {
 	friday := monday.AddDate(0, 0, -3)
 	find := func(kind events.FindingKind, check, text string, noted time.Time) Finding {
 		host, test, _ := strings.Cut(check, "/")
-		return Finding{Finding: events.Finding{
-			Kind: kind, Check: events.Check{Host: host, Test: test}, Since: noted.Add(-30 * time.Minute), Noted: noted, Output: text, Texts: []string{strings.Trim(text, "0123456789%")},
-		}}
+		return Finding{
+			Kind: kind, Host: host, Test: test, Since: noted.Add(-30 * time.Minute), Noted: noted, Output: text, Texts: []string{strings.Trim(text, "0123456789%")},
+		}
 	}
 	var all []Finding
 	for i := range 12 {
@@ -112,7 +112,7 @@ Down for one node only, which is no outage:
 func TestWarningsThatDifferOnlyInNumbersShareALine(t *testing.T) {
 	t.Parallel()
 	full := func(host, output string) Finding {
-		return Finding{Finding: events.Finding{Check: events.Check{Host: host, Test: "disk"}, Output: output, Texts: []string{"disk full"}}}
+		return Finding{Host: host, Test: "disk", Output: output, Texts: []string{"disk full"}}
 	}
 	if lines := group([]Finding{full("db", "disk 91% full"), full("www", "disk 95% full")}); len(lines) != 1 {
 		t.Errorf("%d lines", len(lines))
@@ -122,7 +122,7 @@ func TestWarningsThatDifferOnlyInNumbersShareALine(t *testing.T) {
 func TestOnlyTheSameCertificateSharesALine(t *testing.T) {
 	t.Parallel()
 	due := func(output string) Finding {
-		return Finding{Finding: events.Finding{Output: output, Texts: []string{"certificate of expire in day"}}}
+		return Finding{Output: output, Texts: []string{"certificate of expire in day"}}
 	}
 	shop := due("certificate of shop expires in 9 days (2027-01-10); 200 in 12 ms")
 	for other, want := range map[string]int{

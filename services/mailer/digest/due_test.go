@@ -32,9 +32,9 @@ func newStory(t *testing.T, mode events.WarningMode) *story {
 
 // warn begins a warning, under a silence if that lasts for some time.
 func (s *story) warn(host string, silence time.Duration) *Finding {
-	f := Finding{Finding: events.Finding{
-		Kind: events.FindingWarning, Check: events.Check{Host: host + ".test", Test: "disk"}, Since: s.Now, Noted: s.Now, Output: host + " is full",
-	}}
+	f := Finding{
+		Kind: events.FindingWarning, Host: host + ".test", Test: "disk", Since: s.Now, Noted: s.Now, Output: host + " is full",
+	}
 	if silence > 0 {
 		f.CoveredUntil, f.BeganCovered = s.Now.Add(silence), true
 	}

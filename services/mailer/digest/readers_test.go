@@ -34,7 +34,7 @@ func TestWhatNobodyTakesGoesToTheOperators(t *testing.T) {
 		"forgotten outages are no new incident": {"pagerduty/x", oncall.ReadsWarnings, "ops@x"},
 	} {
 		catalog := events.Catalog{Recipients: files, Checks: map[events.Check]events.Definition{check: {Recipients: strings.Fields(c.recipients)}}}
-		pile := NewPile(catalog, []Finding{{Finding: events.Finding{Check: check}}}, c.takes)
+		pile := NewPile(catalog, []Finding{{Check: check}}, c.takes)
 		var got []string
 		for _, r := range files {
 			if c.takes(r) && !pile.For(r)[0].Unwanted {
@@ -50,8 +50,8 @@ func TestWhatNobodyTakesGoesToTheOperators(t *testing.T) {
 // A check or a sender with recipients: none has no reader for its warnings either, not even an operator who wants everything.
 func TestNoneGetsNoWarnings(t *testing.T) {
 	t.Parallel()
-	check := events.Finding{Check: events.Check{Host: "lab", Test: "https"}}
-	alert := events.Finding{Check: events.Check{Host: "lab", Test: "alert"}, Alert: &events.Alert{}, ReportedBy: "lab"}
+	check := events.Finding{Host: "lab", Test: "https"}
+	alert := events.Finding{Host: "lab", Test: "alert", Alert: &events.Alert{}, ReportedBy: "lab"}
 	ops := events.Recipient{Address: "ops@example.com", Operator: true, Warnings: events.WarningsNow}
 	c := events.Catalog{
 		Recipients: []events.Recipient{ops},

@@ -30,7 +30,7 @@ func (s *ShortOutages) Remark(r events.Remark) bool {
 	if s.byID == nil {
 		s.byID = map[string]*Finding{}
 	}
-	s.byID[r.Outage] = &Finding{Finding: events.Finding{Check: r.Check, Since: r.Time, Ended: r.Time, Noted: r.Time}}
+	s.byID[r.Outage] = &Finding{Check: r.Check, Since: r.Time, Ended: r.Time, Noted: r.Time}
 	return true
 }
 

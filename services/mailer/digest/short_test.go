@@ -13,7 +13,7 @@ import (
 var shortNight = time.Date(2026, 3, 3, 3, 0, 0, 0, time.UTC)
 
 func addShort(s *ShortOutages, host string, opened time.Time, lasted time.Duration) {
-	o := events.Outage{Outage: fmt.Sprint(host, opened), Check: events.Check{Host: host, Test: "ssh"}, Event: events.Closed, Opened: opened, Time: opened.Add(lasted)}
+	o := events.Outage{Outage: fmt.Sprint(host, opened), Host: host, Test: "ssh", Event: events.Closed, Opened: opened, Time: opened.Add(lasted)}
 	s.Remark(events.Remark{Outage: o.Outage, Check: o.Check, Kind: events.Suppressed, Event: events.Closed, Cause: events.ByFor, Time: o.Time})
 	s.Event(&o)
 }
@@ -107,7 +107,7 @@ func TestOnlyThreeShortOutagesOfACheckWithinADayAreNews(t *testing.T) {
 func TestASingleShortOutageRidesAlong(t *testing.T) {
 	var s ShortOutages
 	addShort(&s, "db", shortNight.Add(-48*time.Hour), time.Second)
-	warning := events.Finding{Kind: events.FindingFlaky, Check: events.Check{Host: "www", Test: "ssh"}, Since: shortNight, Noted: shortNight}
+	warning := events.Finding{Kind: events.FindingFlaky, Host: "www", Test: "ssh", Since: shortNight, Noted: shortNight}
 	v := View{Zone: time.UTC, Now: shortNight.Add(12 * time.Hour), Short: s.Recent(shortNight), Findings: []Finding{{Finding: warning}}}
 	d, _, _ := v.Next(events.Digest{})
 	if b, _ := v.Bulletin(d); !strings.HasSuffix(b.Title, ", 1 short outage") {

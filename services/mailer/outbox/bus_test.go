@@ -123,7 +123,7 @@ func (w *world) enqueue(n events.Notice) {
 	w.tell(Queued{n})
 	if id := fmt.Sprint(n.ID, " queued ", roundOf(&n)); !w.ids[id] && !w.noMajority {
 		w.count++
-		e := &entry{Task: Task{Notice: n, Queued: w.now, Place: w.count}}
+		e := &entry{Notice: n, Queued: w.now, Place: w.count}
 		w.ids[id], w.queue[n.ID], w.untaken = true, e, append(w.untaken, e)
 	}
 }

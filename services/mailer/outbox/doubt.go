@@ -333,7 +333,7 @@ func (o *owing) correct(stale *row, x *story, step int) {
 	}
 	corrects := uncorrected(stale)
 	id := events.CorrectionNoticeID(x.noticeID(step, stale.to), corrects)
-	o.want(want{row: row{id: id, to: stale.to, story: x, step: step, corrects: corrects}, stale: stale.story.id, catalog: o.catalog}, false)
+	o.want(want{id: id, to: stale.to, story: x, step: step, corrects: corrects, stale: stale.story.id, catalog: o.catalog}, false)
 }
 
 // correctionsOf counts the corrections in a line that repeat an event. Each mailer reads them in the log of deliveries.

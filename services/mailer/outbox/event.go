@@ -101,11 +101,11 @@ func (e Event) known() bool {
 
 // cutLast splits an id at its last dash.
 func cutLast(id string) (before, after string) {
-	i := strings.LastIndexByte(id, '-')
-	if i < 0 {
+	before, after, ok := strings.CutLast(id, "-")
+	if !ok {
 		return id, ""
 	}
-	return id[:i], id[i+1:]
+	return before, after
 }
 
 // parseTroubleEvent reverses events.TroubleEventID and events.TroubleID. A delivery has nothing else about its trouble.

@@ -39,7 +39,7 @@ func TestNothingGrowsForEver(t *testing.T) {
 	names := w.many(3, "h/%d")
 	w.refuse(sendTo(bob), Failure{Fault: BadAddress})
 	w.putOff(cat)
-	w.tell(Bulletin{Bulletin: events.Bulletin{Key: "digest-1", Kind: events.BulletinDigest, Title: "warnings", Text: "none", Time: noon}, To: ann})
+	w.tell(Bulletin{Key: "digest-1", Kind: events.BulletinDigest, Title: "warnings", Text: "none", Time: noon, To: ann})
 	w.silence("h", 0, minute)
 	w.failOneByOne(names)
 	w.commit(w.trouble(events.Began, 1))

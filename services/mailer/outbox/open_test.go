@@ -31,7 +31,7 @@ func TestOpenKnowsWhatWasSent(t *testing.T) {
 func TestKnowsOtherNodes(t *testing.T) {
 	w := newWorld(t, 1)
 	w.expect(!w.a.KnowsOtherNodes(), "a single node knows others")
-	w.tell(Present{Presence: events.Presence{Node: "x", Leaving: true}})
+	w.tell(Present{Node: "x", Leaving: true})
 	w.wait(10 * minute)
 	w.expect(w.a.KnowsOtherNodes(), "a prober that was just stopped doesn't count")
 	w.commit(w.trouble(events.Began, 1))

@@ -53,7 +53,7 @@ func (s *State) owed(t *topic) debt {
 	o := &owing{State: s, t: t, lines: t.lines()}
 	// A bulletin, such as a report, has no events. Its one notice is owed while somebody offers it.
 	if b := t.offer; b != nil {
-		o.want(want{row: row{id: t.bulletin, to: b.To, story: t.stories[0]}}, true)
+		o.want(want{id: t.bulletin, to: b.To, story: t.stories[0]}, true)
 		return o.debt
 	}
 	if t.bulletin != "" {
@@ -137,7 +137,7 @@ func (o *owing) event(n *news) bool {
 	}
 	if d.Notify && !n.ends() {
 		for _, to := range x.atOnce(c, decided) {
-			w := want{row: row{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step()}, event: &n.Event, catalog: c, certain: o.certain(n)}
+			w := want{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step(), event: &n.Event, catalog: c, certain: o.certain(n)}
 			w.why = func() string { return x.because(c, to, x.began, moment.Later(x.began, decided)) }
 			if d.Remark != nil {
 				w.id, w.remark, w.about = events.RemarkNoticeID(d.Remark.ID, to), d.Remark.ID, d.Remark

@@ -73,7 +73,7 @@ func (o *owing) end(x *story, to string, late bool) {
 	if x == nil || !x.over() || o.endedLongAgo(x) {
 		return
 	}
-	w := want{row: row{id: x.noticeID(x.steps, to), to: to, story: x, step: x.steps}, catalog: o.catalog}
+	w := want{id: x.noticeID(x.steps, to), to: to, story: x, step: x.steps, catalog: o.catalog}
 	if late {
 		o.endAfterReturn(w)
 	}
@@ -96,7 +96,7 @@ func (o *owing) steady(r *events.Remark, to string, late bool) {
 	}
 	e, _ := o.book.Episode(o.t.check, r.Outage)
 	if x := o.t.story(e.Latest); x != nil && x.over() {
-		o.want(want{row: row{id: events.RemarkNoticeID(r.ID, to), to: to, story: x, step: x.steps, remark: r.ID}, about: r, catalog: o.catalog}, false)
+		o.want(want{id: events.RemarkNoticeID(r.ID, to), to: to, story: x, step: x.steps, remark: r.ID, about: r, catalog: o.catalog}, false)
 	}
 }
 

@@ -151,7 +151,7 @@ func (o *owing) again(x *story, tried attempts, relief oncall.Relief, resumed ti
 			continue
 		}
 		o.want(want{
-			row:   row{id: events.RemarkNoticeID(word.ID, to), to: to, story: x, step: x.steps, remark: word.ID},
+			id: events.RemarkNoticeID(word.ID, to), to: to, story: x, step: x.steps, remark: word.ID,
 			about: word, again: repetition.Round, why: func() string { return oncall.BecauseAgain(repetition.Round) },
 			due: o.now, catalog: o.catalog, wakes: true,
 		}, false)

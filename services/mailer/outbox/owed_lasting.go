@@ -175,7 +175,7 @@ func (o *owing) editedAfter(at time.Time, edits ...time.Time) bool {
 // latestWord adds the notice that somebody lacks about a story that lasts. Which one that is doesn't depend on the moment at which a mailer
 // asks: two mailers must not send the same news under two ids.
 func (o *owing) latestWord(x *story, p person, st *quiet.Standing, recipients []events.Recipient, start time.Time) {
-	w := want{row: row{to: p.to, story: x, step: x.steps}, instead: p.instead, catalog: o.catalog, wakes: o.t.isCheck() && p.instead == ""}
+	w := want{to: p.to, story: x, step: x.steps, instead: p.instead, catalog: o.catalog, wakes: o.t.isCheck() && p.instead == ""}
 	if o.missedWhileRemoved(x, p.to, st.Flapping) {
 		o.lastsAfterReturn(w)
 		return
@@ -246,7 +246,7 @@ func (o *owing) acknowledgement(x *story, by *events.Remark) {
 			return r.role().opens() && (r.story == x || r.role() == flaps && o.sameEpisode(r.story, x))
 		}
 		if o.Traits(to).Incidents && slices.ContainsFunc(line, opened) {
-			w := want{row: row{id: events.RemarkNoticeID(by.ID, to), to: to, story: x, step: 1, remark: by.ID}, about: by, catalog: o.catalog}
+			w := want{id: events.RemarkNoticeID(by.ID, to), to: to, story: x, step: 1, remark: by.ID, about: by, catalog: o.catalog}
 			o.want(w, false)
 		}
 	}

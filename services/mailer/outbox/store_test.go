@@ -217,7 +217,7 @@ func TestDeliveryIsStoredOnce(t *testing.T) {
 func TestHeardSentOutweighsFailed(t *testing.T) {
 	w := newWorld(t, 1)
 	for _, how := range []events.Outcome{events.Failed, events.Sent, events.Failed} {
-		w.tell(Delivered{Delivery: events.Delivery{Notice: "n", Bulletin: "report", Recipient: ann, Outcome: how, Time: w.now, By: "z"}})
+		w.tell(Delivered{Notice: "n", Bulletin: "report", Recipient: ann, Outcome: how, Time: w.now, By: "z"})
 	}
 	w.wait(2 * minute)
 	w.expect(len(w.deliveries) == 1 && w.deliveries[0].Outcome == events.Sent, "deliveries: %+v", w.deliveries)

@@ -75,7 +75,7 @@ func TestDownWithoutAnAnswerBeforeAnUnheardEnd(t *testing.T) {
 // warningIsHandedOutAgain restarts the mailer that has the task of a warning, and lets all searches fail.
 func (w *world) warningIsHandedOutAgain() *fault {
 	w.hold(before, every[Send]).once()
-	w.a.give(Bulletin{Bulletin: events.Bulletin{Key: "w1", Incident: "w1", Kind: events.BulletinWarning, Title: "disk", Text: "full\n", Time: w.now}, To: pager})
+	w.a.give(Bulletin{Key: "w1", Incident: "w1", Kind: events.BulletinWarning, Title: "disk", Text: "full\n", Time: w.now, To: pager})
 	w.wait(second)
 	cut := w.fail(every[Find])
 	w.a.restart()

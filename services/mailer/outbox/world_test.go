@@ -115,7 +115,7 @@ func (w *world) checks(names ...string) []string {
 	w.edit(func(c *events.Contribution) {
 		for _, name := range names {
 			c.Checks = append(c.Checks, events.Definition{
-				Run: events.Run{Check: check(name), Timeout: events.Millis(10 * second)}, Interval: events.Millis(minute), Agree: 1,
+				Check: check(name), Timeout: events.Millis(10 * second), Interval: events.Millis(minute), Agree: 1,
 			})
 		}
 	})

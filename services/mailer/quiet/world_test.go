@@ -69,7 +69,7 @@ func checks(names ...string) (c events.Contribution) {
 	c.Node = "a"
 	for _, n := range names {
 		c.Checks = append(c.Checks, events.Definition{
-			Run: events.Run{Check: check(n), Timeout: events.Millis(10 * time.Second)}, Interval: events.Millis(time.Minute), Agree: 2,
+			Check: check(n), Timeout: events.Millis(10 * time.Second), Interval: events.Millis(time.Minute), Agree: 2,
 			Remind: events.Millis(events.DefaultRemind),
 		})
 	}

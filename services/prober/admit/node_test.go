@@ -112,8 +112,10 @@ func (n *node) schedule(at time.Duration) {
 			if k.renamed {
 				host = fmt.Sprint("h", i)
 			}
-			r := Request{ID: fmt.Sprint(i), Owner: k.owner, Due: n.now.Add(n.phase), Arrived: n.now, MaxWait: k.interval}
-			r.Run = events.Run{Check: events.Check{Host: host, Test: fmt.Sprint("t", ki)}, Plugin: k.plugin, Timeout: events.Millis(k.timeout)}
+			r := Request{
+				ID: fmt.Sprint(i), Owner: k.owner, Due: n.now.Add(n.phase), Arrived: n.now, MaxWait: k.interval,
+				Run: events.Run{Host: host, Test: fmt.Sprint("t", ki), Plugin: k.plugin, Timeout: events.Millis(k.timeout)},
+			}
 			n.add(k, r)
 			if k.confirmed {
 				r.Host, r.Confirms, r.MaxWait = "other-"+host, "round", k.timeout

@@ -17,7 +17,7 @@ func newQueue(slots, reserve, room int) *Queue {
 
 // job returns a job for a web check of its own.
 func job(id string) *Request {
-	run := events.Run{Check: events.Check{Host: id, Test: "web"}, Plugin: events.WebPlugin, Timeout: events.Millis(10 * time.Second)}
+	run := events.Run{Host: id, Test: "web", Plugin: events.WebPlugin, Timeout: events.Millis(10 * time.Second)}
 	return &Request{Run: run, ID: id, Arrived: noon, Due: noon, MaxWait: time.Minute}
 }
 

@@ -12,7 +12,7 @@ import (
 
 var (
 	a, b  = netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")
-	shop  = events.Run{Check: events.Check{Host: "shop.example", Test: "https"}, Plugin: "https"}
+	shop  = events.Run{Host: "shop.example", Test: "https", Plugin: "https"}
 	start = time.Now()
 )
 

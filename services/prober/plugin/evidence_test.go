@@ -49,9 +49,9 @@ func FuzzEvidence(f *testing.F) {
 	f.Add([]byte("\x1e" + `{"tls_ms":-1,"address":"fe80::1%\n","others":[{}]}`))
 	f.Fuzz(func(t *testing.T, output []byte) {
 		evidence, _ := frames.CutEvidence(output)
-		v := Answer{Verdict: Verdict{Probe: readProbe(evidence, nil)}}
+		v := Answer{Probe: readProbe(evidence, nil)}
 		r := events.Result{
-			ID: "1", Node: "here", Site: "here", Check: events.Check{Host: "www.example.com", Test: "web"}, Status: events.OK,
+			ID: "1", Node: "here", Site: "here", Host: "www.example.com", Test: "web", Status: events.OK,
 			Started: time.Unix(1e9, 0), Response: v.Response(), Probe: v.Probe,
 		}
 		data, err := events.Encode(&r)

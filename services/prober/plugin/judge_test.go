@@ -142,7 +142,7 @@ func TestJudgeOfCutOutput(t *testing.T) {
 // fuzzResult puts a verdict into a message, as the prober does.
 func fuzzResult(v Verdict) *events.Result {
 	return &events.Result{
-		ID: "x", Node: "n", Site: "n", Check: events.Check{Host: "h", Test: "t"},
+		ID: "x", Node: "n", Site: "n", Host: "h", Test: "t",
 		Status: v.Status, Output: v.Output, Detail: v.Detail, Perf: v.Perf,
 	}
 }

@@ -12,7 +12,7 @@ func TestOnlyDomainGetsTheProxyAndOthersHearOfIt(t *testing.T) {
 	t.Parallel()
 	p := proxies{variables: []string{"HTTPS_PROXY=http://p"}, wouldServe: func(host string) bool { return !strings.HasSuffix(host, ".corp") }}
 	run := func(plugin, host string, args ...string) events.Run {
-		return events.Run{Check: events.Check{Host: host}, Plugin: plugin, Args: args}
+		return events.Run{Host: host, Plugin: plugin, Args: args}
 	}
 	if !slices.Equal(p.variablesFor(run("domain", "a.com")), p.variables) || p.variablesFor(run("https", "a.com")) != nil {
 		t.Error("want the variables for domain, and for no other plugin")

@@ -207,7 +207,7 @@ const leastTimeout = time.Second
 // host does, unless this node has no time for them.
 var errStarved = errors.New("the plugin got too little CPU time to finish before its timeout, so there is no result")
 
-func notRun(err error) outcome { return outcome{Seen: Seen{NotRun: err}, ended: time.Now()} }
+func notRun(err error) outcome { return outcome{NotRun: err, ended: time.Now()} }
 
 // spareSlots are for programs that need none: stand-ins for the worker, and self-tests.
 const spareSlots = 2 * maxStandIns

@@ -51,9 +51,10 @@ func (r *Runner) runPortable(ctx context.Context, c command, buf *buffers) outco
 	}
 	_ = child.KillGroup(cmd.Process.Pid) // what is left of the group
 	started.End(cmd.Process.Pid)
-	o := outcome{ended: ended, Seen: Seen{
+	o := outcome{
+		ended:  ended,
 		Stdout: stdout.buf, Stderr: stderr.buf, Cut: stdout.cut, Limits: r.limiter.Limits(), Crowded: crowded.Load(),
-	}}
+	}
 	if ws, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok {
 		usage, _ := cmd.ProcessState.SysUsage().(*syscall.Rusage)
 		o.setEnd(ws, usage)

@@ -57,7 +57,7 @@ func bothWays(t *testing.T, test func(t *testing.T, r *Runner, dir string)) {
 
 func order(name string, timeout time.Duration, args ...string) events.Run {
 	return events.Run{
-		Check: events.Check{Host: "www.example.com", Test: "web"}, Plugin: name, Args: args, Timeout: events.Millis(timeout),
+		Host: "www.example.com", Test: "web", Plugin: name, Args: args, Timeout: events.Millis(timeout),
 	}
 }
 

@@ -149,7 +149,7 @@ func ignoresEcho(file string) bool {
 
 func (r *Runner) try(ctx context.Context, name, path string, args []string) Answer {
 	return r.runFile(ctx, time.Now(), path, events.Run{
-		Check: events.Check{Host: loopback, Test: name}, Plugin: name, Args: args, Timeout: events.Millis(selfTestTimeout),
+		Host: loopback, Test: name, Plugin: name, Args: args, Timeout: events.Millis(selfTestTimeout),
 	})
 }
 

@@ -11,7 +11,7 @@ import (
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func shop(timeout time.Duration, retries *int) events.Run {
-	return events.Run{Check: events.Check{Host: "shop", Test: "http"}, Plugin: "http", Timeout: events.Millis(timeout), Retries: retries}
+	return events.Run{Host: "shop", Test: "http", Plugin: "http", Timeout: events.Millis(timeout), Retries: retries}
 }
 
 // play returns the tries with a blank after each run. A try works (o), fails (x), times out (T), gets no packet (S), fails in a storm (M)

@@ -123,9 +123,10 @@ func (c *Client) Run(ctx context.Context, run events.Run, secrets ...plugin.Secr
 		err = errors.New("it is stopping")
 		fallthrough
 	case err != nil:
-		a = plugin.Answer{Started: started, Elapsed: time.Since(started), Verdict: plugin.Verdict{
+		a = plugin.Answer{
+			Started: started, Elapsed: time.Since(started),
 			Status: events.Unknown, Output: "the process that runs plugins failed: " + events.CleanText(err.Error(), events.MaxReason),
-		}}
+		}
 	default:
 		a.Elapsed = elapsed(a.Elapsed, time.Since(started), run.Timeout.Duration()+c.timing.slack)
 	}

@@ -73,10 +73,10 @@ func TestEveryFieldIsSent(t *testing.T) {
 // If a plugin has taken over the other process, the prober accepts only answers that can be shown and published.
 func FuzzAnswer(f *testing.F) {
 	one := 1.0
-	f.Add(appendAnswer(nil, &plugin.Answer{Verdict: plugin.Verdict{
+	f.Add(appendAnswer(nil, &plugin.Answer{
 		Status: events.OK, Output: "fine", Detail: "more", Perf: []events.Perf{{Label: "time", Value: 0.5, Unit: "s", Min: &one}},
-		Probe: &events.Probe{Port: 443, Failed: events.PhaseTLS},
-	}, Path: "/p/check_x", Elapsed: time.Second}))
+		Probe: &events.Probe{Port: 443, Failed: events.PhaseTLS}, Path: "/p/check_x", Elapsed: time.Second,
+	}))
 	f.Add([]byte("\x02ok\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		if u := parseUsage(body); u.CPU < 0 || u.Waited < 0 || parseUsage(appendUsage(nil, u)) != u {
@@ -100,7 +100,7 @@ func FuzzAnswer(f *testing.F) {
 
 // FuzzRun does the same for messages from a prober.
 func FuzzRun(f *testing.F) {
-	f.Add(appendRun(nil, &events.Run{Check: events.Check{Host: "www.example.com", Test: "ssh"}, Plugin: "ssh", Args: []string{"-p", "22"}, Timeout: 9}))
+	f.Add(appendRun(nil, &events.Run{Host: "www.example.com", Test: "ssh", Plugin: "ssh", Args: []string{"-p", "22"}, Timeout: 9}))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r, ok := parseRun(body)
 		if !ok {

@@ -67,7 +67,7 @@ func TestProbesOnlyOnRequest(t *testing.T) {
 
 func TestAnAnswerSaysWhetherToRepeat(t *testing.T) {
 	for _, repeatable := range []bool{false, true} {
-		sent := plugin.Answer{Verdict: plugin.Verdict{Status: events.Fail, Probe: &events.Probe{Port: 80}, Repeatable: repeatable}}
+		sent := plugin.Answer{Status: events.Fail, Probe: &events.Probe{Port: 80}, Repeatable: repeatable}
 		if got, ok := parseAnswer(appendAnswer(nil, &sent)); !ok || got.Repeatable != repeatable || got.Probe.Port != 80 {
 			t.Errorf("%+v, want %+v", got, sent)
 		}
@@ -77,7 +77,7 @@ func TestAnAnswerSaysWhetherToRepeat(t *testing.T) {
 func TestAnAnswerHasTheReply(t *testing.T) {
 	const reply = `{"db":"down","repeatable":true}`
 	for _, repeatable := range []bool{false, true} {
-		sent := plugin.Answer{Verdict: plugin.Verdict{Status: events.Fail, Probe: &events.Probe{Port: 80}, Reply: reply, Repeatable: repeatable}}
+		sent := plugin.Answer{Status: events.Fail, Probe: &events.Probe{Port: 80}, Reply: reply, Repeatable: repeatable}
 		got, ok := parseAnswer(appendAnswer(nil, &sent))
 		if !ok || got.Reply != reply || got.Repeatable != repeatable || got.Probe.Port != 80 {
 			t.Errorf("%+v, want %+v", got, sent)

@@ -109,7 +109,7 @@ func (s *stage) client(t timing) *Client {
 }
 
 func run(test string, args ...string) events.Run {
-	return events.Run{Check: events.Check{Host: "www.example.com", Test: test}, Plugin: test, Args: args, Timeout: events.Millis(patient)}
+	return events.Run{Host: "www.example.com", Test: test, Plugin: test, Args: args, Timeout: events.Millis(patient)}
 }
 
 func (s *stage) eventually(what string, is func() bool) {

@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	ssh       = events.Run{Check: events.Check{Host: "www.example.com", Test: "ssh"}, Plugin: "ssh"}
+	ssh       = events.Run{Host: "www.example.com", Test: "ssh", Plugin: "ssh"}
 	unreached = events.Probe{Address: netip.MustParseAddr("192.0.2.7"), Port: 22, Failed: events.PhaseConnect, Fault: events.FaultTimeout}
 	printed   = plugin.Answer{Verdict: plugin.Judge(plugin.Seen{Stdout: []byte("silent answered\nhop\nhop 198.51.100.1 1500\n")})}
 )

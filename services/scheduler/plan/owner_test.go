@@ -10,7 +10,7 @@ import (
 
 func TestJobsNameTheirOwnersUnlessOneFolderHasAll(t *testing.T) {
 	of := func(test, from, editor string) events.Definition {
-		return events.Definition{Run: events.Run{Check: events.Check{Host: "www", Test: test}}, Interval: events.Millis(time.Minute), From: from, Editor: editor}
+		return events.Definition{Host: "www", Test: test, Interval: events.Millis(time.Minute), From: from, Editor: editor}
 	}
 	for _, c := range []struct {
 		checks []events.Definition

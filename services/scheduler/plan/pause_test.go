@@ -12,7 +12,7 @@ func TestPauseEndsWhenAJobIsMissing(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	o := NewOwn("fra", now)
 	check := events.Definition{
-		Run:      events.Run{Check: events.Check{Host: "www.example.com", Test: "ssh"}, Plugin: "ssh", Timeout: events.Millis(time.Second)},
+		Host: "www.example.com", Test: "ssh", Plugin: "ssh", Timeout: events.Millis(time.Second),
 		Interval: events.Millis(10 * time.Second), Agree: 1,
 	}
 	o.Use(planOf([]events.Definition{check}, []string{"fra"}), now, now)

@@ -17,7 +17,7 @@ var epoch = time.Date(2026, 3, 4, 5, 6, 7, 123456789, time.UTC)
 
 func definition(host, test string, interval time.Duration, nodes ...string) events.Definition {
 	return events.Definition{
-		Run:      events.Run{Check: events.Check{Host: host, Test: test}, Plugin: test, Timeout: events.Millis(50 * time.Millisecond)},
+		Host: host, Test: test, Plugin: test, Timeout: events.Millis(50 * time.Millisecond),
 		Interval: events.Millis(interval), Agree: 2, Nodes: nodes,
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // event returns a committed event of a check.
 func event(host, test string, e events.Event) *events.Outage {
-	return &events.Outage{Check: events.Check{Host: host, Test: test}, Event: e}
+	return &events.Outage{Host: host, Test: test, Event: e}
 }
 
 // TestSiblings: the host's other checks run at once on the nodes that may run them, and not again for a minute.

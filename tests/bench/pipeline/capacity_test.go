@@ -141,7 +141,7 @@ func fill(b *testing.B, n *rig.Node) {
 	messages := map[string][]byte{}
 	for i := range 50 {
 		r := events.Result{
-			ID: "filler", Node: "filler", Site: "filler", Check: events.Check{Host: fmt.Sprintf("filler-%02d.example.com", i), Test: "static"},
+			ID: "filler", Node: "filler", Site: "filler", Host: fmt.Sprintf("filler-%02d.example.com", i), Test: "static",
 			Status: events.OK, Output: "OK", Started: time.Now(), Due: time.Now(), Elapsed: events.Millis(time.Millisecond),
 		}
 		body, err := events.Encode(&r)

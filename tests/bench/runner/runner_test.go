@@ -181,7 +181,7 @@ func prober(b *testing.B, dir string, limits child.Limits) func(string) bool {
 	b.Cleanup(func() { _ = r.Close() })
 	return func(path string) bool {
 		return r.Run(context.Background(), events.Run{
-			Check:   events.Check{Host: "127.0.0.1", Test: "bench"},
+			Host: "127.0.0.1", Test: "bench",
 			Plugin:  strings.TrimPrefix(filepath.Base(path), plugin.Prefix),
 			Timeout: events.Millis(timeout),
 		}).Status == events.OK

@@ -111,7 +111,7 @@ func newStory(seed int, counted *tally) *story {
 	s.period, s.now = schedule.Period(), time.Date(2026, 10, 22, 12, 0, 7, 0, time.UTC)
 	s.spec = beat.Spec{Expect: schedule, Grace: []time.Duration{0, s.period / 4}[s.rnd.IntN(2)], Failures: 1 + s.rnd.IntN(2)}.Filled()
 	s.def = events.Definition{
-		Run: events.Run{Check: check, Plugin: events.BeatPlugin, Timeout: events.Millis(10 * time.Second)}, Agree: 2, Edited: s.now,
+		Check: check, Plugin: events.BeatPlugin, Timeout: events.Millis(10 * time.Second), Agree: 2, Edited: s.now,
 		Interval: events.Millis(min(time.Minute, s.spec.Grace)),
 	}
 	for _, name := range []string{"a", "b", "c"} {

@@ -25,7 +25,7 @@ func TestCompare(t *testing.T) {
 	names.Add("web1/HTTP  proxy", http)
 	names.Add("db1/SSH", gone)
 	ours := Ours{
-		Outages: []Outage{{Check: ssh, From: at(0), To: at(4), Down: []string{"fra", "nyc"}}, {Check: http, From: at(600)}, {Check: events.Check{Host: "new", Test: "ssh"}, From: at(0)}},
+		Outages: []Outage{{Check: ssh, From: at(0), To: at(4), Down: []string{"fra", "nyc"}}, {Check: http, From: at(600)}, {Host: "new", Test: "ssh", From: at(0)}},
 		Rounds: []events.Round{{Check: http, Started: at(118), Ended: at(118), Votes: []events.NodeVote{
 			{Node: "nyc", Vote: events.Up}, {Node: "fra", Vote: events.Down}, {Node: "tok", Vote: events.None},
 		}}},

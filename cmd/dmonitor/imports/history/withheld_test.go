@@ -20,7 +20,7 @@ func TestWithheld(t *testing.T) {
 	}}
 	for _, host := range []string{"gw", "www", "db", "mx"} {
 		conf.Checks = append(conf.Checks, events.Definition{
-			Run: events.Run{Check: events.Check{Host: host, Test: "ping"}, Timeout: events.Millis(10 * time.Second)}, Interval: events.Millis(time.Minute), Agree: 2,
+			Host: host, Test: "ping", Timeout: events.Millis(10 * time.Second), Interval: events.Millis(time.Minute), Agree: 2,
 			Remind: events.Millis(events.DefaultRemind),
 		})
 	}
@@ -53,7 +53,7 @@ func TestWithheld(t *testing.T) {
 				if _, err := fmt.Sscan(text, &host, &from, &to); err != nil {
 					t.Fatal(err)
 				}
-				o := events.Outage{Outage: fmt.Sprintf("%s %v", host, from), Event: events.Opened, Check: events.Check{Host: host, Test: "ping"}, Time: at(from), Opened: at(from)}
+				o := events.Outage{Outage: fmt.Sprintf("%s %v", host, from), Event: events.Opened, Host: host, Test: "ping", Time: at(from), Opened: at(from)}
 				log = append(log, o)
 				o.Event, o.Time = events.Closed, at(to)
 				log = append(log, o)

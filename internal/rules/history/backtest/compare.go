@@ -134,7 +134,7 @@ func (c *comparison) differences() []Difference {
 	for _, g := range groups[:min(len(groups), mostDifferences)] {
 		places := sortedPlaces(slices.Collect(maps.Keys(g.places)))
 		all = append(all, Difference{
-			Effect: g.Effect, Count: g.outages + g.alerts, Remark: Remark{Text: g.sentence(), Places: places[:min(len(places), mostPlaces)]},
+			Effect: g.Effect, Count: g.outages + g.alerts, Text: g.sentence(), Places: places[:min(len(places), mostPlaces)],
 		})
 	}
 	return all

@@ -237,7 +237,7 @@ func TestOneMoreIsShownAndNotCounted(t *testing.T) {
 
 func TestEveryEffectHasWords(t *testing.T) {
 	for _, e := range byDanger {
-		if g := (group{effect: effect{Effect: e}}); g.predicate() == "" {
+		if g := (group{Effect: e}); g.predicate() == "" {
 			t.Errorf("%s has no sentence", e)
 		}
 	}

@@ -44,7 +44,7 @@ func (l *Ledger) AddOutage(o events.Outage) {
 	}
 	known := l.outages[o.Outage]
 	if known == nil {
-		known = &outage{Outage: Outage{Check: o.Check, Opened: o.Opened}}
+		known = &outage{Check: o.Check, Opened: o.Opened}
 		l.outages[o.Outage] = known
 	}
 	if paired, ends := (past.Outage{Until: known.Ended, Removed: known.Removed}).With(&o); ends {

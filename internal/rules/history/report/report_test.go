@@ -44,7 +44,7 @@ func open(t interface {
 func catalog(targets map[events.Check]float64) events.Catalog {
 	cat := events.Catalog{Checks: map[events.Check]events.Definition{}, Hosts: map[string]events.HostFile{}}
 	for c, target := range targets {
-		cat.Checks[c] = events.Definition{Run: events.Run{Check: c}, Target: target}
+		cat.Checks[c] = events.Definition{Check: c, Target: target}
 	}
 	return cat
 }

@@ -48,11 +48,11 @@ func factsOf(outages []Outage, remarks []events.Remark, deliveries []events.Deli
 }
 
 func ofOutage(o *Outage) []fact {
-	down := fact{topic: topic{kind: string(events.Opened), verb: "DOWN", same: o.Name}, at: o.Opened, outage: o, reason: fold.Reason(o.Output)}
+	down := fact{kind: string(events.Opened), verb: "DOWN", same: o.Name, at: o.Opened, outage: o, reason: fold.Reason(o.Output)}
 	if o.Ended.IsZero() {
 		return []fact{down}
 	}
-	end := fact{topic: topic{kind: string(events.Closed), verb: "UP", same: o.Name}, at: o.Ended, outage: o}
+	end := fact{kind: string(events.Closed), verb: "UP", same: o.Name, at: o.Ended, outage: o}
 	if o.Removed {
 		end.kind = string(events.Removed)
 		end.verb = "Removed, paused, closed or expired:"
@@ -61,7 +61,7 @@ func ofOutage(o *Outage) []fact {
 }
 
 func ofRemark(o *Outage, r *events.Remark) fact {
-	f := fact{topic: topic{kind: string(r.Kind), verb: verbOf(r), same: r.Reason}, at: r.Time, outage: o, reason: r.Reason}
+	f := fact{kind: string(r.Kind), verb: verbOf(r), same: r.Reason, at: r.Time, outage: o, reason: r.Reason}
 	if r.Kind == events.Suppressed {
 		f.same = string(r.Cause)
 	}
@@ -92,7 +92,7 @@ func verbOf(r *events.Remark) string {
 
 // ofDelivery returns the fact of a delivery. about is the kind of the remark that it has passed on, if any.
 func ofDelivery(o *Outage, d *events.Delivery, about events.RemarkKind) fact {
-	f := fact{topic: topic{kind: string(d.Outcome), verb: "Notified", news: newsOf(d.Event)}, at: d.Time, outage: o, recipient: d.Recipient}
+	f := fact{kind: string(d.Outcome), verb: "Notified", news: newsOf(d.Event), at: d.Time, outage: o, recipient: d.Recipient}
 	if about == events.Acknowledged {
 		f.news = "the acknowledgement of"
 	}

@@ -13,7 +13,7 @@ import (
 func message(to string, minute int, outages string) Message {
 	m := Message{Recipient: to, Time: night.Add(time.Duration(minute) * time.Minute)}
 	for id := range strings.SplitSeq(outages, "") {
-		o := Mention{Bundled: events.Bundled{Outage: id}}
+		o := Mention{Outage: id}
 		if id != strings.ToLower(id) {
 			o.Settled = night.Add(9 * time.Minute)
 		} else if id == "x" {

@@ -27,7 +27,7 @@ func TestReadReply(t *testing.T) {
 }
 
 func TestOurMessages(t *testing.T) {
-	ssh := events.Bundled{Check: events.Check{Host: "www", Test: "ssh"}}
+	ssh := events.Bundled{Host: "www", Test: "ssh"}
 	choices := []Choice{{"111111", "ssh on www"}, {"222222", "ping on gw"}}
 	for _, c := range []struct{ got, want string }{
 		{WithCode("DOWN ssh on www", "111111"), "DOWN ssh on www. Reply 111111 to acknowledge"},

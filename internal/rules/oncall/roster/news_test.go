@@ -200,8 +200,10 @@ func TestTheParagraphOfHeadlines(t *testing.T) {
 		"one more":         {[]string{summary, other}, other + ".\n\n"},
 		"too many":         {slices.Repeat([]string{other}, mostHeadlines+1), strings.Repeat(other+".\n", mostHeadlines) + "\n"},
 	} {
-		s := step{headlines: c.headlines}
-		s.Summary = summary
+		s := step{
+			headlines: c.headlines,
+			Summary:   summary,
+		}
 		if got := s.headlineText(); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}

@@ -35,7 +35,7 @@ func (f Facts) take(who Actor, r Request) (step, error) {
 		s.Until = rota.Shifts(s.From, 1)[0].Until.UTC()
 	}
 	if old, ok := f.repeated(&rota, r, s); ok {
-		return step{Outcome: Outcome{Swap: &old, Summary: describeSwap(old, rota.Location())}}, nil
+		return step{Swap: &old, Summary: describeSwap(old, rota.Location())}, nil
 	}
 	switch {
 	case !r.From.IsZero() && f.Now.Sub(r.From) > lately:
@@ -52,7 +52,7 @@ func (f Facts) take(who Actor, r Request) (step, error) {
 	}
 	after := f.Book
 	after.Swaps = append(slices.Clone(after.Swaps), s)
-	return step{Outcome: Outcome{Swap: &s, Changed: true, Summary: describeSwap(s, rota.Location())}, after: after, from: s.From, until: s.Until}, nil
+	return step{Swap: &s, Changed: true, Summary: describeSwap(s, rota.Location()), after: after, from: s.From, until: s.Until}, nil
 }
 
 // repeated returns the swap that an earlier request like this one has made, if no later change has overruled it. wanted is the swap that
@@ -133,7 +133,7 @@ func (f Facts) away(who Actor, r Request) (step, error) {
 	a := events.Absence{ID: f.NewID, Person: p.Name, From: moment.Later(from, f.Now), Until: until, By: who.Name}
 	for _, old := range f.Book.Absences {
 		if old.Person == a.Person && moment.Later(old.From, f.Now).Equal(a.From) && old.Until.Equal(a.Until) && old.Until.After(f.Now) {
-			return step{Outcome: Outcome{Absence: &old, Summary: describeAbsence(old, loc)}}, nil
+			return step{Absence: &old, Summary: describeAbsence(old, loc)}, nil
 		}
 	}
 	if first < today {
@@ -144,7 +144,7 @@ func (f Facts) away(who Actor, r Request) (step, error) {
 	}
 	after := f.Book
 	after.Absences = append(slices.Clone(after.Absences), a)
-	return step{Outcome: Outcome{Absence: &a, Changed: true, Summary: describeAbsence(a, loc)}, after: after, from: a.From, until: a.Until}, nil
+	return step{Absence: &a, Changed: true, Summary: describeAbsence(a, loc), after: after, from: a.From, until: a.Until}, nil
 }
 
 // midnight returns the start of the day that is some days after a date.
@@ -158,7 +158,7 @@ func midnight(date string, later int, loc *time.Location) (time.Time, error) {
 
 func (f Facts) undo(who Actor, r Request) (step, error) {
 	if slices.ContainsFunc(f.Book.Changes, func(c Change) bool { return r.ID != "" && c.Undoes == r.ID && cmp.Or(r.Of, c.Of) == c.Of }) {
-		return step{Outcome: Outcome{Summary: r.ID + " is undone"}}, nil
+		return step{Summary: r.ID + " is undone"}, nil
 	}
 	s := step{after: Book{Swaps: slices.Clone(f.Book.Swaps), Absences: slices.Clone(f.Book.Absences)}}
 	var owners []string

@@ -33,7 +33,7 @@ func newStory(t *testing.T) *story {
 	weekly := func(people ...string) []events.Turn {
 		return []events.Turn{{Days: 7, First: "2027-01-04", At: "09:00", People: people}}
 	}
-	s := &story{t: t, Facts: Facts{Now: jan(5, 12)}, files: events.Contribution{Node: "a", Time: jan(1, 0), Rotas: []events.Rota{
+	s := &story{t: t, Now: jan(5, 12), files: events.Contribution{Node: "a", Time: jan(1, 0), Rotas: []events.Rota{
 		{Name: "ops", Turns: weekly("person/ann", "person/bob", "person/carol")},
 		{Name: "solo", Turns: weekly("person/carol")},
 		{Name: "pair", Turns: []events.Turn{{Window: events.Window{From: jan(1, 0), Until: jan(7, 0)}, People: []string{"person/ann", "person/bob"}}}},

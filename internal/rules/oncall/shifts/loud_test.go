@@ -23,7 +23,7 @@ func newNights(t *testing.T) *nights {
 // outage adds the events of an outage, the end first, and its notifications. It returns the outage's id.
 func (n *nights) outage(host string, from time.Time, length time.Duration, end events.Event, to ...string) string {
 	n.count++
-	e := events.Outage{Outage: fmt.Sprint("o", n.count), Check: events.Check{Host: host, Test: "ssh"}, Event: end, Opened: from, Time: from.Add(length)}
+	e := events.Outage{Outage: fmt.Sprint("o", n.count), Host: host, Test: "ssh", Event: end, Opened: from, Time: from.Add(length)}
 	n.AddOutage(&e)
 	e.Event, e.Time = events.Opened, from
 	n.AddOutage(&e)
@@ -99,7 +99,7 @@ func TestWhatDidNotEndByItself(t *testing.T) {
 	n.outage("open", at("10-01 12:00"), 0, events.Opened, "ntfy/ann")
 	n.outage("removed", at("10-01 12:00"), time.Minute, events.Removed, "ntfy/ann")
 	n.AddDelivery(&events.Delivery{
-		Outcome: events.Sent, Outage: "gone", Event: events.Opened, Check: events.Check{Host: "pruned"}, Recipient: "ntfy/ann", Time: at("10-01 12:00"),
+		Outcome: events.Sent, Outage: "gone", Event: events.Opened, Host: "pruned", Recipient: "ntfy/ann", Time: at("10-01 12:00"),
 	})
 	const long = ": 1, 0 by night, 0 short, 0s spares 0"
 	n.want(t, "acknowledged"+long+"; afterwards: 1, 0 by night, 1 short, 2m0s spares 1; open"+long+"; pruned"+long+"; removed"+long)
@@ -130,7 +130,7 @@ func TestOnlyAToolIsASender(t *testing.T) {
 		from := at("10-01 12:00")
 		id := n.outage("db", from, time.Minute, events.Closed, "ntfy/ann")
 		n.AddOutage(&events.Outage{
-			Outage: id, Check: events.Check{Host: "db", Test: "ssh"}, Event: events.Opened, Opened: from, ReportedBy: "prom", Alert: &events.Alert{Manual: manual},
+			Outage: id, Host: "db", Test: "ssh", Event: events.Opened, Opened: from, ReportedBy: "prom", Alert: &events.Alert{Manual: manual},
 		})
 		if got := n.Report().Checks[0].Sender; got != want {
 			t.Errorf("manual %t: the sender is %q", manual, got)
@@ -142,9 +142,9 @@ func TestTheChecksInText(t *testing.T) {
 	t.Parallel()
 	two := events.Millis(2 * time.Minute)
 	r := Report{Checks: []Loud{
-		{Check: events.Check{Host: "shop", Test: "https"}, Outages: 14, ByNight: 6, Short: 12, For: two, Spared: 11, File: "groups.d/web/https", ForNow: two - 1},
-		{Check: events.Check{Host: "db", Test: "ssh"}, Outages: 3, Short: 2, For: two, Spared: 2, File: "hosts.d/db/ssh", ForNow: two},
-		{Check: events.Check{Host: "db", Test: "backup"}, Outages: 1},
+		{Host: "shop", Test: "https", Outages: 14, ByNight: 6, Short: 12, For: two, Spared: 11, File: "groups.d/web/https", ForNow: two - 1},
+		{Host: "db", Test: "ssh", Outages: 3, Short: 2, For: two, Spared: 2, File: "hosts.d/db/ssh", ForNow: two},
+		{Host: "db", Test: "backup", Outages: 1},
 	}}
 	const want = `
 Checks that notified them most

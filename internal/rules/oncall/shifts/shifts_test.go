@@ -207,7 +207,7 @@ func TestOutages(t *testing.T) {
 	})
 	tally := m.tally(t, "2026-10", "11-05 00:00")
 	sent := func(outage, to, when string) *events.Delivery {
-		return &events.Delivery{Outage: outage, Check: events.Check{Host: "www", Test: "ssh"}, Recipient: to, Time: at(when), Outcome: events.Sent, Event: events.Opened}
+		return &events.Delivery{Outage: outage, Host: "www", Test: "ssh", Recipient: to, Time: at(when), Outcome: events.Sent, Event: events.Opened}
 	}
 	failed, end, dropped, acknowledgement := sent("x", "ntfy/ann", "10-02 12:00"), sent("x", "ntfy/ann", "10-02 12:00"), sent("x", "ntfy/ann", "10-02 12:00"), sent("x", "ntfy/ann", "10-02 12:00")
 	failed.Outcome, end.Event, dropped.Answer = events.Failed, events.Closed, "not sent separately: it had ended by then"

@@ -139,7 +139,7 @@ func (t *Tally) AddDelivery(d *events.Delivery) {
 	}
 	for _, m := range t.reachedBy(d) {
 		if _, known := t.outages[d.Outage]; !known {
-			t.outages[d.Outage] = outage{Outage: past.Outage{ID: d.Outage, Check: d.Check}}
+			t.outages[d.Outage] = outage{ID: d.Outage, Check: d.Check}
 		}
 		p := t.people[strings.ToLower(m.Recipient)]
 		p.messages = append(p.messages, message{d.Notice, d.Outage, d.Time.In((&events.Rota{Zone: m.Zone}).Location())})

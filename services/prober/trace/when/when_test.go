@@ -20,7 +20,7 @@ var (
 )
 
 func runOf(n int) events.Run {
-	return events.Run{Check: events.Check{Host: fmt.Sprint("host", n), Test: "https"}, Plugin: "https"}
+	return events.Run{Host: fmt.Sprint("host", n), Test: "https", Plugin: "https"}
 }
 
 func up(n int) *events.Probe {

@@ -87,7 +87,7 @@ func connect(address string) error {
 
 var question = func() []byte {
 	m := dnsmessage.Message{
-		Header:    dnsmessage.Header{ID: 7, RecursionDesired: true},
+		ID: 7, RecursionDesired: true,
 		Questions: []dnsmessage.Question{{Name: dnsmessage.MustNewName("www.example.com."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}},
 	}
 	packet, err := m.Pack()
