@@ -235,7 +235,7 @@ func (m *mysql) broke(ctx context.Context, when, version string, err error) outc
 		return fail("%s has no TLS", portOf(m.conn))
 	case errors.Is(err, driverof.ErrCleartextPassword):
 		return unknown("mysql is up, but wants the password unencrypted: use --tls, or --cleartext on a network you trust")
-	case m.guarded(m.conn) && strings.HasPrefix(err.Error(), "crypto/rsa: "): // see noKey
+	case m.guarded(m.conn) && strings.Contains(err.Error(), "crypto/rsa: "): // see noKey
 		return unknown("mysql is up, but the key to encrypt the password may come from somebody else: use --tls, or --cleartext on a network you trust")
 	case errors.Is(err, driverof.ErrUnknownPlugin), errors.Is(err, driverof.ErrOldPassword), errors.Is(err, driverof.ErrNativePassword),
 		errors.Is(err, driverof.ErrOldProtocol):

@@ -90,7 +90,7 @@ func TestAMemberWhoseDiskHangsStopsAnswering(t *testing.T) {
 	if len(folders) != 1 {
 		t.Fatalf("the stream is in %q; correct the pattern", folders)
 	}
-	disk := testrun.Hang(t, filepath.Join(folders[0], "obs", "stuck", "meta.inf.tmp"))
+	disk := testrun.Hang(t, filepath.Join(folders[0], "obs", "stuck", "meta.inf.new.tmp"))
 	m.ask(t, "CONSUMER.CREATE."+events.StreamOutages+".stuck", fmt.Sprintf(
 		`{"stream_name":%q,"config":{"durable_name":"stuck","metadata":{"ballast":%q}}}`, events.StreamOutages, strings.Repeat("x", testrun.HangsAt)))
 	disk.AwaitWrite()

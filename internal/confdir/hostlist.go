@@ -139,7 +139,7 @@ func (l *hostList) json(data []byte) {
 		l.report(line(d.InputOffset()), "more after the end of the list", sdRemedy)
 		return
 	}
-	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		l.report(line(syntax.Offset), "not JSON: "+err.Error(), sdRemedy)
 	} else if !errors.Is(err, errReported) {
 		l.report(line(d.InputOffset()), "not JSON: it ends too early", sdRemedy)

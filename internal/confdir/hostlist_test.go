@@ -58,8 +58,8 @@ func TestBadHostLists(t *testing.T) {
 		`["a"]`:                             `f:1: not the format of file_sd; write for example [{"targets": ["www.example.com"]}]`,
 		"[{\"target\": [\"a\"]}]":           `f:1: unknown key "target"; keys are targets, labels`,
 		"[{\"targets\":\n[\"a\",\n\"http://b\",\n\"c d\"]}]": "f:3: targets: \"http://b\" is a URL; write b\nf:4: targets: \"c d\": want one host a line; write each host on a line of its own, and nothing else",
-		"[{\"targets\": [\"a\"],\n}]":                        `f:2: not JSON: invalid character '}' looking for beginning of object key string; write for example [{"targets": ["www.example.com"]}]`,
-		"[{\"targets\": [\"a\"":                              `f:1: not JSON: it ends too early; write for example [{"targets": ["www.example.com"]}]`,
+		"[{\"targets\": [\"a\"],\n}]":                        `f:1: not JSON: invalid character ',' looking for beginning of value; write for example [{"targets": ["www.example.com"]}]`,
+		"[{\"targets\": [\"a\"":                              `f:1: not JSON: unexpected end of JSON input; write for example [{"targets": ["www.example.com"]}]`,
 		"[{\"targets\": [1]}]":                               `f:1: targets: want a list of texts; write for example [{"targets": ["www.example.com"]}]`,
 		"[] []":                                              `f:1: more after the end of the list; write for example [{"targets": ["www.example.com"]}]`,
 	} {

@@ -51,8 +51,11 @@ func (f *HangingFile) AwaitWrite() {
 	}
 }
 
-// Release lets all writes succeed.
+// Release lets all writes succeed. An empty file takes the place of the pipe, because reading that back would hang.
 func (f *HangingFile) Release() {
+	if err := errors.Join(os.Remove(f.pipe.Name()), os.WriteFile(f.pipe.Name(), nil, 0o600)); err != nil {
+		f.t.Error(err)
+	}
 	_ = f.pipe.SetReadDeadline(time.Time{})
 	go func() { _, _ = io.Copy(io.Discard, f.pipe) }() // It ends with the test.
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 	"sync"
 	"time"
 
@@ -207,13 +206,7 @@ func (g *gate) sweep() {
 
 // permissions converts rights to the form that the server needs.
 func permissions(publish, subscribe []string) *server.Permissions {
-	out := &server.Permissions{Publish: only(publish), Subscribe: only(subscribe)}
-	for _, s := range subscribe {
-		if strings.HasSuffix(s, ".*") { // otherwise the server accepts a subscription to a.>, because a.* allows it
-			out.Subscribe.Deny = append(out.Subscribe.Deny, s+".>")
-		}
-	}
-	return out
+	return &server.Permissions{Publish: only(publish), Subscribe: only(subscribe)}
 }
 
 // only allows these subjects and no others. To the server, an empty list of allowed subscriptions means all of them, so it

@@ -39,13 +39,13 @@ func receives(t *testing.T, rights *server.Permissions) bool {
 
 func TestRightsAllowNoMoreThanTheyList(t *testing.T) {
 	t.Parallel()
-	for function, allowed := range map[string][]string{"only": {}, "permissions": {"a.*"}} {
+	for _, allowed := range [][]string{{}, {"a.*"}} {
 		if receives(t, permissions(nil, allowed)) {
 			t.Errorf("a client with the rights %q gets a.b.c", allowed)
 		}
-		if !receives(t, &server.Permissions{Subscribe: &server.SubjectPermission{Allow: allowed}}) {
-			t.Errorf("the server itself keeps a.b.c from a client with the rights %q: delete the denial in %s (gate.go)", allowed, function)
-		}
+	}
+	if !receives(t, &server.Permissions{Subscribe: &server.SubjectPermission{Allow: []string{}}}) {
+		t.Error("the server itself keeps a.b.c from a client without rights: delete the denial in only (gate.go)")
 	}
 }
 

@@ -62,7 +62,7 @@ func keepsConsumer(t *testing.T, image string, first func(*Server)) bool {
 	if !s.recovering() {
 		t.Fatal("recovering is false for a member that has reached nobody yet: compare it with Healthz in the server's monitor.go")
 	}
-	disk := testrun.Hang(t, filepath.Join(streamsIn(s.conf.StoreDir), "OUTAGES", server.JetStreamMetaFile+".tmp"))
+	disk := testrun.Hang(t, filepath.Join(streamsIn(s.conf.StoreDir), "OUTAGES", server.JetStreamMetaFile+".new.tmp"))
 	connect()
 	disk.AwaitWrite()
 	// If the other member's first status arrives during a shutdown, the server stops its Raft groups. Then it saves nothing, and loses nothing.

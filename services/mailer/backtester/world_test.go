@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/mail/letter"
-	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 

@@ -3,8 +3,6 @@ package channels
 import (
 	"strings"
 	"testing"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // The title of an alert mentions nobody and becomes no link, but its graph is one.

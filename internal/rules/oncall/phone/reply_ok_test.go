@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // message returns a message at some minute. Each letter is an outage. A capital one was settled before the reply at minute 10, and x after it.
