@@ -152,7 +152,7 @@ func TestDiscoveryFolder(t *testing.T) {
 	const program = "#!/bin/sh\nexec dmonitor groups discover kubernetes"
 	pods := map[string]bool{}
 	for settings, want := range map[string]map[string]string{
-		`{}`: {"hosts": program + "\n", "https": "for: 2m\nargs: [--status, \"200-403,405-499\"]\n"},
+		`{}`: {"hosts": program + "\n", "https": "for: 2m\nargs: [--status, \"200-299,400-403,405-499\"]\n"},
 		`{selector: "a in (b, c),!d'", namespace: e, tests: {ping: "", _host: "note: x"}}`: {
 			"hosts": program + ` --selector='a in (b, c),!d'\''' --namespace='e'` + "\n", "ping": "", "_host": "note: x",
 		},

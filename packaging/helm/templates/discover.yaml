@@ -18,7 +18,8 @@ metadata:
 data:
   hosts: {{ printf "#!/bin/sh\n%s\n" $command | quote }}
   {{- /* A deleted Ingress stays in the list for up to a minute. Traefik can answer 404 when all pods of a service are dead. */}}
-  {{- range $test, $text := $settings.tests | default (dict "https" "for: 2m\nargs: [--status, \"200-403,405-499\"]\n") }}
+  {{- /* Healthy APIs and allowlists answer / with other 4xx. The rule names no 3xx, so redirects are followed. */}}
+  {{- range $test, $text := $settings.tests | default (dict "https" "for: 2m\nargs: [--status, \"200-299,400-403,405-499\"]\n") }}
   {{ quote $test }}: {{ toJson $text }}
   {{- end }}
 {{- end }}
