@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -106,7 +107,7 @@ func (f importFlags) run(a *app, convert func(imports.Options) (imports.Result, 
 	if err := usableFolder(f.To); err != nil {
 		return err
 	}
-	r, err := convert(imports.Options{Node: f.Node, Zone: e.Defaults().Zone})
+	r, err := convert(imports.Options{Node: f.Node, Zone: e.Defaults().Zone, Now: time.Now()})
 	if err != nil {
 		return err
 	}

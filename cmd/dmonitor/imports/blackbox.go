@@ -34,6 +34,7 @@ func (p *prometheus) module(c *check, m *tree, target, hostname string) (problem
 		return "it has no host"
 	case kind == "icmp":
 		p.aim(c, host, "ping")
+		settings.usual("dont_fragment", "false")
 	case kind == "dns":
 		p.dns(c, settings, host, port)
 	case kind == "grpc":
@@ -162,6 +163,7 @@ func blackboxWants(m *tree, r *request) {
 	if versions := m.get("valid_http_versions"); !slices.Contains(versions.texts(), "HTTP/1.1") {
 		versions.refuse()
 	}
+	m.usual("enable_http3", "false")
 	m.ignore("enable_http2", "compression", "skip_resolve_phase_with_proxy")
 	for _, present := range []bool{true, false} {
 		kind := map[bool]string{true: "not_matches", false: "matches"}[present]

@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
 )
 
-var anySSH = pattern.Lazy(`^\^?SSH-(?:2\\?\.0-?)?(?:\.[*+])?$`)
+var anySSH = pattern.Lazy(`^\^?SSH-(?:2\\?\.0-?)?(?:\.[*+]|\(\[\^ -\]\+\).*)?$`)
 
 func (p *prometheus) tcp(c *check, m *tree, host, port, hostname string) {
 	p.connection(c, host, port)
@@ -27,7 +27,7 @@ func (p *prometheus) tcp(c *check, m *tree, host, port, hostname string) {
 		c.args = append(c.args, "--starttls", protocol)
 		m.get("query_response").skip()
 		if slices.ContainsFunc(dialogue[upgrade:], func(line *tree) bool { return line.has("expect") }) {
-			p.addDifference(p.at(m), "query_response", "dmonitor starts TLS and verifies the certificate; what the module expects after that is not converted")
+			c.loses("dmonitor starts TLS and verifies the certificate; what the module expects after that is not converted")
 		}
 	} else if len(dialogue) == 1 && len(dialogue[0].kids) == 1 { // Any other dialogue stays unmarked.
 		if plugin := greeters[strings.NewReplacer("^", "", `\`, "", " ", "").Replace(dialogue[0].peek("expect").text)+" "+port]; plugin != "" {
@@ -74,7 +74,7 @@ func (p *prometheus) dialogue(c *check, lines *tree, host, port string) {
 			c.atPort(port, "22")
 			lines.skip()
 			if !anySSH().MatchString(expect) {
-				c.differs("its module expects %s; dmonitor accepts any server, unless you add -r VERSION to args", expect)
+				c.loses("its module expects %s; dmonitor accepts any server, unless you add -r VERSION to args", expect)
 			}
 			return
 		}

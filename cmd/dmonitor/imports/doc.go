@@ -11,6 +11,7 @@
 //
 //   - Every check of the input is converted, or it is in Result.Todo or Result.Off with the reason. Everything else of the input is counted
 //     in Result.Rest.
+//   - A check that has lost a condition, or whose condition means something else, is in Result.Todo, and its file has off: true (verdict.go).
 //   - Every key of a converted check or recipient is used, or known to mean nothing, or named in Result.Look (unused.go).
 //   - Where the other tool waited or stayed quiet, the files say the same, or a note names the remedy (retries.go, louder.go).
 //   - An included plugin only takes the place of another one if all options of the command are known to mean the same.
@@ -47,7 +48,7 @@
 // globalping is run by our nodes. `check: ssl` fails seven days before the certificate expires.
 //
 // Of gRPC, only the standard health check is converted. Of a WebSocket check: headers, one subprotocol, one text to send and one to expect;
-// the check is written without its other conditions. Of MQTT: the topic and the expected text. TLS, logins and files with certificates are
+// any other condition switches the check off. Of MQTT: the topic and the expected text. TLS, logins and files with certificates are
 // converted for all three, but OAuth is not.
 //
 // # Limits

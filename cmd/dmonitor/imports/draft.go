@@ -65,6 +65,7 @@ type check struct {
 	secret      bool   // the arguments have a password
 	heartbeat   bool   // it waits for a job; its keys have the secret part of the job's address
 	alone       bool   // it checks the node itself
+	once        bool   // it reports a thing only once, so no second node can confirm it
 	alive       bool   // it only asks whether the host answers
 	interval    time.Duration
 	timeout     time.Duration
@@ -79,6 +80,7 @@ type check struct {
 	note        string
 	address     bool     // the plugin gets the host's address besides its arguments
 	differences []string // notes, in case that it is converted
+	lost        []string // why it would judge differently; if there are any, it is written with off: true
 	caveats     []string // what differs only for some answers; one line of the notes lists all checks with each
 	noises      []noise  // how it may notify more than before
 	stored      []string // the placeholders for what the steps of a suite have stored so far
@@ -136,7 +138,7 @@ func (d *draft) at(t *tree) string {
 	return fmt.Sprintf("%s:%d", file, t.line)
 }
 
-// differs adds a note about a check that only counts if the check is converted.
+// differs adds a note about a check that only counts if the check is written. It is for what leaves the verdict alone; see loses.
 func (c *check) differs(format string, args ...any) {
 	c.differences = append(c.differences, fmt.Sprintf(format, args...))
 }
@@ -144,14 +146,13 @@ func (c *check) differs(format string, args ...any) {
 // mayDiffer adds the check to the line of the notes that begins with kind, in case that it is converted.
 func (c *check) mayDiffer(kind string) { c.caveats = append(c.caveats, kind) }
 
-// add adds a check that can be converted, unless dmonitor would refuse its file.
+// add adds a check that can be written, unless dmonitor would refuse its file.
 func (d *draft) add(c *check) {
 	if problem := d.refused(c); problem != "" {
 		d.fail(c, "%s", problem)
 		return
 	}
 	d.result.Total++
-	d.result.Converted++
 	d.checks = append(d.checks, c)
 	if text := c.keys + strings.Join(c.args, "\n"); d.hide(text) != text && !c.heartbeat {
 		c.secret = true
@@ -163,7 +164,7 @@ func (d *draft) add(c *check) {
 	for _, b := range c.beside {
 		b.where, b.name, b.extra, b.remind = c.where, c.name+" ("+b.plugin+")", true, c.remind
 		if problem := d.refused(b); problem != "" {
-			c.differs("its check %s is not converted: %s", b.plugin, problem)
+			c.loses("its check %s is not converted: %s", b.plugin, problem)
 			continue
 		}
 		b.to = maps.Clone(c.to)
@@ -171,14 +172,24 @@ func (d *draft) add(c *check) {
 		b.titles = c.titles
 		d.checks = append(d.checks, b)
 	}
+	if c.source != nil {
+		c.noteUnused(c.source, "setting", c.decides)
+	}
+	if c.once {
+		c.differs("it reports a thing only once, so one node runs it, and decides alone")
+	}
+	c.noteDefaults()
+	if !c.isOff() {
+		d.result.Converted++
+	}
+	for _, text := range c.lost {
+		d.todo(c.where, c.name, `%s (written with "off: true")`, text)
+	}
 	for _, text := range c.differences {
 		d.addDifference(c.where, c.name, "%s", text)
 	}
 	for _, kind := range c.caveats {
 		d.list(kind, c.name)
-	}
-	if c.source != nil {
-		d.reportUnused(c.source, c.where, c.name)
 	}
 }
 

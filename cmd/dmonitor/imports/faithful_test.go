@@ -298,7 +298,7 @@ var keeps = map[string]kept{
 	"a domain":              {"kuma", kumaMonitor(`"url": "https://www.example.co.uk", "domainExpiryNotification": true`), []string{"hosts.d/example.co.uk/domain"}},
 	"a private domain":      {"kuma", kumaMonitor(`"url": "https://nas.lan", "domainExpiryNotification": true`), []string{"!domain"}},
 	"an upside down page":   {"kuma", kumaMonitor(`"url": "https://a.test", "upsideDown": true`), []string{"0 of 1", "upside down"}},
-	"a query that computes": {"kuma", kumaAsks("$sum(parts.size)", "<", "5"), []string{"look", "$sum(parts.size)"}},
+	"a query that computes": {"kuma", kumaAsks("$sum(parts.size)", "<", "5"), []string{"todo", "$sum(parts.size)"}},
 	"joined files": {
 		"gatus", "endpoints: [{name: a, url: 'icmp://a.test'}]\nendpoints: [{name: b, url: 'icmp://b.test'}]\n=== c.yaml\nendpoints: [{name: c, url: 'udp://c.test:1'}]",
 		[]string{"2 of 3", "todo c.yaml:1 c"},
@@ -328,7 +328,7 @@ var keeps = map[string]kept{
 	"the name in the header Host":   {"prometheus", probed("https://192.0.2.7:8443/a", "{prober: http, http: {headers: {Host: a.test}}}"), []string{"a.test/https", "-I, 192.0.2.7"}},
 	"a body without a type":         {"gatus", `endpoints: [{name: a, url: "http://a.test", method: PUT, body: a}]`, []string{`Content-Type: ""`}},
 	"IPv6 targets":                  {"prometheus", probed("2001:db8::5:1", "{prober: icmp}"), []string{"hosts.d/2001:db8::5:1/ping"}},
-	"a module that is guessed":      {"prometheus", strings.Split(strings.Replace(probed("a.test", ""), "[m]", "[http_alive]", 1), "\n===")[0], []string{"todo input:1 module http_alive of job a", "1 of 1"}},
+	"a module that is guessed":      {"prometheus", strings.Split(strings.Replace(probed("a.test", ""), "[m]", "[http_2xx]", 1), "\n===")[0], []string{"todo input:1 module http_2xx of job a", "1 of 1"}},
 	"numbers of a spreadsheet":      {"uptimerobot", "Type;URL;Interval;Port\nPing;a.test;300;\nPort;2001:db8::5:1;1.800;8.080\n", []string{"interval: 5m", "interval: 30m", "2001:db8::5:1/tcp-8080"}},
 	"an interval that is too short": {"uptimerobot", "Type,URL,Interval (sec)\nPing,a.test,1.8\n", []string{`its interval "1.8" can't be read`, "!interval: "}},
 }

@@ -126,6 +126,7 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	for _, name := range names {
 		fmt.Fprintf(&b, "# %s: %s\n", d.tool, name)
 	}
+	b.WriteString(d.offLines(c))
 	b.WriteString(c.keys)
 	if c.plugin != c.test && c.keys == "" {
 		fmt.Fprintf(&b, "plugin: %s\n", quoteYAML(c.plugin))
@@ -152,8 +153,13 @@ func (d *draft) checkText(c *check, names, args []string) string {
 	case c.remind > 0:
 		fmt.Fprintf(&b, "remind: %s\n", confdir.Duration(min(max(c.remind, time.Minute), events.MaxRemind)))
 	}
-	if c.alone {
+	if c.alone || c.once && d.Node != "" {
 		fmt.Fprintf(&b, "nodes:%s\nagree: 1\n", listYAML([]string{d.Node}))
+	} else if c.once {
+		b.WriteString("sites: 1\nagree: 1\n")
+	}
+	if c.once {
+		b.WriteString("retries: 0\n")
 	}
 	if c.muted {
 		b.WriteString("recipients: none\n")
@@ -176,7 +182,7 @@ func (c *check) longestTimeout() time.Duration { return min(c.validInterval(), e
 func (d *draft) arguments(c *check) []string {
 	args := slices.Clone(c.args)
 	if a := hostName(c.host.address); c.address && len(args) > 0 && a != "" && a != c.host.id {
-		args = append([]string{"-H", a}, args...) // With args of its own, a plugin gets the host's name only.
+		args = append([]string{"-H", a}, args...) // The other tool asked for the address, not for the name.
 	}
 	return args
 }

@@ -58,7 +58,7 @@ func FuzzImport(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if listed := len(r.Todo) + len(r.Off); r.Converted+listed < r.Total || r.Checks > 0 && r.Converted == 0 {
+		if listed := len(r.Todo) + len(r.Off); r.Converted+listed < r.Total {
 			t.Errorf("%d checks: %d converted, %d written, %d listed", r.Total, r.Converted, r.Checks, listed)
 		}
 		folder := fstest.MapFS{}
@@ -72,7 +72,7 @@ func FuzzImport(f *testing.F) {
 		for _, p := range append(problems, s.Circles()...) {
 			t.Errorf("not valid: %v", p)
 		}
-		if len(s.Checks) != r.Checks {
+		if len(s.Checks)+len(s.Off) != r.Checks || len(s.Checks) > 0 && r.Converted+len(s.Off) == 0 {
 			t.Errorf("%d checks in the folder, %d written", len(s.Checks), r.Checks)
 		}
 	})

@@ -43,7 +43,7 @@ func (g *gatus) run(c *check, e *tree) (problem string) {
 		if !e.get("ssh").empty() {
 			e.get("ssh").skip()
 			e.ignore("body")
-			c.differs("Gatus logged in and ran a command; dmonitor only wants the server's greeting. For more, use check_by_ssh")
+			c.loses("Gatus logged in and ran a command; dmonitor only wants the server's greeting. For more, use check_by_ssh")
 		}
 		option = func(k condition) bool { return k.is("STATUS", "==") && k.value == "0" }
 	case scheme == "tls" || scheme == "starttls":
@@ -58,7 +58,7 @@ func (g *gatus) run(c *check, e *tree) (problem string) {
 	problem = g.options(c, conditions, option)
 	switch has := func(arg string) bool { return slices.Contains(c.args, arg) }; {
 	case c.plugin == "tcp" && has("-s") && !has("-e"):
-		c.differs("Gatus waited for a reply to its body, and dmonitor doesn't; add -e and a text of the reply to args")
+		c.loses("Gatus waited for a reply to its body, and dmonitor doesn't; add -e and a text of the reply to args")
 	case c.plugin == "dns" && !has("-a") && !has("-n"):
 		c.mayDiffer(wantsRecord)
 	}
@@ -115,7 +115,7 @@ func (g *gatus) options(c *check, conditions []condition, option func(condition)
 		case k.says("CONNECTED", false) || k.subject == "DNS_RCODE":
 			return inverted(k)
 		default:
-			c.differs("the condition %s is not converted", k.text)
+			c.loses("the condition %s is not converted", k.text)
 		}
 	}
 	switch {
@@ -147,12 +147,19 @@ func (g *gatus) dns(c *check, dns *tree, host, port string) func(condition) bool
 	c.atPort(port, "53")
 	return func(k condition) bool {
 		_, isPattern := k.argument("pat")
+		part, anywhere := k.inner()
+		isText := dns.str("query-type") == "TXT"
 		switch {
 		case k.is("DNS_RCODE", "==") && k.value == "NXDOMAIN":
 			c.args = append(c.args, "-n")
+		case k.is("BODY", "==") && isText && anywhere && !slices.Contains(c.args, "-a"):
+			c.args = append(c.args, "-a", part)
 		case k.is("BODY", "==") && !isPattern && k.value != "" && !slices.Contains(c.args, "-a"):
 			for _, value := range k.values() {
 				c.args = append(c.args, "-a", value)
+			}
+			if isText {
+				c.loses(wholeRecord)
 			}
 		default: // The plugin wants an answer without an error anyway.
 			return k.is("DNS_RCODE", "==") && k.value == "NOERROR" || k.is("DNS_RCODE", "!=") && k.value != "NOERROR" ||
@@ -168,7 +175,7 @@ func (g *gatus) tcp(c *check, e *tree, host, port string, conditions []condition
 		c.args, c.tests = append(c.args, "--closed"), []string{testName("closed-" + port)}
 		return func(k condition) bool {
 			if !k.says("CONNECTED", false) {
-				c.differs("the condition %s is not converted", k.text)
+				c.loses("the condition %s is not converted", k.text)
 			}
 			return true
 		}
@@ -187,7 +194,7 @@ func (g *gatus) tcp(c *check, e *tree, host, port string, conditions []condition
 		}
 		c.args = append(c.args, "-e", escapeSent(text))
 		if !anywhere {
-			c.differs("for the condition %s, it is enough for dmonitor if the reply contains the text", k.text)
+			c.loses("for the condition %s, it is enough for dmonitor if the reply contains the text", k.text)
 		}
 		return true
 	}
@@ -295,7 +302,7 @@ func (g *gatus) wants(c *check, r *request, conditions []condition) (problem str
 				return inverted(k)
 			}
 		case !ok || k.subject == "CERTIFICATE_EXPIRATION" && !strings.HasPrefix(r.url, "https") && r.redirects == 0:
-			c.differs("the condition %s is not converted", k.text)
+			c.loses("the condition %s is not converted", k.text)
 		default:
 			if k.subject == "CERTIFICATE_EXPIRATION" && r.redirects > 0 { // check_http would accept a redirect that leaves TLS.
 				w.args = nil
@@ -319,7 +326,7 @@ func (g *gatus) stricter(c *check, k condition) {
 	switch {
 	case k.subject != "BODY" || k.function == "has":
 	case k.function == "len" && k.path == "" && (k.value != "0" || k.operator != ">"):
-		c.differs("for the condition %s, the body has to be a list in JSON; if it isn't, write \"length body\"", k.text)
+		c.loses("for the condition %s, the body has to be a list in JSON; if it isn't, write \"length body\"", k.text)
 	case k.path != "" && strings.HasPrefix(k.value, "pat("):
 		c.mayDiffer("checks with a pattern for a field, which is stricter than in Gatus: the field has to be a text")
 	case k.path != "" && k.operator != "==":

@@ -74,13 +74,13 @@ func (g *gatus) message(c *check, e *tree, s session, conditions []condition) (p
 			return false
 		}
 		if !anywhere {
-			c.differs("for the condition %s, it is enough for dmonitor if a message contains the text", k.text)
+			c.loses("for the condition %s, it is enough for dmonitor if a message contains the text", k.text)
 		}
 		return true
 	})
 	switch {
 	case !slices.Contains(c.args, "-e"):
-		c.differs("Gatus waited for a message, and dmonitor doesn't; add -e and a text of the message to args")
+		c.noteIf(body != "", "Gatus waited for a message, and dmonitor doesn't; add -e and a text of the message to args")
 	case body == "":
 		c.differs("Gatus sent an empty message, and dmonitor sends none; if the server doesn't speak first, add -s and a text to args")
 	}

@@ -21,12 +21,11 @@ func TestHeartbeats(t *testing.T) {
 		tool, text, id, file string
 		notes                int
 	}{
-		"a period":            {"healthchecks", healthcheck(`"timeout": 86400`), someUUID, "jobs/backup\n# Healthchecks: Nightly backup\nexpect: \"every 1d\"\ngrace: 1h\n", 0},
-		"cron":                {"healthchecks", healthcheck(`"schedule": "15 5 * * 1-5", "tz": "Asia/Tokyo"`), someUUID, "cron 15 5 * * 1-5 Asia/Tokyo", 0},
-		"OnCalendar":          {"healthchecks", healthcheck(`"schedule": "Mon..Fri 03:00", "tz": "Asia/Tokyo"`), someUUID, "calendar Mon..Fri 03:00 Asia/Tokyo", 0},
-		"with its own zone":   {"healthchecks", healthcheck(`"schedule": "03:00 Europe/Riga", "tz": "UTC"`), someUUID, "calendar 03:00 Europe/Riga\"", 0},
-		"keywords are a note": {"healthchecks", healthcheck(`"timeout": 60, "filter_http_body": true, "failure_kw": "ERROR"`), someUUID, "setting failure_kw", 2},
-		"a push monitor":      {"kuma", push, "hunter2-hunter2", "expect: \"every 1h\"\ngrace: 10m\nfailures: 3\n", 0},
+		"a period":          {"healthchecks", healthcheck(`"timeout": 86400`), someUUID, "jobs/backup\n# Healthchecks: Nightly backup\nexpect: \"every 1d\"\ngrace: 1h\n", 0},
+		"cron":              {"healthchecks", healthcheck(`"schedule": "15 5 * * 1-5", "tz": "Asia/Tokyo"`), someUUID, "cron 15 5 * * 1-5 Asia/Tokyo", 0},
+		"OnCalendar":        {"healthchecks", healthcheck(`"schedule": "Mon..Fri 03:00", "tz": "Asia/Tokyo"`), someUUID, "calendar Mon..Fri 03:00 Asia/Tokyo", 0},
+		"with its own zone": {"healthchecks", healthcheck(`"schedule": "03:00 Europe/Riga", "tz": "UTC"`), someUUID, "calendar 03:00 Europe/Riga\"", 0},
+		"a push monitor":    {"kuma", push, "hunter2-hunter2", "expect: \"every 1h\"\ngrace: 10m\nfailures: 3\n", 0},
 		"an external endpoint": {
 			"gatus", "alerting: {email: {to: ops@example.com}}\nexternal-endpoints: [{name: a, token: $API_TOKEN, heartbeat: {interval: 30m}, alerts: [{type: email}]}]",
 			"hunter2-hunter2", "alert.d/ops@example.com", 1,

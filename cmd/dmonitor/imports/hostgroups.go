@@ -142,7 +142,7 @@ func (d *draft) commonTests(g *hostGroup, shared map[*check]string) (common []st
 
 // groupText returns the file of a check as a group has it, with placeholders for the host. It is empty if that wouldn't be the same check.
 func (d *draft) groupText(c *check) string {
-	if c.test == confdir.HostListFile {
+	if c.test == confdir.HostListFile || c.isOff() {
 		return ""
 	}
 	h := c.host

@@ -215,6 +215,7 @@ func (n *icinga) convert(c *check, m *macros) {
 	x := m.service
 	c.interval = c.seconds(x.get("check_interval"), time.Second)
 	c.wait = n.untilHard(c, x)
+	c.once = x.get("volatile").true()
 	argv, problem := m.commandLine()
 	limit := m.command.get("timeout")
 	if problem == "" {
@@ -236,7 +237,7 @@ func (n *icinga) convert(c *check, m *macros) {
 		c.louder(noiseFlapping)
 	}
 	if options := m.undecidedOptions(); len(options) > 0 {
-		c.differs("a function decides whether its command has %s; compare args with what Icinga runs", strings.Join(options, ", "))
+		c.loses("a function decides whether its command has %s; compare args with what Icinga runs", strings.Join(options, ", "))
 	}
 	if p := n.hoursIn(x.str("check_period")); p != nil {
 		c.differs("Icinga checked only in the period %s; dmonitor always checks", p.name)

@@ -137,7 +137,11 @@ func (d *draft) useIncluded(c *check, s standard, args []string) bool {
 	if d.useWebCheck(c, m) {
 		return true
 	}
-	named := slices.Contains(m.args, "-I") || strings.HasPrefix(m.plugin, "http") // Its name is that of the web site, not just a way to find it.
+	isWeb := strings.HasPrefix(m.plugin, "http")
+	if isWeb && !slices.Contains(m.args, "-e") {
+		c.louder(noiseClientError)
+	}
+	named := isWeb || m.plugin == "cert" || m.plugin == "dns" && m.has("s") // It asks for the name, which is not just a way to find the host.
 	c.address = m.host == cmp.Or(c.host.address, c.host.name) || m.host == c.host.name && !named
 	c.plugin, c.args = m.plugin, m.args
 	if !c.address {
@@ -217,11 +221,12 @@ func (c *command) web() bool {
 		}
 		codes = append(codes, m[1])
 	}
-	redirects := c.str("f")
-	if len(codes) == 0 { // With -e, the other plugin follows no redirect.
-		c.option("-f", redirects)
-		c.unverified = c.unverified || !overTLS && (redirects == "follow" || strings.HasPrefix(redirects, "sticky"))
+	redirects := cmp.Or(c.str("f"), "ok")
+	if len(codes) > 0 { // With -e, the other plugin follows no redirect.
+		redirects = "ok"
 	}
+	c.option("-f", redirects)
+	c.unverified = c.unverified || !overTLS && (redirects == "follow" || strings.HasPrefix(redirects, "sticky"))
 	c.option("-e", strings.Join(codes, ","))
 	return true
 }

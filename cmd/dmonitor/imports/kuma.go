@@ -290,6 +290,14 @@ func (k *kuma) maintenance(c *check, plan *tree) {
 		text := strings.Replace(plan.str(key), "T", " ", 1)
 		return text[:min(len(text), strings.Index(text, ":")+3)]
 	}
+	zone := "UTC" // Old versions stored all times in it.
+	if plan.has("timezone") {
+		zone = cmp.Or(strings.TrimPrefix(plan.str("timezone"), "SAME_AS_SERVER"), k.Zone, zone)
+	}
+	if end, ok := dateIn(minutes("end_date"), zone); ok && end.Before(k.Now) {
+		k.list("maintenance that has ended", plan.str("title"))
+		return
+	}
 	days, times := "", ""
 	switch plan.str("strategy") {
 	case "single":
@@ -306,14 +314,14 @@ func (k *kuma) maintenance(c *check, plan *tree) {
 		days = strings.Join(names, ",")
 	}
 	if days != "" {
+		if start, ok := dateIn(minutes("start_date"), zone); ok && start.After(k.Now) {
+			c.differs("its maintenance %s repeats only from %s; add it to _maintenance then", plan.str("title"), minutes("start_date"))
+			return
+		}
 		times = days + " " + minutes("start_time") + " to " + minutes("end_time")
 		if plan.str("end_date") != "" {
 			c.differs("its maintenance %s was only until %s; dmonitor repeats it for ever", plan.str("title"), minutes("end_date"))
 		}
-	}
-	zone := "UTC" // Old versions stored all times in it.
-	if plan.has("timezone") {
-		zone = cmp.Or(strings.TrimPrefix(plan.str("timezone"), "SAME_AS_SERVER"), k.Zone, zone)
 	}
 	line, ok := window(times, zone, plan.str("title"))
 	if !ok {

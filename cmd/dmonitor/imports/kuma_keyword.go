@@ -63,7 +63,7 @@ func kumaKeyword(c *check, word string, present bool) want {
 	}
 	expression := strings.Join(choices, "|")
 	if len(quoteJSON(expression)) > maxKeywordPattern {
-		c.differs("its keyword is long, so dmonitor looks for it as it is; Kuma also found it in JSON with blanks or escapes")
+		c.loses("its keyword is long, so dmonitor looks for it as it is; Kuma also found it in JSON with blanks or escapes")
 		return wantText(word, present)
 	}
 	return wantPattern(expression, present)

@@ -118,6 +118,9 @@ func (k *kuma) run(c *check, m *tree) (problem string) {
 		if offset := m.str("ntp_time_offset_threshold"); offset != "" {
 			c.args = append(c.args, "-w", offset+"ms", "-c", offset+"ms")
 		}
+		if limit := m.str("ntp_root_dispersion_threshold"); limit != "" {
+			c.noteIf(limit != "500", "its limit for the root dispersion is not converted") // Kuma fills in 500.
+		}
 	}
 	return ""
 }
@@ -134,8 +137,10 @@ func (k *kuma) dns(c *check, m *tree, name string) (problem string) {
 	c.tests = append(c.tests, testName("dns-"+m.str("dns_resolve_type")))
 	c.atPort(m.str("port"), "53")
 	conditions := m.get("conditions").unpack().items()
+	isText := m.str("dns_resolve_type") == "TXT"
 	for i, t := range conditions { // The plugin wants one of some values.
-		if t.str("variable") != "record" || t.str("operator") != "equals" || i > 0 && t.str("andOr") != "or" {
+		known := t.str("operator") == "equals" || isText && t.str("operator") == "contains"
+		if t.str("variable") != "record" || !known || i > 0 && t.str("andOr") != "or" {
 			m.get("conditions").refuse()
 			return ""
 		}
@@ -143,6 +148,9 @@ func (k *kuma) dns(c *check, m *tree, name string) (problem string) {
 	for _, t := range conditions {
 		t.ignore("type", "andOr")
 		c.args = append(c.args, "-a", t.str("value"))
+	}
+	if isText && slices.ContainsFunc(conditions, func(t *tree) bool { return t.str("operator") == "equals" }) {
+		c.loses(wholeRecord)
 	}
 	return ""
 }
@@ -185,10 +193,10 @@ func (k *kuma) web(c *check, m *tree) (problem string) {
 			kumaComparesTexts(c, operator, value)
 			c.mayDiffer("JSON queries for which, unlike in Kuma, a field that is missing fails, and a list needs a filter or an index, and a filter a list")
 			if slices.ContainsFunc(w, func(w want) bool { return strings.HasSuffix(w.condition, " absent") }) {
-				c.differs("its JSON query looks into every entry of a list, and the condition doesn't; if the answer has a list on that path, add [*] there")
+				c.loses("its JSON query looks into every entry of a list, and the condition doesn't; if the answer has a list on that path, add [*] there")
 			}
 		} else {
-			c.differs("its JSON query %s %s %s is not converted, so only the status counts; write it as a condition", path, operator, value)
+			c.loses("its JSON query %s %s %s is not converted, so only the status counts; write it as a condition", path, operator, value)
 		}
 	}
 	if err := k.request(c, logins, r); err != nil {
@@ -207,7 +215,7 @@ func (k *kuma) webLogin(c *check, m *tree, r *request) (logins []request, proble
 	if id := m.str("proxy_id"); id != "" {
 		switch p := k.proxies[id]; {
 		case p == nil:
-			c.differs("its proxy is not in the file, so dmonitor asks the server itself; import kuma.db, or add the key proxy")
+			c.loses("its proxy is not in the file, so dmonitor asks the server itself; import kuma.db, or add the key proxy")
 		case !p.get("active").isFalse():
 			u := url.URL{Scheme: p.str("protocol"), Host: net.JoinHostPort(p.str("host"), p.str("port"))}
 			if u.Scheme == "socks" {

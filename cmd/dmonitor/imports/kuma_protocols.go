@@ -122,7 +122,7 @@ func (k *kuma) upgrade(c *check, m *tree) (problem string) {
 	c.option("--subprotocol", strings.Join(protocols, ""))
 	codes := slices.Compact(append(m.get("accepted_statuscodes_json").unpack().texts(), m.get("accepted_statuscodes").texts()...))
 	if text := strings.Join(codes, ","); text != "" && text != "1000" {
-		c.differs("Kuma wanted the server to close the connection with the code %s; dmonitor only wants the upgrade", text)
+		c.loses("Kuma wanted the server to close the connection with the code %s; dmonitor only wants the upgrade", text)
 	} else {
 		c.mayDiffer("WebSocket checks that are up after the upgrade, while Kuma also wanted the server to close with the code 1000")
 	}

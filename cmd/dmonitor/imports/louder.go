@@ -22,7 +22,7 @@ const (
 	noiseFailsOften noise = `a check that fails again and again is a warning in dmonitor, even if each failure is short. ` +
 		`To get that in the digest, write "warnings: daily" in alert.d`
 	noiseCertificate noise = `dmonitor warns before the certificate expires, which this check didn't do in TOOL. ` +
-		`To turn that off, add -C 0 to args, or "warn: certificate > 0s" to a web check`
+		`To turn that off, add --certificate 0 to args, or "warn: certificate > 0s" to a web check`
 	noiseBody noise = `TOOL didn't wait for the page; in dmonitor, a page that hangs or breaks off is down. ` +
 		`If the status is enough, add -N to args, or "method: HEAD" to a web check`
 	noiseRecovery  noise = `TOOL didn't notify everybody of a recovery; dmonitor always does. A mail filter can look for subjects that begin with UP`
@@ -35,6 +35,8 @@ const (
 const (
 	noiseHostDown noise = `TOOL didn't notify of services while their host was down; dmonitor does, and groups them. ` +
 		`To sleep through a reboot, give them a "for" as long as that of the host's check`
+	noiseClientError noise = `a 4xx was a warning in TOOL; in dmonitor it is down, but a 401 is up. ` +
+		`If a page is meant to answer 403, add -e 403 to args`
 	noiseUnreachable noise = `a parent suppresses nothing while somebody is notified of the host behind it, but not of the parent. ` +
 		`Add these people to the parent's recipients`
 	noiseEscalation noise = `TOOL could stop notifying somebody during a long outage; dmonitor reminds all recipients until the end. ` +

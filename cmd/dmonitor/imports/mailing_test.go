@@ -59,7 +59,7 @@ func TestSecretsThatStay(t *testing.T) {
 	t.Parallel()
 	for _, condition := range []string{"[BODY].api_key == pat(hunter2*)", "[NEWS].token == hunter2"} {
 		r, err := imported(Options{}, "gatus", `endpoints: [{name: a, url: "https://a.test", conditions: ["`+condition+`"]}]`)
-		if err != nil || len(r.Look) != 1 {
+		if err != nil || len(r.Look)+len(r.Todo) != 1 {
 			t.Errorf("%s: want one note:\n%s", condition, everything(r, err))
 		}
 		mustHideSecrets(t, r)

@@ -1,9 +1,11 @@
 package imports
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -50,4 +52,11 @@ func (d *draft) writeMaintenance(h *host) {
 	if len(lines) > 0 {
 		d.emit(path.Join(confdir.HostsDir, h.id, confdir.MaintenanceFile), strings.Join(lines, "\n")+"\n", modePlain)
 	}
+}
+
+// dateIn reads a date with a time of day, such as 2026-12-24 22:00. An unknown zone counts as UTC.
+func dateIn(text, zone string) (date time.Time, ok bool) {
+	location, _ := time.LoadLocation(zone)
+	date, err := time.ParseInLocation("2006-01-02 15:04", text, cmp.Or(location, time.UTC))
+	return date, err == nil
 }

@@ -83,7 +83,7 @@ var meanings = map[string]verdict{
 func TestDifferencesAreNamed(t *testing.T) {
 	t.Parallel()
 	mustKeep(t, map[string]kept{
-		"a field in any entry":      {"kuma", kumaAsks("$exists(nodes.error)", "==", "false"), []string{"look input:1 a: ", "every entry"}},
+		"a field in any entry":      {"kuma", kumaAsks("$exists(nodes.error)", "==", "false"), []string{"todo input:1 a: ", "every entry"}},
 		"any JSON query":            {"kuma", kumaAsks("$count(db[a=1])", "==", "0"), []string{"a filter a list: a\n"}},
 		"a condition on JSON":       {"gatus", gatusWants("[BODY].queue < 5"), []string{"fractions count: a\n"}},
 		"a keyword in JSON":         {"kuma", kumaSearches("/", `"keyword": "grün"`), []string{"Kuma did: a\n"}},

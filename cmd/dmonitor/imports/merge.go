@@ -15,19 +15,24 @@ func (d *draft) mergeChecks() {
 	type identity struct {
 		host                        *host
 		plugin, args, keys, windows string
-		address, alone              bool
+		address, alone, once        bool
 		timeout                     time.Duration
 	}
 	pings := map[*host]*check{}
+	var off []*check // They stay apart, and come last, so that a check that runs gets the best name.
 	for _, c := range d.checks {
-		if c.plugin == "ping" && c.address && !c.alive && !slices.Contains(c.args, "-6") && pings[c.host] == nil {
+		if !c.isOff() && c.plugin == "ping" && c.address && !c.alive && !slices.Contains(c.args, "-6") && pings[c.host] == nil {
 			pings[c.host] = c
 		}
 	}
 	first := map[identity]*check{}
 	kept := d.checks[:0]
 	for _, c := range d.checks {
-		id := identity{c.host, c.plugin, strings.Join(c.args, "\x00"), c.keys, strings.Join(c.windows, "\n"), c.address, c.alone, c.timeout}
+		if c.isOff() {
+			off = append(off, c)
+			continue
+		}
+		id := identity{c.host, c.plugin, strings.Join(c.args, "\x00"), c.keys, strings.Join(c.windows, "\n"), c.address, c.alone, c.once, c.timeout}
 		other := first[id]
 		if p := pings[c.host]; c.alive && p != nil && slices.Equal(p.windows, c.windows) {
 			other = p
@@ -39,7 +44,10 @@ func (d *draft) mergeChecks() {
 		}
 		first[id], c.host.checks, kept = c, append(c.host.checks, c), append(kept, c)
 	}
-	d.checks = kept
+	for _, c := range off {
+		c.host.checks = append(c.host.checks, c)
+	}
+	d.checks = slices.Concat(kept, off)
 }
 
 // absorb makes a check stand for another one, too: it notifies the recipients of both, and no later than either did.

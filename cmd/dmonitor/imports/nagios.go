@@ -245,6 +245,7 @@ func (n *nagios) convert(c *check, host, x *tree) {
 func (n *nagios) run(c *check, host, x *tree) (problem string) {
 	c.interval = cmp.Or(c.seconds(x.get("check_interval"), n.unit()), c.seconds(x.get("normal_check_interval"), n.unit())).Round(time.Second)
 	c.wait = n.untilHard(c, x)
+	c.once = x.get("is_volatile").true()
 	if c.interval == 0 && x.has("check_interval") && x != host {
 		c.differs("Nagios didn't run it regularly; dmonitor does")
 	}

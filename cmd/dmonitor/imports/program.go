@@ -30,6 +30,7 @@ func (d *draft) command(c *check, argv []string, limit time.Duration) (problem s
 	if len(argv) == 0 || argv[0] == "" {
 		return "its command is empty"
 	}
+	c.once = c.once || slices.ContainsFunc(argv, logPlugin().MatchString)
 	before, program, args, ok := findProgram(argv)
 	if !ok {
 		return "its command needs a shell; write a script plugins/check_NAME that contains it"

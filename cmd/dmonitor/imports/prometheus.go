@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/imports/pattern"
 )
 
 // prometheus is prometheus.yml with the files beside it.
@@ -267,27 +269,38 @@ func (p *prometheus) target(j *job, t *tree, labels map[string]string) {
 
 // probe sets what a target runs. It returns why that isn't possible.
 func (p *prometheus) probe(c *check, j *job, target, name, hostname string) (problem string) {
-	m, where, title := p.modules[name], p.at(j.tree), "module "+name+" of "+j.name
+	m := p.modules[name]
 	switch guess := guessModule(name, target); {
 	case m != nil:
 		m, _ = m.clone() // What is used may depend on the target.
-		where = p.at(m)
 	case p.modules != nil:
 		return "its module " + name + " is not in the file of blackbox_exporter; name the right one with --blackbox FILE"
 	case guess == nil:
 		return "its module " + name + " is not known without blackbox.yml; repeat the import with --blackbox FILE"
 	default:
 		m = guess
-		p.todo(where, title, "blackbox.yml was not found, so what the module does is guessed from its name; repeat the import with --blackbox FILE")
+		const guessed = "blackbox.yml was not found, so what the module does is guessed from its name; repeat the import with --blackbox FILE"
+		if usualModule().MatchString(name) {
+			p.todo(p.at(j.tree), "module "+name+" of "+j.name, guessed)
+		} else {
+			c.loses(guessed)
+		}
 	}
 	if limit := c.duration(m.get("timeout")); limit > 0 {
 		c.timeout = min(cmp.Or(c.timeout, 10*time.Second), limit)
 	}
 	if problem = p.module(c, m, target, hostname); problem == "" {
-		p.reportUnused(m, where, title)
+		c.noteUnused(m, "module's setting", func(path string) bool { return !harmlessInModule().MatchString(path) })
 	}
 	return problem
 }
+
+var (
+	// usualModule matches the names of modules that have no condition of their own in the exporter's examples.
+	usualModule = pattern.Lazy(`^(?:https?_(?:post_)?2xx|(?:tcp|tls)_connect|ssh_banner|icmp|ping|grpc(?:_plain)?|websocket)(?:_(?:ip)?v?4)?$`)
+	// harmlessInModule matches the settings that only say how the exporter reaches a target. All others decide the verdict.
+	harmlessInModule = pattern.Lazy(`\.(?:source_ip_address|ttl|tos|payload_size|body_size_limit|proxy_from_environment|no_proxy|min_version)$`)
+)
 
 // guessModule returns what a module probably does. Most people take the names from the example of blackbox_exporter.
 func guessModule(name, target string) *tree {

@@ -15,6 +15,7 @@ type Options struct {
 
 	MacrosFrom     string        // the file with Macros, if the import has found it by itself
 	IntervalLength time.Duration // the unit of Nagios' intervals; 0: a minute
+	Now            time.Time     // a maintenance that has ended by then is dropped
 }
 
 // Source is a file of the other tool.
@@ -28,7 +29,7 @@ type Result struct {
 	Files      []File    `json:"-"`
 	Total      int       `json:"total"`      // checks in the input
 	Converted  int       `json:"converted"`  // of these
-	Checks     int       `json:"checks"`     // that were written; some may be merged, and others split
+	Checks     int       `json:"checks"`     // that were written, also with off: true; some may be merged, and others split
 	Hosts      int       `json:"hosts"`      // that have them
 	Recipients int       `json:"recipients"` // that were written
 	Todo       []Note    `json:"todo"`       // checks and recipients that are not converted, and need somebody

@@ -98,7 +98,7 @@ var retries = map[string]kept{
 	"Gatus sent no reminders":   {"gatus", gatusAlerts("", "alerts: [{type: email}]"), []string{"remind: off\n"}},
 	"Kuma sent no reminders":    {"kuma", kumaGroup(`"resendInterval": 0`), []string{"remind: off\n"}},
 	"a group's reminders":       {"kuma", kumaGroup(`"resendInterval": 5`), []string{"remind: 10m\n"}},
-	"Nagios read no page":       {"nagios", nagiosRuns("check_http -H a.test --no-body"), []string{"-N]"}},
+	"Nagios read no page":       {"nagios", nagiosRuns("check_http -H a.test --no-body"), []string{"-N, "}},
 	"a job without integrations": {
 		"healthchecks", healthcheck(`"timeout": 60, "channels": "1"}, {"name": "b", "uuid": "b", "timeout": 60, "channels": ""`),
 		[]string{" b: Healthchecks notified nobody", "!backup: Healthchecks notified nobody"},

@@ -49,7 +49,7 @@ func (d *draft) secret(c *check, hint, value string) string {
 	name := s.reserve(hint)
 	if value != strings.TrimSpace(value) || value == "" || len(value) > events.MaxSecretLen || !utf8.ValidString(value) ||
 		strings.ContainsFunc(value, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }) {
-		c.differs("a file can't hold its secret, for example because that ends with a blank; change the secret, and write it into %s/%s", confdir.SecretsDir, name)
+		c.loses("a file can't hold its secret, for example because that ends with a blank; change the secret, and write it into %s/%s", confdir.SecretsDir, name)
 		return name
 	}
 	s.size += len(name) + len(value) + 1

@@ -66,7 +66,8 @@ func (u *upptime) web(c *check, s *tree, address string, slow time.Duration, rem
 	if remote {
 		r.redirects, r.body, r.family = 0, "", map[bool]string{true: "6", false: "4"}[s.get("ipv6").true()]
 		if s.has("port") {
-			s.get("port").refuse()
+			s.ignore("port")
+			c.loses("its port is not converted; write it into the URL")
 		}
 	} else if s.str("port") != "" {
 		c.mayDiffer("sites whose port is not converted, because a request uses only the port in the URL")
@@ -84,7 +85,7 @@ func (u *upptime) web(c *check, s *tree, address string, slow time.Duration, rem
 	both, peer, name := s.get("__dangerous__insecure").true(), s.get("__dangerous__disable_verify_peer").true(), s.get("__dangerous__disable_verify_host").true()
 	r.insecure = both || peer || name
 	if !both && peer != name {
-		c.differs("Upptime verified either the certificate or its name; dmonitor verifies neither")
+		c.noteIf(name, "Upptime verified either the certificate or its name; dmonitor verifies neither")
 	}
 	c.timeout = cmp.Or(c.seconds(s.get("requestTimeout"), time.Second), time.Minute)
 	if connect := c.seconds(s.get("connectTimeout"), time.Second); connect > 0 && connect < c.timeout {

@@ -229,7 +229,7 @@ func (r *robot) monitor(m *tree) {
 		if robotHistory().MatchString(bareTitle(title)) {
 			r.list("columns that are no settings", title)
 		} else {
-			c.differs("its column %s is not converted", events.Excerpt(title))
+			c.noteIf(c.decides(title), "its column %s is not converted", events.Excerpt(title))
 		}
 	}
 	r.add(c)
@@ -297,14 +297,14 @@ func (r *robot) web(c *check, m *tree, keyword bool) (problem string) {
 	switch ignoreCase := strings.ToLower(m.str("keyword case")); {
 	case !keyword:
 	case word == "":
-		c.differs("the file doesn't have its keyword, so only the status counts; add -s TEXT to args")
+		c.loses("the file doesn't have its keyword, so only the status counts; add -s TEXT to args")
 	case ignoreCase == "1" || strings.Contains(ignoreCase, "insens"):
 		q.wants = append(q.wants, wantPattern("(?i)"+regexp.QuoteMeta(word), present))
 	default:
 		q.wants = append(q.wants, wantText(word, present))
 	}
 	if len(q.wants) > 0 && when != "1" && when != "2" && !strings.Contains(when, "exist") {
-		c.differs("the file doesn't say whether its keyword has to be there; dmonitor wants it. If it must not be, write --not-string in place of -s")
+		c.loses("the file doesn't say whether its keyword has to be there; dmonitor wants it. If it must not be, write --not-string in place of -s")
 	}
 	if asksForHead := q.method == "" && !keyword; asksForHead {
 		c.louder(noiseBody)

@@ -187,6 +187,8 @@ func (d *draft) simple(c *check, r request, u *url.URL, rest string) error {
 	if r.redirects > 0 {
 		option("-f", "follow")
 		option("--max-redirs", strconv.Itoa(r.redirects), strconv.Itoa(usualRedirects))
+	} else {
+		option("-f", "ok")
 	}
 	if r.statuses == "200-299" {
 		r.statuses = "2xx"
