@@ -53,7 +53,7 @@ func (f *HangingFile) AwaitWrite() {
 
 // Release lets all writes succeed. An empty file takes the place of the pipe, because reading that back would hang.
 func (f *HangingFile) Release() {
-	if err := errors.Join(os.Remove(f.pipe.Name()), os.WriteFile(f.pipe.Name(), nil, 0o600)); err != nil {
+	if err := errors.Join(os.Remove(f.pipe.Name()), unix.Mknod(f.pipe.Name(), unix.S_IFREG|0o600, 0)); err != nil {
 		f.t.Error(err)
 	}
 	_ = f.pipe.SetReadDeadline(time.Time{})
