@@ -34,7 +34,7 @@ func TestAFailureSaysWhetherToRetry(t *testing.T) {
 			"websocket -s a" + closed, web + "/503 --body=a", web + " --step=GET_/503 --step=POST_/200",
 		},
 		frames.RetryNever: {
-			page + "/401", page + "/403 --login-secret a", page + "/403?key=a", page + "/403 -k X-Key:a --each-address", page + "/403 -P key=a",
+			page + "/401", page + "/403?key=a", page + "/403 -k X-Key:a --each-address", page + "/403 -P key=a",
 			"http" + open + "-u /429 -e 429 -s absent", web + " --step=GET_/401 --step=GET_/200 --always=true",
 		},
 	} {

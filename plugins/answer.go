@@ -6,9 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"io"
-	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -16,9 +14,6 @@ import (
 // noAnswer returns the outcome of a request without a response.
 func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	at, host := where(w.asked), w.asked.Hostname()
-	if u, ok := errors.AsType[*url.Error](err); ok {
-		err = u.Err
-	}
 	if to, ok := errors.AsType[redirectError](err); ok {
 		return fail("%s: %v", at, to)
 	}
@@ -40,7 +35,7 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 		return broken(err)
 	case strings.Contains(err.Error(), "invalid HTTP header"), strings.Contains(err.Error(), "net/http: invalid header field"):
 		return unknown("this node can't send the request: it has an invalid header; check the headers and the login")
-	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, &record) && string(record.RecordHeader[:]) == "HTTP/":
+	case errors.As(err, &record) && string(record.RecordHeader[:]) == "HTTP/":
 		return fail("%s does not speak TLS but plain HTTP", at)
 	case errors.As(err, &record):
 		return fail("%s does not speak TLS: it said %s", at, quote(string(record.RecordHeader[:])))
@@ -51,11 +46,6 @@ func (w *httpCheck) noAnswer(ctx context.Context, err error) outcome {
 	}
 	if why := handshakeFailed(err); why != "" {
 		return fail("%s: the TLS handshake failed: %s", at, why)
-	}
-	if to, ok := strings.CutPrefix(err.Error(), "failed to parse Location header "); ok { // in the library's words, password and all
-		to, _ = strconv.QuotedPrefix(to)
-		to, _ = strconv.Unquote(to)
-		return fail("%s: redirect to an invalid URL, %s", at, shownLocation(to))
 	}
 	return fail("%s: no sign of %s: %s", at, stage, reason(err))
 }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/dmonitor/dmonitor/plugins/frames"
 )
 
 // Time limits. A run ends earlier than the prober would kill it, by a tenth of the time and at most maxMargin, so that it
@@ -44,6 +46,7 @@ type call struct {
 	rules   []func() error               // check the parsed options, without files or the network
 
 	host    string
+	address string // if set, connections to the host go there
 	timeout timeSpan
 	v4, v6  bool
 	each    bool          // run the plugin for each address
@@ -67,6 +70,8 @@ type call struct {
 	stalled atomic.Int64 // see resolverWait
 
 	limits *limits // nil: the check is from a file, and may do everything
+
+	web *webRun // nil unless the run is a web check
 
 	ends []func() // called at the end of the run
 }
@@ -152,20 +157,48 @@ func (c *call) parse(args []string) error {
 }
 
 func (c *call) parseHost() error {
+	name := c.env("DMONITOR_HOST")
+	address := c.env(frames.AddressVariable)
 	switch args := c.flags.Args(); {
 	case len(args) > 1:
 		return fmt.Errorf("want one host, not %s", quote(withoutLogin(strings.Join(args, " "))))
 	case len(args) == 1 && c.host != "" && c.host != args[0]:
 		return fmt.Errorf("two hosts: %s and -H %s", quote(withoutLogin(args[0])), quote(withoutLogin(c.host)))
+	case len(args) == 1 && args[0] == address && c.flags.NFlag() == 0 && isAddress(address) && strings.Contains(name, "."):
+		return c.setHostAt(name, address) // An empty file has the address as its only argument.
 	case len(args) == 1:
-		c.host = args[0]
+		return c.setHost(args[0])
 	case c.host == "":
 		// With args: in a test's file the host isn't an argument, unless it is written there.
-		c.host = c.env("DMONITOR_HOST")
+		return c.setHostAt(name, address)
 	}
-	if host, port, err := net.SplitHostPort(c.host); err == nil && !strings.ContainsAny(c.host, "/@") {
+	return c.setHost(c.host)
+}
+
+// setHostAt sets a host that may have an address in its _host. The plugin connects there, and asks for the name. But if the host
+// "shop" has the address shop.example.com, that is its real name. Another target in the options wins.
+func (c *call) setHostAt(name, address string) error {
+	if err := c.setHost(name); err != nil || address == "" || !c.isTarget(c.host) || c.flags.Changed("address") {
+		return err
+	}
+	name = c.host
+	if err := c.setHost(address); err != nil {
+		return err
+	}
+	isLabel := !strings.Contains(name, ".") && !isAddress(c.host)
+	if !isLabel && !isAddress(name) {
+		c.address = c.host
+		c.host = name
+	}
+	return nil
+}
+
+// setHost sets the host, and the port if it has one and no option names another.
+func (c *call) setHost(s string) error {
+	c.host = s
+	if host, port, err := net.SplitHostPort(s); err == nil && !strings.ContainsAny(s, "/@") {
 		if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
-			return fmt.Errorf("host %s: want a port from 1 to 65535 after the colon", quote(c.host))
+			return fmt.Errorf("host %s: want a port from 1 to 65535 after the colon", quote(s))
 		}
 		c.host = host
 		if !c.flags.Changed("port") {

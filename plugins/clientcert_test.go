@@ -163,9 +163,10 @@ func TestWebServersThatRefuseThisNode(t *testing.T) {
 	runVerdictCases(t, "check_http", []verdictCase{
 		{"a refused login", status(401), login, exitUnknown, "refuses the login of this node"},
 		{"a page that suddenly wants one", status(401), []string{"-e", "200"}, exitFail, "401"},
-		{"a broken site is forbidden, too", status(403), login, exitFail, "403"},
+		{"a forbidden login", status(403), login, exitUnknown, "403"},
+		{"a broken site is forbidden, too", status(403), nil, exitFail, "403"},
 		{"a full platform answers 429 to everybody", status(429), []string{"-s", "shop"}, exitFail, "429"},
-		{"4xx still warns", status(429), nil, exitWarning, "429"},
+		{"a 429 without options", status(429), nil, exitFail, "429"},
 		{"a status that is asked for", status(429), []string{"-e", "429", "-s", "shop"}, exitFail, "not in the page"},
 	})
 	limited := "http://127.0.0.1:" + serve(t, status(429))

@@ -111,7 +111,16 @@ func (t trial[T]) attempt(ctx context.Context, c *call, addr netip.Addr) (a atte
 		a.got, a.err = t.try(ctx, addr)
 		c.noteShortage(a.err)
 	}
+	if isRejected(addr, a.err) {
+		a.err = syscall.EHOSTUNREACH // as for IPv4
+	}
 	return a
+}
+
+// isRejected reports whether a firewall has answered "administratively prohibited" over IPv6. Linux calls that a lack of permission.
+func isRejected(addr netip.Addr, err error) bool {
+	call, ok := errors.AsType[*os.SyscallError](err)
+	return ok && addr.Is6() && call.Syscall != "socket" && errors.Is(call, syscall.EACCES)
 }
 
 // dial opens a TCP connection to the first address of the host that accepts one. Its error says where it failed and why. It

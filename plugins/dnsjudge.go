@@ -124,7 +124,7 @@ func (d *dnsCheck) unexpected(values []dnsRecord) string {
 // dot and are compared without case; text is not.
 func (r dnsRecord) is(want string) bool {
 	if r.typ == dnsType(dnsmessage.TypeTXT) {
-		return r.text == want
+		return hasPart(r.text, want)
 	}
 	if a, err := netip.ParseAddr(r.text); err == nil {
 		if p, err := netip.ParsePrefix(want); err == nil {
@@ -137,6 +137,20 @@ func (r dnsRecord) is(want string) bool {
 		return strings.EqualFold(strings.TrimSuffix(s, "."), strings.TrimSuffix(want, "."))
 	}
 	return same(r.text) || slices.ContainsFunc(r.fields, same)
+}
+
+// hasPart reports whether a text has a part, without cutting a word, a name or an address: "sp=reject" doesn't have "p=reject".
+func hasPart(text, part string) bool {
+	const inWord = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_"
+	cutsWord := func(at int) bool {
+		return 0 < at && at < len(text) && strings.Trim(text[at-1:at+1], inWord) == ""
+	}
+	for at := range len(text) {
+		if strings.HasPrefix(text[at:], part) && !cutsWord(at) && !cutsWord(at+len(part)) {
+			return true
+		}
+	}
+	return false
 }
 
 // signedAhead is the note for a signature that begins in the future.

@@ -48,7 +48,7 @@
 //
 //	certificates (verify.go, certchain.go)
 //	expired, for another name, not trusted            host           FAIL; WARNING after STARTTLS that nobody asked for
-//	about to expire, at a web server                  host           WARNING, unless the check has its own rule (httpexpiry.go)
+//	about to expire, if it is verified                host           WARNING, unless the check has its own rule (httpexpiry.go)
 //	an incomplete chain, SHA-1 signatures             host           FAIL: curl refuses them, too
 //	not valid yet, by a clock that isn't synchronised node           UNKNOWN
 //	no authorities installed, --ca-file unreadable    node           UNKNOWN
@@ -70,7 +70,8 @@
 //	another page without a length stays open          nobody         OK, unless its end is wanted: it may be a stream
 //	it arrives, but stalled pages took its memory     node           asked again if harmless, else UNKNOWN (httpmemory.go)
 //	a bot challenge                                   not known      UNKNOWN
-//	401 for a login                                   node           UNKNOWN instead of FAIL; web checks: also 403 for a secret
+//	401 or 403 for a login or a secret                node           UNKNOWN instead of FAIL
+//	a text may lie beyond the first MiB               node           UNKNOWN
 //	a redirect that isn't followed                    nobody         its target isn't checked
 //
 //	mail, FTP, SSH, rsync

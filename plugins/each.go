@@ -237,9 +237,9 @@ func linesOf(all []verdictAt, missed []string) (lines []string) {
 // targetName returns the name whose addresses the plugin connects to.
 func (c *call) targetName() string {
 	if c.target == nil {
-		return c.host
+		return cmp.Or(c.address, c.host)
 	}
-	return cmp.Or(c.target(), c.host)
+	return cmp.Or(c.address, c.target(), c.host)
 }
 
 func (c *call) isTarget(host string) bool { return strings.EqualFold(host, c.targetName()) }

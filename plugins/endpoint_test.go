@@ -203,7 +203,7 @@ func TestStatusAsEvidence(t *testing.T) {
 	web := webcheck.Plugin + " --url=http://127.0.0.1:"
 	for line, want := range map[string]int{
 		"http 127.0.0.1:" + bad: 502, "http -e 204 127.0.0.1:" + fine: 200, "http -s x 127.0.0.1:" + missing: 404,
-		"http 127.0.0.1:" + missing: 0, "http -s x 127.0.0.1:" + fine: 0, "http -e 502 -s x 127.0.0.1:" + bad: 0,
+		"http 127.0.0.1:" + missing: 404, "http -s x 127.0.0.1:" + fine: 0, "http -e 502 -s x 127.0.0.1:" + bad: 0,
 		"websocket 127.0.0.1:" + bad: 502, "websocket 127.0.0.1:" + fine: 200,
 		"grpc 127.0.0.1:" + rpc(503): 503, "grpc 127.0.0.1:" + rpc(200): 0,
 		web + bad: 502, web + fine + " --assert=status_==_204": 200, web + fine + " --assert=body_contains_\"x\"": 0,

@@ -28,7 +28,7 @@ func (g *greeter) encrypted(wrapped bool, wrappedPort uint16, ssl, starttls stri
 	f.BoolVarP(&e.must, "starttls", starttls, false, "fail if the server doesn't offer STARTTLS, or if its certificate is invalid")
 	f.BoolVar(&e.never, "no-starttls", false, "don't use STARTTLS even if the server offers it")
 	f.StringVar(&e.name, "sni", "", "name to request, for which the certificate must be valid (default: HOST)")
-	f.VarP(&e.certDays, "certificate", "D", "warning if the certificate expires within this many days; 14,7 also fails within 7")
+	f.VarP(&e.certDays, "certificate", "D", "warning if the certificate expires within this many days (default: as check_cert; 0: never); 14,7 also fails within 7")
 	e.trust.flags(f)
 	g.call.aliases["tls"] = "ssl" // as in Nagios' check_smtp
 }
@@ -183,6 +183,9 @@ func (d *dialogue) expiring(o outcome) outcome {
 		if d.left > 0 || d.enc.trust.insecure { // otherwise the text names it already
 			o.text += ", its certificate " + d.shown.life(d.left)
 		}
+	}
+	if isValid := d.left > 0; isValid && !d.enc.trust.insecure {
+		return bounds.warnByDefault(o, *d.shown, d.enc.name)
 	}
 	return o
 }

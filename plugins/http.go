@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
+	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
 // Limits of what is read from a web server.
@@ -45,7 +46,7 @@ type httpCheck struct {
 
 	statuses  statusList
 	redirects redirectPolicy
-	max       uint // redirects
+	max       uint16 // redirects
 	inHeader  string
 	page      pageRule
 
@@ -53,9 +54,10 @@ type httpCheck struct {
 	ownCert  clientCert
 	certDays dayBounds
 
-	first *http.Request          // without the login
-	asked *url.URL               // of the latest request
-	stage atomic.Pointer[string] // what is being waited for, in words
+	first      *http.Request          // without the login
+	redirected bool                   // a redirect was followed
+	asked      *url.URL               // of the latest request
+	stage      atomic.Pointer[string] // what is being waited for, in words
 }
 
 func plainHTTP(c *call) func(context.Context) outcome { return newWeb(c, false).run }
@@ -88,12 +90,12 @@ func newWeb(c *call, overTLS bool) *httpCheck {
 	w.auth.asksCleartext(c)
 	f.StringVarP(&w.bareAuth, "auth", "a", "", "")
 	_ = f.MarkHidden("auth") // it is there
-	f.VarP(&w.statuses, "status", "e", "status codes that are ok, such as 200,401 or 2xx,300-308; all others fail")
+	f.VarP(&w.statuses, "status", "e", "status codes that are ok, such as 200,401 or 2xx,300-308; all others fail (default: 2xx, and 401 without a login)")
 	f.StringVarP(&w.inHeader, "header-string", "d", "", "the headers of the response must contain this")
 	w.page.flags(f)
-	f.VarP(&w.redirects, "onredirect", "f", "result of a redirect: ok, warning, critical, follow, host, sticky or stickyport")
+	f.VarP(&w.redirects, "onredirect", "f", "result of a redirect: ok, warning, critical, follow, host, sticky or stickyport (default: follow, unless --status accepts it)")
 	f.Lookup("onredirect").NoOptDefVal = "follow"
-	f.UintVar(&w.max, "max-redirs", defaultRedirects, "maximum number of redirects to follow")
+	f.Uint16Var(&w.max, "max-redirs", defaultRedirects, "maximum number of redirects to follow")
 	f.VarP(&w.tls, "ssl", "S", "use TLS; 1.3+ is that version or a newer one, 1.2 that version only")
 	f.Lookup("ssl").NoOptDefVal = "true"
 	w.trust.flags(f)
@@ -145,39 +147,40 @@ func (w *httpCheck) run(ctx context.Context) outcome {
 	if err != nil {
 		return broken(err)
 	}
-	req := w.first.WithContext(ctx)
+	req := w.first
 	if err := w.auth.authorize(req); err != nil {
 		return broken(err)
 	}
-	x.retries429 = w.statuses.judge(http.StatusTooManyRequests).exit != exitOK
-	resp, err := x.send(req)
+	x.retries429 = w.judgeStatus(http.StatusTooManyRequests) != exitOK
+	resp, err := w.follow(ctx, x, &webcheck.Request{Method: req.Method, URL: req.URL, Header: req.Header, Body: w.post})
 	if err != nil {
-		return w.ownCert.judge(&w.call.course, w.noAnswer(ctx, err))
+		return w.withRemedy(w.ownCert.judge(&w.call.course, w.noAnswer(ctx, err)), 0)
 	}
 	defer resp.Body.Close()
 	if vendor := web.Challenger(resp.Header); vendor != "" {
-		return challenged(w.asked, resp.Status, vendor)
+		return w.withRemedy(challenged(w.asked, resp.Status, vendor), 0)
 	}
 	o := w.judge(ctx, x, resp, route{req.URL, w.asked})
 	if hasOwnRule := w.certDays.text != ""; !hasOwnRule {
 		o = x.due.warn(o, time.Now())
 	}
-	if isClientError := resp.StatusCode/100 == 4; isClientError && w.statuses.judge(resp.StatusCode).exit != exitOK {
+	o = w.withRemedy(o, resp.StatusCode)
+	if isClientError := resp.StatusCode/100 == 4; isClientError && !w.statuses.accepts(resp.StatusCode) {
 		return w.ownCert.warn(w.turnedAway(resp, o))
 	}
 	return w.ownCert.judge(&w.call.course, o)
 }
 
 // turnedAway returns the outcome for a status from 400 to 499 that the options don't accept. It is unknown if the reason lies with this
-// node. A 403 doesn't show that: servers also send it for a site whose files are gone. Nor does a 429, which some platforms send to everybody
-// when they are full.
+// node. Without a login, a 403 doesn't show that: servers also send it for a site whose files are gone. Nor does a 429, which some platforms
+// send to everybody when they are full.
 func (w *httpCheck) turnedAway(resp *http.Response, o outcome) outcome {
 	if blame, blamed := w.ownCert.blame(&w.call.course, o); blamed {
 		return blame
 	}
-	sentLogin := w.auth.given() && resp.Request.Header.Get("Authorization") != ""
+	sentLogin := resp.Request.Header.Get("Authorization") != ""
 	failsByAnswer := o.exit == exitFail && !o.overLimit
-	if failsByAnswer && sentLogin && resp.StatusCode == http.StatusUnauthorized {
+	if failsByAnswer && sentLogin && refusesLogin(resp.StatusCode) {
 		return unknown("%s answers, but refuses the login of this node: %s", where(resp.Request.URL), quote(resp.Status))
 	}
 	return o
@@ -185,13 +188,9 @@ func (w *httpCheck) turnedAway(resp *http.Response, o outcome) outcome {
 
 // judge returns the outcome of a response: first its status, then its headers and the page.
 func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response, way route) outcome {
-	o := w.statuses.judge(resp.StatusCode)
-	o.text = w.whoAnswered(way) + " answered " + quote(resp.Status)
+	o := outcome{exit: w.judgeStatus(resp.StatusCode), text: w.whoAnswered(way) + " answered " + quote(resp.Status)}
 	if to := resp.Header.Get("Location"); to != "" && resp.StatusCode/100 == 3 {
 		o.text += " to " + shownLocation(to)
-		if len(w.statuses.ranges) == 0 {
-			o.exit = w.redirects.exit()
-		}
 	}
 	if o.exit != exitOK { // An error page also explains why a text is missing. A run that doesn't fail reports no status.
 		x.noteBadStatus(resp)
@@ -210,7 +209,9 @@ func (w *httpCheck) judge(ctx context.Context, x *exchange, resp *http.Response,
 			return w.cutOff(ctx, o.text, page)
 		}
 		o.text += page.outcome.text
-		o.exit = max(o.exit, page.outcome.exit) // ok, warning and fail are in this order
+		if o.exit != exitFail { // What has certainly failed counts more than what is unknown.
+			o.exit = max(o.exit, page.outcome.exit)
+		}
 		o.perf = append(o.perf, page.outcome.perf...)
 	}
 	if err := w.awaitPage(ctx, x, resp, o); err != nil {

@@ -74,7 +74,7 @@ func TestPageMustArriveOptions(t *testing.T) {
 		expectRun(t, nil, "http", []string{host, option}, exit, "200 OK")
 	}
 	expectWeb(t, "http://"+host, "method=HEAD", exitOK, "200 OK")
-	expectRun(t, nil, "http", []string{"127.0.0.1:" + serve(t, readSays("HTTP/1.1 304 Same\r\n"+sixOf6000))}, exitOK, "304")
+	expectRun(t, nil, "http", []string{"127.0.0.1:" + serve(t, readSays("HTTP/1.1 304 Same\r\n"+sixOf6000)), "-e", "304"}, exitOK, "304")
 }
 
 // unfinishedPage sends the beginning of a page, and then hangs or aborts.

@@ -23,6 +23,6 @@ func TestRedirectWithCookie(t *testing.T) {
 	})
 	exit, out := try(t, nil, "check_http", "127.0.0.1", "-p", port, "-f", "-s", "welcome", "-k", "Cookie: mine=2")
 	expect(t, exit, out, exitOK, `with "welcome"`)
-	exit, out = try(t, nil, "check_http", "127.0.0.1", "-p", port)
+	exit, out = try(t, nil, "check_http", "127.0.0.1", "-p", port, "-f", "ok")
 	expect(t, exit, out, exitOK, `"302 Found"`)
 }

@@ -73,8 +73,8 @@ func TestCompressedPages(t *testing.T) {
 		{"cut short", "gzip", packed(t, "gzip", text)[:20], exitFail, `the page broke off before "fine"`},
 		{"nothing", "gzip", nil, exitFail, `"fine" is not in the page`},
 		{"many times over", "gzip, gzip, gzip, gzip", text, exitFail, "compressed 4 times"},
-		{"very much of nothing", "gzip", packed(t, "gzip", make([]byte, 4*maxBody)), exitFail, `"fine" is not in the page`},
-		{"very much of nothing in Brotli", "br", packed(t, "br", make([]byte, 4*maxBody)), exitFail, `"fine" is not in the page`},
+		{"very much of nothing", "gzip", packed(t, "gzip", make([]byte, 4*maxBody)), exitUnknown, "may lie beyond"},
+		{"very much of nothing in Brotli", "br", packed(t, "br", make([]byte, 4*maxBody)), exitUnknown, "may lie beyond"},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

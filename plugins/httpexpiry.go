@@ -30,3 +30,12 @@ func (d *dueCertificate) warn(o outcome, now time.Time) outcome {
 	o.text = "certificate of " + d.host + " " + d.chain.life(d.chain.ends.Sub(now)) + "; " + o.text
 	return o
 }
+
+// warnByDefault is note and warn for a run with one verified chain, unless the check has a rule of its own.
+func (b *dayBounds) warnByDefault(o outcome, chain findings, host string) outcome {
+	var due dueCertificate
+	if b.text == "" {
+		due.note(chain, host, time.Now())
+	}
+	return due.warn(o, time.Now())
+}

@@ -51,7 +51,7 @@ func TestSloppyAnswers(t *testing.T) {
 		{"a radio stream", "ICY 200 OK\r\nicy-name: x\r\n\r\nok", exitOK, `with "ok"`},
 		{"hints first", "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\nHTTP/1.1 100 Continue\r\n\r\n" + ok + "\r\nok", exitOK, `with "ok"`},
 		{"sloppy and broken", "HTTP/1.1 503 No\r\nhello\r\n\r\nok", exitFail, `"503 No" with "ok"`},
-		{"sloppy and not there", "HTTP/1.1 404 No\r\nhello\r\n\r\nok", exitWarning, `"404 No" with "ok"`},
+		{"sloppy and not there", "HTTP/1.1 404 No\r\nhello\r\n\r\nok", exitFail, `"404 No" with "ok"`},
 
 		{"no status", "HTTP/1.1 Internal Server Error\r\n\r\nok", exitFail, "malformed HTTP response"},
 		{"half a status", "HTTP/1.1 20\r\n\r\nok", exitFail, "malformed HTTP response"},
@@ -89,7 +89,7 @@ func TestRedirectNotFollowed(t *testing.T) {
 	t.Parallel()
 	for _, to := range []string{"http://[bad", "http://h:x/", "%zz", "", "http://nowhere.invalid/", "javascript:alert(1)"} {
 		port := serve(t, readSays("HTTP/1.1 302 Found\r\nLocation: "+to+"\r\n\r\n"))
-		exit, out := try(t, nil, "check_http", "127.0.0.1", "-p", port)
+		exit, out := try(t, nil, "check_http", "127.0.0.1", "-p", port, "-f", "ok")
 		expect(t, exit, out, exitOK, `"302 Found"`)
 	}
 	port := serve(t, func(c net.Conn) {

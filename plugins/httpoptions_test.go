@@ -103,7 +103,7 @@ func TestHTTPOptions(t *testing.T) {
 		{"too small", "-u /lines -m 100", exitWarning, "but only 31 bytes"},
 		{"too large, read no further than it takes", "-u /bytes -m 10:2000000", exitWarning, "but more than 2000000 bytes"},
 		{"larger than what is searched", "-u /bytes -m 3000000", exitOK, "size=3000000B"},
-		{"searched and measured", "-u|/bytes|-m|3000000|--not-string|x", exitOK, `without "x" in`},
+		{"searched and measured", "-u|/bytes|-m|3000000|-r|.", exitOK, "size=3000000B"},
 		{"a size that makes no sense", "-m 10:5", exitUnknown, "want bytes"},
 		{"a size of a broken page", "-u /half -m 50", exitFail, "broke off before its end"},
 		{"a body", "-u|/echo|-P|a=b&c|-s|POST [a=b&c] of \"application/x-www-form-urlencoded\"", exitOK, "with"},
@@ -113,7 +113,7 @@ func TestHTTPOptions(t *testing.T) {
 		{"also as a header", "-u|/echo|-k|User-Agent: robot 8|-s|by robot 8", exitOK, "with"},
 		{"HEAD has no page", "-j HEAD -u /lines", exitOK, "200 OK"},
 		{"logged in", "-u /private -s welcome --auth-file " + basic, exitOK, "200 OK"},
-		{"not logged in", "-u /private", exitWarning, "401"},
+		{"not logged in", "-u /private", exitOK, "401"},
 		{"with a bearer's token", "-u /private -s welcome --auth-file " + secret("Bearer abc\r\n"), exitOK, "200 OK"},
 		{"a file with neither", "--auth-file " + secret("hello\n"), exitUnknown, `neither "user:password" nor "Bearer TOKEN"`},
 		{"a file that everybody can read", "--auth-file " + open, exitUnknown, "everybody on this node can get at it (mode 0644)"},
@@ -272,7 +272,7 @@ func FuzzHTTPOptions(f *testing.F) {
 			t.Errorf("TLS %q: %v", s, u)
 		}
 		var r redirectPolicy
-		if r.Set(s) == nil && r.follows() && r.exit() != exitOK {
+		if r.Set(s) == nil && (&httpCheck{redirects: r}).follows(302) && r.exit() != exitOK {
 			t.Errorf("redirects %q: %v", s, r)
 		}
 	})

@@ -87,8 +87,11 @@ func (p *pageRule) run(body io.Reader, contentType string) pageSeen {
 		return p.lacks(err, "", "its end")
 	}
 	var o outcome
-	switch {
-	case !text.has(p.want):
+	undecided := text.cut && (p.not != "" || p.none)
+	switch has := text.has(p.want); {
+	case !has && text.cut:
+		undecided = true
+	case !has:
 		return p.lacks(err, fmt.Sprintf(", but %s is not in the page", quote(p.want)), quote(p.want))
 	case p.want != "":
 		o.text += " with " + quote(p.want)
@@ -103,6 +106,8 @@ func (p *pageRule) run(body io.Reader, contentType string) pageSeen {
 		found := text.find(p.pattern)
 		pattern := quote(p.regex + p.regexi)
 		switch {
+		case found == nil && text.cut:
+			undecided = true
 		case found == nil && !p.none:
 			return p.lacks(err, fmt.Sprintf("%s, but nothing in the page matches %s", o.text, pattern), "what matches "+pattern)
 		case found != nil && p.none:
@@ -112,6 +117,9 @@ func (p *pageRule) run(body io.Reader, contentType string) pageSeen {
 		default:
 			o.text += " and " + quote(string(found))
 		}
+	}
+	if undecided {
+		return pageSeen{outcome: unknown(", but the text may lie beyond the first %d KiB, which are all that is read,", maxBody>>10)}
 	}
 	// That something is not there is known of a whole page only.
 	if (p.not != "" || p.none) && err != nil && !errors.Is(err, io.EOF) {

@@ -2,17 +2,19 @@ package plugins
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
-// redirectPolicy is how to handle a redirect; empty is "ok".
+// redirectPolicy is how to handle a redirect; if it is empty, they are followed, but those that --status accepts.
 type redirectPolicy string
-
-// redirectError is returned for a redirect that must not be followed. The host is at fault.
-type redirectError struct{ error }
 
 // Set implements pflag.Value. "true" and "false" are accepted because this used to be a switch.
 func (r *redirectPolicy) Set(s string) error {
@@ -39,9 +41,6 @@ func (r *redirectPolicy) Type() string { return "policy" }
 // sticky reports whether redirects change the request but not the server.
 func (r *redirectPolicy) sticky() bool { return *r == "sticky" || *r == "stickyport" }
 
-// follows reports whether redirects are followed at all.
-func (r *redirectPolicy) follows() bool { return *r == "follow" || *r == "host" || r.sticky() }
-
 // exit returns the exit code for a redirect that isn't followed.
 func (r *redirectPolicy) exit() int {
 	switch *r {
@@ -53,23 +52,50 @@ func (r *redirectPolicy) exit() int {
 	return exitOK
 }
 
-// redirect is called before each redirect, and returns an error if it must not be followed.
-func (w *httpCheck) redirect(req *http.Request, via []*http.Request) error {
-	first := via[0]
-	switch {
-	case !w.redirects.follows():
-		return http.ErrUseLastResponse
-	case uint(len(via)) > w.max:
-		return redirectError{fmt.Errorf("more than %d redirects, the last to %s", w.max, shownLocation(req.URL.String()))}
-	case w.redirects == "host" && !strings.EqualFold(req.URL.Hostname(), first.URL.Hostname()) &&
-		!strings.EqualFold(req.URL.Hostname(), hostOf(first)):
-		return redirectError{fmt.Errorf("redirect to another host, %s", shownLocation(req.URL.String()))}
+// follows reports whether a redirect with this status is followed.
+func (w *httpCheck) follows(status int) bool {
+	if w.redirects == "" {
+		return !w.statuses.accepts(status)
 	}
-	if first.URL.Scheme == "https" && req.URL.Scheme != "https" && !w.auth.cleartext {
-		req.Header.Del("Authorization") // a password that had TLS around it isn't for everybody on the way
+	return w.redirects == "follow" || w.redirects == "host" || w.redirects.sticky()
+}
+
+// follow sends a request, and follows redirects as far as the options say. It leaves the last request in req.
+func (w *httpCheck) follow(ctx context.Context, x *exchange, req *webcheck.Request) (*http.Response, error) {
+	for followed := 0; ; followed++ {
+		resp, err := x.send(ctx, req)
+		if err != nil || !leadsOn(resp) || !w.follows(resp.StatusCode) {
+			return resp, err
+		}
+		_ = resp.Body.Close() // Nobody needs it.
+		w.redirected = true
+		to, err := destinationOf(req, resp, followed, int(w.max), shownLocation)
+		if err != nil {
+			return nil, err
+		}
+		staysAtHost := strings.EqualFold(to.Hostname(), w.first.URL.Hostname()) || strings.EqualFold(to.Hostname(), hostOf(w.first))
+		if w.redirects == "host" && !staysAtHost {
+			return nil, redirectError{fmt.Errorf("redirect to another host, %s", shownLocation(to.String()))}
+		}
+		w.redirect(req, to, resp.StatusCode)
 	}
-	w.waitFor(connection)
-	return nil
+}
+
+// redirect changes a request for its next URL.
+func (w *httpCheck) redirect(req *webcheck.Request, to *url.URL, status int) {
+	req.Header = req.Header.Clone() // The first request stays as it was.
+	login := req.Header["Authorization"]
+	leavesTLS := req.URL.Scheme == "https" && to.Scheme == "http"
+	keepsLogin := strings.EqualFold(req.URL.Hostname(), to.Hostname()) && (!leavesTLS || w.auth.cleartext)
+	if w.redirects == "" && (leavesTLS || route{req.URL, to}.leavesSite()) { // Nobody has asked for that, and any header may be a key.
+		maps.DeleteFunc(req.Header, func(name string, _ []string) bool {
+			return name != "Content-Type" && !hasWord(harmlessHeaders, strings.ToLower(name))
+		})
+	}
+	redirect(req, to, status)
+	if keepsLogin && login != nil {
+		req.Header["Authorization"] = login
+	}
 }
 
 // hostOf returns the host name in a request's Host header, without port.

@@ -31,8 +31,8 @@ func (*texts) Type() string { return "stringArray" }
 // exchange returns the transport for the requests. It opens a connection for each request, always to the host, whatever name
 // the request has.
 func (w *httpCheck) exchange() (*exchange, error) {
-	if !w.tls.on && !w.redirects.follows() && w.trust.caFile == "" && !w.ownCert.given() {
-		return &exchange{web: w}, nil // there will be no TLS
+	if !w.tls.on && w.trust.caFile == "" && !w.ownCert.given() {
+		return &exchange{web: w}, nil // Only a redirect can lead to TLS.
 	}
 	conf, err := w.tlsConfig()
 	return &exchange{web: w, conf: conf}, err

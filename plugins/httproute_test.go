@@ -22,7 +22,7 @@ func TestRedirectNamesHost(t *testing.T) {
 	for _, mark := range []string{"?key=", "#key=", ";jsessionid="} {
 		address := leadsTo("/login" + mark + webToken)
 		expectWeb(t, address, "redirects=false", exitFail, `to "/login"`)
-		expectRun(t, nil, "http", []string{"127.0.0.1", "-p", portOfURL(t, address)}, exitOK, `to "/login"`)
+		expectRun(t, nil, "http", []string{"127.0.0.1", "-p", portOfURL(t, address), "-f", "ok"}, exitOK, `to "/login"`)
 	}
 }
 

@@ -99,7 +99,7 @@ func TestHTTPS(t *testing.T) {
 		exit int
 		want string
 	}{
-		{"a good certificate is ok", mine + " -p " + fine, exitWarning, `https://127.0.0.1:` + fine + ` answered "404 Not Found"`},
+		{"a good certificate is ok", mine + " -e 404 -p " + fine, exitOK, `https://127.0.0.1:` + fine + ` answered "404 Not Found"`},
 		{"and the page too", mine + " -u /200 -p " + fine, exitOK, `"200 OK" in `},
 		{"the perfdata has the days left", mine + " -u /200 -p " + fine, exitOK, ` cert_days=3.0;0:`},
 		{"few days left are a warning if asked for", mine + " -C 14 -u /200 -p " + fine, exitWarning, `its certificate expires in 3 days`},

@@ -21,6 +21,7 @@ const maxMeta = 1024
 type pageText struct {
 	bytes   []byte
 	kind    string            // Content-Type
+	cut     bool              // the page may go on after these bytes
 	charset encoding.Encoding // nil: UTF-8
 }
 
@@ -98,6 +99,7 @@ func (t *pageText) readUntil(r io.Reader, text string) error {
 		}
 		from = max(from, len(t.bytes)-longest)
 	}
+	t.cut = true
 	return io.EOF
 }
 
@@ -105,6 +107,7 @@ func (t *pageText) readUntil(r io.Reader, text string) error {
 func (t *pageText) readAll(r io.Reader) error {
 	text, err := io.ReadAll(io.LimitReader(r, maxBody))
 	t.bytes = text
+	t.cut = len(text) == maxBody
 	t.settle()
 	if err == nil {
 		err = io.EOF

@@ -223,15 +223,6 @@ func (x *exchange) ask(conn net.Conn, req *http.Request) (*http.Response, error)
 	return resp, nil
 }
 
-// send sends the request. It follows redirects only if the options say so, and otherwise ignores where they lead.
-func (x *exchange) send(req *http.Request) (*http.Response, error) {
-	if !x.web.redirects.follows() {
-		return x.RoundTrip(req)
-	}
-	client := &http.Client{CheckRedirect: x.web.redirect, Transport: x}
-	return client.Do(req)
-}
-
 // addressOf returns the host and port of a URL.
 func addressOf(u *url.URL) string {
 	port := u.Port()

@@ -108,7 +108,7 @@ func TestAFailedReplyExplainsItself(t *testing.T) {
 		{"each address", byHTTP("--each-address"), exitFail, excuse},
 		{"a missing text", byHTTP("-s", "fine"), exitFail, excuse},
 		{"a missing header", byHTTP("-d", "fine"), exitFail, excuse},
-		{"a warning", byHTTP("-u", "/missing"), exitWarning, "no such shelf"},
+		{"a missing page", byHTTP("-u", "/missing"), exitFail, "no such shelf"},
 		{"compressed", byHTTP("-u", "/packed"), exitFail, excuse},
 		{"cut off", byHTTP("-u", "/cut"), exitFail, excuse},
 		{"a redirect", byHTTP("-u", "/moved", "-f", "follow"), exitFail, excuse},

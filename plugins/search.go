@@ -60,6 +60,9 @@ type found struct {
 // search starts the lookups for at most limit addresses. They may take half of the run's time, so that the host has the other
 // half to answer. If they fail or are slow, an inquiry finds out why.
 func (c *call) search(ctx context.Context, host string, limit int) (s *search, stop func()) {
+	if c.address != "" && strings.EqualFold(host, c.host) {
+		host = c.address
+	}
 	s = &search{call: c, host: host, left: limit, open: len(c.families())}
 	known := []netip.Addr{c.pinned}
 	if !c.pinned.IsValid() || !c.isTarget(host) {
@@ -294,6 +297,9 @@ func (s *search) nothing() error {
 
 // notFound returns the error for a name that the resolvers have denied.
 func (s *search) notFound() error {
+	if _, domain, _ := strings.Cut(strings.TrimSuffix(s.host, "."), "."); strings.EqualFold(domain, "local") {
+		return own("no resolver knows %s, and names from Avahi or Bonjour can't be looked up here; give the host an address in its _host", s.host)
+	}
 	or := "no address for it"
 	if s.call.v4 || s.call.v6 {
 		or = "it has no " + s.call.family() + " address"

@@ -26,9 +26,9 @@ func TestNoPasswordOfURL(t *testing.T) {
 		{"two of them", "check_tcp", nil, []string{"http://joe:s3cret@h/", "http://joe:s3cret@i/"}, exitUnknown, `"http://…@i/"`},
 		{"one and another", "check_tcp", nil, []string{"http://joe:s3cret@h/", "-H", "joe:s3cret@i"}, exitUnknown, `"http://…@h/" and -H "…@i"`},
 		{"a URL for the path", "check_https", nil, []string{"127.0.0.1", "-u", "http://joe:s3cret@x/"}, exitUnknown, `path "http://…@x/": want`},
-		{"a redirect", "check_http", to("http://joe:s3cret@h/a@b"), nil, exitOK, `to "http://…@h/a@b"`},
-		{"one without a login", "check_http", to("http://h/@joe"), nil, exitOK, `to "http://h/@joe"`},
-		{"one that is no URL", "check_http", to("http://joe:s3cret@h:x/"), nil, exitOK, `to "http://…@h:x/"`},
+		{"a redirect", "check_http", to("http://joe:s3cret@h/a@b"), []string{"-f", "ok"}, exitOK, `to "http://…@h/a@b"`},
+		{"one without a login", "check_http", to("http://h/@joe"), []string{"-f", "ok"}, exitOK, `to "http://h/@joe"`},
+		{"one that is no URL", "check_http", to("http://joe:s3cret@h:x/"), []string{"-f", "ok"}, exitOK, `to "http://…@h:x/"`},
 		{"one that is no URL, followed", "check_http", to("http://joe:s3cret@h:x/"), []string{"-f"}, exitFail, `redirect to an invalid URL, "http://…@h:x/"`},
 		{"one that isn't to be followed", "check_http", to("http://joe:s3cret@h/"), []string{"-f", "host"}, exitFail, `another host, "http://…@h/"`},
 	}

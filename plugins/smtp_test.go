@@ -81,7 +81,7 @@ func TestSMTPManners(t *testing.T) {
 	ca := newAuthority(t)
 	received := make(chan string, 20)
 	k := clerk{
-		hello: "220 hi\r\n", tls: ca.certificate(t, time.Hour, "127.0.0.1"), received: received,
+		hello: "220 hi\r\n", tls: ca.certificate(t, 30*day, "127.0.0.1"), received: received,
 		answers: []string{"EHLO", "250-hi\r\n250 STARTTLS\r\n", "STARTTLS", "220 go\r\nTLS", "MAIL", "250\r\n", "RCPT", "250\r\n", "QUIT", "221\r\nBYE"},
 	}
 	port := serve(t, func(c net.Conn) {

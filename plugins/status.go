@@ -2,33 +2,50 @@ package plugins
 
 import (
 	"fmt"
+	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// statusList has the HTTP status codes that are OK. If it is empty, the rules of Nagios plugins apply: below 400 ok, 4xx
-// warning (the server is up, the page is missing), all others fail.
+// statusList has the HTTP status codes that are OK.
 type statusList struct {
 	text   string
 	ranges [][2]int
 }
 
-func (l *statusList) judge(code int) outcome {
-	if len(l.ranges) == 0 {
-		switch {
-		case code >= 200 && code < 400:
-			return outcome{exit: exitOK}
-		case code >= 400 && code < 500:
-			return outcome{exit: exitWarning}
-		}
-		return outcome{exit: exitFail}
+func (l *statusList) given() bool { return len(l.ranges) > 0 }
+
+func (l *statusList) accepts(code int) bool {
+	return slices.ContainsFunc(l.ranges, func(r [2]int) bool { return r[0] <= code && code <= r[1] })
+}
+
+// judgeStatus returns the exit code for the status of the last reply.
+func (w *httpCheck) judgeStatus(status int) int {
+	asksForPassword := status == http.StatusUnauthorized && !w.hasLogin()
+	switch {
+	case w.statuses.accepts(status):
+		return exitOK
+	case w.statuses.given():
+		return exitFail
+	case isPage(status), asksForPassword:
+		return exitOK
+	case status/100 == 3 && !w.follows(status):
+		return w.redirects.exit()
 	}
-	for _, r := range l.ranges {
-		if r[0] <= code && code <= r[1] {
-			return outcome{exit: exitOK}
-		}
+	return exitFail
+}
+
+// withRemedy adds the option that would accept the reply to an outcome that isn't up, for a check that has no rule of its own.
+func (w *httpCheck) withRemedy(o outcome, status int) outcome {
+	switch {
+	case o.exit < exitFail, w.statuses.given(), o.overLimit:
+	case status/100 == 4 && w.judgeStatus(status) != exitOK:
+		o.text += fmt.Sprintf("; -e 2xx,%d would accept that", status)
+	case w.redirected && w.redirects == "" && !w.page.wanted():
+		o.text += "; -f ok would accept the redirect that led there"
 	}
-	return outcome{exit: exitFail}
+	return o
 }
 
 // Set implements pflag.Value: codes, ranges and classes with commas between them, such as "200,204,300-308,4xx". It also

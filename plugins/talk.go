@@ -154,7 +154,7 @@ func (e *encryption) asks(c *call, on bool, how string) {
 
 // asksTrust declares the options for the certificate.
 func (e *encryption) asksTrust(c *call) {
-	c.flags.Var(&e.days, "certificate", "warning if the certificate expires within this many days; 14,7 also fails within 7; implies TLS")
+	c.flags.Var(&e.days, "certificate", "warning if the certificate expires within this many days (default: as check_cert; 0: never); 14,7 also fails within 7; implies TLS")
 	e.trust.flags(c.flags)
 }
 
@@ -268,7 +268,7 @@ func (c *call) answered(s *slow, e *encryption, o outcome) outcome {
 		o.text += ", but " + strings.Join(odd, "; ")
 	}
 	o.perf = append([]string{perf}, o.perf...)
-	return s.judge(elapsed, o)
+	return s.judge(elapsed, e.days.warnByDefault(o, e.trust.verified, cmp.Or(e.name, c.host)))
 }
 
 // sentence returns a server's error message as a part of a line; it may be longer than with quote.

@@ -33,6 +33,7 @@ func openWeb(c *call) func(context.Context) outcome { return newWebRun(c).run }
 func newWebRun(c *call) *webRun {
 	r := &webRun{call: c, client: httpCheck{call: c}}
 	r.x.web = &r.client
+	c.web = r
 	c.target = func() string { return r.client.addr }
 	var mistakes []webcheck.Mistake
 	c.flags.Uint16Var(&r.values.Port, "port", 0, "TCP port of a URL that is only a path")

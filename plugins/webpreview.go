@@ -3,6 +3,8 @@ package plugins
 import (
 	"context"
 	"net"
+	"net/http"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/plugins/internal/web"
@@ -12,18 +14,38 @@ import (
 // previewTime is how long a person waits for a preview.
 const previewTime = 3 * time.Second
 
-// Preview says who answers in place of a page. It is empty if the page's own site answers, or nobody.
+// Preview says who answers the first request of a new web check. It is empty if nobody does.
 type Preview struct {
-	OtherSite  string // the scheme and host to which redirects lead
+	OtherSite  string // the scheme and host to which redirects lead, unless that is the page's own site
 	Challenger string // the vendor of a bot challenge
+	// Domain is the URL's registered domain, if a working page answers there. It is empty if a condition is about the domain already.
+	Domain string
+	// AsksForPassword is set if the reply is a 401, and the check has neither a header nor a condition about the status.
+	AsksForPassword bool
 }
 
-// PreviewOf requests a URL once, as a web check does.
-func PreviewOf(ctx context.Context, address string) (p Preview) {
-	c := newCall(plugin{name: prefix + webcheck.Plugin}, func(string) string { return "" }, net.DefaultResolver)
+// Conditions returns those that the check should get. Releases up to 1.3 can't read the one about the domain.
+func (p Preview) Conditions(nodesReadDomain func() bool) (all []string) {
+	if p.AsksForPassword {
+		all = append(all, "status in [2xx, 401]")
+	}
+	if p.Domain != "" && nodesReadDomain() {
+		all = append(all, `domain == "`+p.Domain+`"`)
+	}
+	return all
+}
+
+// PreviewOf sends the first request of a web check once. The name and the arguments are those of Run, so an editor's limits apply.
+func PreviewOf(ctx context.Context, name string, given []string) (p Preview) {
+	runs, args, _, err := resolve(name, given)
+	if err != nil || runs.name != prefix+webcheck.Plugin {
+		return p
+	}
+	c := newCall(runs, func(string) string { return "" }, net.DefaultResolver)
 	defer c.end()
-	r := newWebRun(c)
-	if err := c.parse([]string{"--url=" + address}); err != nil || len(r.check.Secrets) > 0 {
+	runs.open(c)
+	r := c.web
+	if err := c.parse(args); err != nil || len(r.check.Secrets) > 0 || c.writes {
 		return p
 	}
 	s := &stepResult{step: r.check.Steps[0]}
@@ -32,5 +54,16 @@ func PreviewOf(ctx context.Context, address string) (p Preview) {
 		p.OtherSite = clean(where(s.route.to), maxLine)
 	}
 	p.Challenger = web.Challenger(s.answer.Header)
+	if s.trouble.exit != exitOK {
+		return p
+	}
+	maySendKey := len(s.step.Request(&r.values).Header) > 1 // besides User-Agent
+	p.AsksForPassword = s.answer.Status == http.StatusUnauthorized && !s.step.NamesStatus() && !maySendKey
+	domain := webcheck.DomainOf(s.route.from)
+	isRegistered := strings.Contains(domain, ".") && !isAddress(domain)
+	works := isPage(s.answer.Status) || p.AsksForPassword
+	if works && isRegistered && domain == webcheck.DomainOf(s.route.to) && !s.step.NamesDomain() {
+		p.Domain = domain
+	}
 	return p
 }

@@ -45,7 +45,7 @@ func (s *stepResult) verdicts() (all []verdict) {
 
 // badStatus reports whether the answer fails by the rule that applies if no condition names the status.
 func (s *stepResult) badStatus() bool {
-	return s.status != "" && s.answer.Status/100 != 2 && !s.step.NamesStatus()
+	return s.status != "" && !isPage(s.answer.Status) && !s.step.NamesStatus()
 }
 
 // failsByStatus reports whether the status of the answer is enough to fail the step.

@@ -2,13 +2,11 @@ package plugins
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -95,8 +93,7 @@ func (r *webRun) runStep(ctx context.Context, s *stepResult, end time.Time) {
 	if s.failsByStatus() {
 		r.x.noteBadStatus(resp)
 	}
-	refused := resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden
-	if refused && req.Secret && !s.wantsStatus() {
+	if refusesLogin(resp.StatusCode) && req.Secret && !s.wantsStatus() {
 		s.trouble = unknown("%s answered %s to a request with a secret: is the secret still valid?", where(req.URL), quote(resp.Status))
 	}
 	if err := r.x.awaitPage(asking, resp, s.exit() >= exitFail); err != nil {
@@ -163,24 +160,21 @@ func (r *webRun) accepts(ctx context.Context, step *webcheck.Step, status int) b
 // follow sends a request and follows redirects. It leaves the last request in req.
 func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Request) (*http.Response, error) {
 	for followed := 0; ; followed++ {
-		resp, err := r.send(ctx, req)
+		resp, err := r.x.send(ctx, req)
 		if err != nil {
 			return nil, err
 		}
 		r.noteCertificate(s, resp, req.URL)
-		location := resp.Header.Get("Location")
-		if !isRedirect(resp.StatusCode) || location == "" {
+		if !leadsOn(resp) {
 			return resp, nil
 		}
-		to, err := req.URL.Parse(location)
+		location := resp.Header.Get("Location")
+		to, err := destinationOf(req, resp, followed, s.step.Redirects, r.shownTarget)
 		switch {
 		case s.step.Redirects == 0:
 			s.redirect = "it redirects to " + r.shownTarget(location)
 			return resp, nil
-		case err != nil || to.Scheme != "http" && to.Scheme != "https" || to.Hostname() == "":
-			err = errors.New("redirect to an invalid URL, " + r.shownTarget(location))
-		case followed == s.step.Redirects:
-			err = fmt.Errorf("more than %d redirects, the last to %s", followed, r.shownTarget(location))
+		case err != nil:
 		case req.Private && !sameServer(req.URL, to):
 			s.redirect = "a secret follows no redirect to another host, " + r.shownTarget(location)
 			return resp, nil
@@ -190,7 +184,7 @@ func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Reques
 		}
 		_ = resp.Body.Close() // Nobody needs it.
 		if err != nil {
-			return nil, redirectError{err}
+			return nil, err
 		}
 		s.redirect = ""
 		if sameServer(s.route.from, to) { // Another server is named by the route.
@@ -218,54 +212,6 @@ func (r *webRun) noteCertificate(s *stepResult, resp *http.Response, from *url.U
 // shownTarget is shownLocation without secrets and captured values.
 func (r *webRun) shownTarget(location string) string {
 	return shownLocation(r.values.Hide(location))
-}
-
-func isRedirect(code int) bool {
-	return code >= http.StatusMovedPermanently && code <= http.StatusSeeOther || code == http.StatusTemporaryRedirect || code == http.StatusPermanentRedirect
-}
-
-// sameServer reports whether two URLs have the same host and port. The usual ports of http and https count as the same.
-func sameServer(a, b *url.URL) bool {
-	usual := func(u *url.URL) bool {
-		return addressOf(u) == addressOf(&url.URL{Scheme: u.Scheme, Host: u.Hostname()})
-	}
-	return strings.EqualFold(addressOf(a), addressOf(b)) || strings.EqualFold(a.Hostname(), b.Hostname()) && usual(a) && usual(b)
-}
-
-// redirect changes a request as browsers do.
-func redirect(req *webcheck.Request, to *url.URL, code int) {
-	if code == http.StatusSeeOther && req.Method != http.MethodHead || code < http.StatusSeeOther && req.Method == http.MethodPost {
-		req.Method, req.Body = http.MethodGet, ""
-		req.Header.Del("Content-Type")
-	}
-	if !sameServer(req.URL, to) {
-		req.Header.Del("Host")
-	}
-	if !req.Private && (!sameServer(req.URL, to) || req.URL.Scheme == "https" && to.Scheme == "http") {
-		req.Header.Del("Authorization")
-		req.Header.Del("Cookie")
-	}
-	to.User, to.Fragment = nil, ""
-	req.URL = to
-}
-
-// send sends one request.
-func (r *webRun) send(ctx context.Context, req *webcheck.Request) (*http.Response, error) {
-	r.client.asked = req.URL
-	r.client.waitFor(connection)
-	if r.x.conf == nil && (req.URL.Scheme == "https" || r.x.proxy != nil && r.x.proxy.Scheme == "https") {
-		var err error
-		if r.x.conf, err = r.client.tlsConfig(); err != nil {
-			return nil, err
-		}
-	}
-	out := &http.Request{Method: req.Method, URL: req.URL, Header: req.Header, Host: req.Header.Get("Host"), ContentLength: int64(len(req.Body))}
-	if req.Body != "" {
-		out.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(req.Body)), nil }
-		out.Body, _ = out.GetBody()
-	}
-	r.x.secret = req.Private
-	return r.x.RoundTrip(out.WithContext(ctx))
 }
 
 // read reads the body into the answer. A body over the limit is no error: the other conditions still count.

@@ -47,8 +47,8 @@ func (addCmd) Help() string {
 	b.WriteString("    dmonitor add www.example.com https ping\n")
 	b.WriteString("    dmonitor add https://www.example.com/\n")
 	b.WriteString("    dmonitor add db.example.com backup --expect \"daily 03:00 Europe/Berlin\"\n")
-	b.WriteString("\nWith a URL, a 404 is down. With the tests http and https, it is only a warning.\n")
-	b.WriteString("The command requests a URL once, and says so if another site or a bot challenge answers.\n")
+	b.WriteString("\nThe command requests a URL once. If the site answers in its own domain, the check demands that from then on.\n")
+	b.WriteString("If it asks for a password, the check accepts that.\n")
 	b.WriteString("\nIncluded tests:\n\n")
 	for _, p := range plugins.All() {
 		fmt.Fprintf(&b, "    %-9s %s\n", p.Name, p.Does)
@@ -80,6 +80,11 @@ func (c addCmd) Run(a *app) error {
 	if err := c.refuseTaken(a, &e); err != nil {
 		return err
 	}
+	var preview plugins.Preview
+	if c.url != "" {
+		preview = plugins.PreviewOf(a.ctx, events.WebPlugin, c.webArgs())
+		c.Assert = append(c.Assert, preview.Conditions(a.nodesAreCurrent)...)
+	}
 	runs, nodes := map[string]string{}, a.nodesUp()
 	for _, test := range c.Tests {
 		if c.url != "" {
@@ -110,7 +115,7 @@ func (c addCmd) Run(a *app) error {
 	}
 	a.afterAdding(&e, c.Interval, done)
 	if c.url != "" && len(done.Created) > 0 {
-		a.noteWhoAnswers(c.url)
+		a.noteWhoAnswers(preview)
 	}
 	return exitIf(len(content) > 0 && len(done.Existing) > 0) // The settings were not written.
 }

@@ -2,11 +2,15 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 )
@@ -52,9 +56,27 @@ func plainOrQuoted(s string) string {
 	return inQuotes(s)
 }
 
+// webArgs returns the arguments of the web check.
+func (c addCmd) webArgs() []string {
+	args := []string{"--url=" + c.url}
+	for _, condition := range slices.Concat(c.Assert, c.Warn) {
+		args = append(args, "--assert="+condition)
+	}
+	return args
+}
+
+// nodesAreCurrent reports whether no node is known that has an earlier release.
+func (a *app) nodesAreCurrent() bool {
+	var nodes []feature.Node
+	_ = a.ask(func(ctx context.Context, b *bus.Bus) (err error) { // Without a cluster, this machine's release decides.
+		nodes, err = feature.Nodes(ctx, b)
+		return err
+	})
+	return feature.AllCurrent(nodes)
+}
+
 // noteWhoAnswers prints a note if the new web check won't see the page that its URL names.
-func (a *app) noteWhoAnswers(address string) {
-	preview := plugins.PreviewOf(a.ctx, address)
+func (a *app) noteWhoAnswers(preview plugins.Preview) {
 	if preview.OtherSite != "" {
 		fmt.Fprintf(a.stdout, "note: the URL redirects to another site, %s, so the check tests that site. "+
 			"If that is a login page, check a URL that needs no login.\n", preview.OtherSite)
@@ -66,8 +88,8 @@ func (a *app) noteWhoAnswers(address string) {
 
 // webRuns says what the new web check does.
 func (c addCmd) webRuns() string {
-	if len(c.Assert)+len(c.Warn) > 0 {
-		return "requests the page, and tests the conditions"
+	if all := slices.Concat(c.Assert, c.Warn); len(all) > 0 {
+		return "requests the page, and tests: " + strings.Join(all, "; ")
 	}
 	return `requests the page, and wants the status 2xx; to test its content, add a line such as: assert: $.status == "UP"`
 }

@@ -5,6 +5,9 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins"
 )
 
 // Whoever adds a URL learns at once if the check won't see its page.
@@ -23,7 +26,7 @@ func TestAddSaysWhoAnswers(t *testing.T) {
 		"/moved": "",
 	} {
 		var out strings.Builder
-		(&app{ctx: t.Context(), stdout: &out}).noteWhoAnswers(s.URL + path)
+		(&app{ctx: t.Context(), stdout: &out}).noteWhoAnswers(plugins.PreviewOf(t.Context(), events.WebPlugin, addCmd{url: s.URL + path}.webArgs()))
 		if got, _, _ := strings.Cut(out.String(), ", so "); got != want {
 			t.Errorf("%s: %q, want %q", path, out.String(), want)
 		}

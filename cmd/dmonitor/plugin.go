@@ -219,7 +219,8 @@ func (c pluginCmd) definition(e proc.Env, check events.Check) (events.Run, error
 	} else if err := mistakesOf(check, snapshot, problems); err != nil && len(c.Args) == 0 {
 		return run, err // The defaults would test something else, and may be OK.
 	}
-	address := cmp.Or(merged.Hosts[check.Host].Address, check.Host)
+	run = run.At(merged.Hosts[check.Host].Address)
+	address := cmp.Or(run.Address, check.Host)
 	further := c.Args
 	if len(further) > 0 && further[0] == "--" { // kong doesn't remove it
 		further = further[1:]
@@ -229,7 +230,10 @@ func (c pluginCmd) definition(e proc.Env, check events.Check) (events.Run, error
 		run.Args = append([]string{address}, further...)
 		secrets = slices.Compact(slices.Sorted(slices.Values(append(secrets, confdir.Logins(run)...))))
 	}
-	return run.At(address).WithSecrets(secrets), nil
+	if len(run.Args) == 0 {
+		run.Args = []string{address}
+	}
+	return run.WithSecrets(secrets), nil
 }
 
 // mistakesOf returns the mistakes in the files that would define a check: its own, and those of its host's groups.

@@ -5,6 +5,8 @@
 package feature
 
 import (
+	"slices"
+
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -40,4 +42,9 @@ func tooOld(nodes []Node) map[string]events.Problem {
 		}
 	}
 	return all
+}
+
+// AllCurrent reports whether all nodes can do what this one can.
+func AllCurrent(nodes []Node) bool {
+	return !slices.ContainsFunc(nodes, func(n Node) bool { return n.Format < events.Format })
 }

@@ -101,7 +101,7 @@ func addAddresses(c *events.Contribution) {
 		if at, ok := slices.BinarySearchFunc(c.Hosts, d.Host, func(h events.HostFile, host string) int { return strings.Compare(h.Host, host) }); ok {
 			address = c.Hosts[at].Address
 		}
-		d.Run = d.At(address)
+		d.Args = d.At(address).Args
 	}
 }
 

@@ -29,10 +29,13 @@ type Run struct {
 	Timeout Millis   `json:"timeout_ms"`
 	// Retries is how often a node repeats a failed try before it reports DOWN. If it is nil, the prober chooses the plugin's default.
 	Retries *int `json:"retries,omitempty"`
+	// Address is that of the host's _host, to which included plugins connect unless Args name a host. Merge sets it.
+	Address string `json:"address,omitempty"`
 }
 
-// At returns the run with address as the plugin's only argument. With an empty address, or if Args are set, it returns r unchanged.
+// At returns the run for a host with an address, which may be empty. Without Args, the address becomes the plugin's only argument.
 func (r Run) At(address string) Run {
+	r.Address = address
 	if r.Plugin == SecretsPlugin {
 		return r.secretsAt(address)
 	}
@@ -56,6 +59,9 @@ func (r Run) validate() error {
 		if err := validateArg(a); err != nil {
 			return err
 		}
+	}
+	if err := validateArg(r.Address); err != nil {
+		return err
 	}
 	if r.Retries != nil && (*r.Retries < 0 || *r.Retries > MaxRetries) {
 		return fmt.Errorf("retries %d: want 0 to %d", *r.Retries, MaxRetries)

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -42,7 +43,7 @@ func (r Run) Unwrap() (run Run, secrets []string) {
 		return r, nil
 	}
 	r.Plugin, r.Args = plugin, omitEmpty(r.Args[1:])
-	return r.At(address), secrets
+	return r.At(cmp.Or(address, r.Address)), secrets
 }
 
 // secretsAt is At for a run of SecretsPlugin. The node that has the file publishes the address that it knows, and Merge replaces it.

@@ -67,3 +67,6 @@ func ReadExplanation(evidence []byte) string {
 	_ = json.Unmarshal(evidence, &read) // Broken evidence has no reply.
 	return read.Reply
 }
+
+// AddressVariable has the address from the host's _host. Only included plugins get it.
+const AddressVariable = "DMONITOR_ADDRESS"

@@ -370,6 +370,11 @@ func (s *Step) NamesStatus() bool {
 	return slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.OnStatus() })
 }
 
+// NamesDomain reports whether a condition is about the domain.
+func (s *Step) NamesDomain() bool {
+	return slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.kind == ofDomain })
+}
+
 // NeedsBody reports whether a condition or a capture needs the whole body of the answer.
 func (s *Step) NeedsBody() bool {
 	return slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.onBody() }) ||

@@ -72,7 +72,7 @@ func (s *subject) operators() []string {
 		return []string{"==", "!=", "in", "contains", "matches", "exists", "absent"}
 	case ofBody:
 		return []string{"==", "!=", "in", "contains", "matches"}
-	case ofIP:
+	case ofIP, ofDomain:
 		return []string{"==", "!=", "in", "matches"}
 	case ofStatus, ofCount, ofLength, ofNumber:
 		return []string{"==", "!=", "<", "<=", ">", ">=", "in"}

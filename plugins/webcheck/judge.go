@@ -218,6 +218,8 @@ func (s *subject) matches(ctx context.Context, a *Answer, v *Values) (selection,
 		value = string(a.Body)
 	case s.kind == ofIP:
 		value = a.IP
+	case s.kind == ofDomain:
+		value = DomainOf(a.URL)
 	}
 	return selection{matches: []*match{{value: value}}}, Finding{}, true
 }
@@ -322,7 +324,7 @@ func (c *Condition) judgeOne(value any, a *Answer, v *Values) (f Finding) {
 			return unfit("a list")
 		}
 		return c.counted(n, v)
-	case ofPath, ofBody, ofHeader, ofIP:
+	case ofPath, ofBody, ofHeader, ofIP, ofDomain:
 		return c.judgeValue(value, v)
 	}
 	f.amount = "" // Every result has these numbers already, or has no use for them.

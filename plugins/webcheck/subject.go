@@ -1,9 +1,12 @@
 package webcheck
 
 import (
+	"net"
+	"net/url"
 	"strings"
 
 	"golang.org/x/net/http/httpguts"
+	"golang.org/x/net/publicsuffix"
 )
 
 // kind is what a subject looks at.
@@ -21,6 +24,7 @@ const (
 	ofNumber      kind = "number"
 	ofCertificate kind = "certificate"
 	ofIP          kind = "ip"
+	ofDomain      kind = "domain"
 )
 
 // subject is the part of an answer that a condition or a capture is about. Count, length, age and number are those of the path or the header, or
@@ -61,7 +65,7 @@ func cutSubject(text string) (s subject, rest string, m *Mistake) {
 	case strings.HasPrefix(text, "$"):
 		s.kind = ofPath
 		s.path, rest, m = cutPath(text)
-	case s.kind == ofStatus, s.kind == ofTime, s.kind == ofBody, s.kind == ofCertificate, s.kind == ofIP:
+	case s.kind == ofStatus, s.kind == ofTime, s.kind == ofBody, s.kind == ofCertificate, s.kind == ofIP, s.kind == ofDomain:
 	case (s.kind == ofLength || s.kind == ofNumber) && inner == "body":
 		rest = after
 	case s.kind == ofHeader:
@@ -70,7 +74,7 @@ func cutSubject(text string) (s subject, rest string, m *Mistake) {
 		s.header, rest, m = cutHeader(after)
 	case s.kind != ofCount && s.kind != ofLength && s.kind != ofAge && s.kind != ofNumber:
 		m = mistake(quoted(strings.Fields(text + " ?")[0])+" is no subject",
-			"begin with a JSONPath such as $.status, or with status, time, body, header, count, length, age, number, certificate or ip")
+			"begin with a JSONPath such as $.status, or with status, time, body, header, count, length, age, number, certificate, ip or domain")
 	case strings.HasPrefix(rest, "$"):
 		s.path, rest, m = cutPath(rest)
 	default:
@@ -92,4 +96,14 @@ func cutHeader(text string) (name, rest string, m *Mistake) {
 func cutWord(text string) (word, rest string) {
 	rest = strings.TrimLeftFunc(text, isWord)
 	return text[:len(text)-len(rest)], strings.TrimLeft(rest, " \t")
+}
+
+// DomainOf returns the registered domain of a URL: example.co.uk for www.example.co.uk. If there is none, it returns the host.
+func DomainOf(u *url.URL) string {
+	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
+	domain, err := publicsuffix.EffectiveTLDPlusOne(host)
+	if err != nil || net.ParseIP(host) != nil {
+		return host
+	}
+	return domain
 }

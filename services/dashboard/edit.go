@@ -137,7 +137,11 @@ func (d *Dashboard) submit(ctx context.Context, w http.ResponseWriter, r *http.R
 		}
 		return err
 	}
-	done, err := d.o.Editor.Put(ctx, request, e.File())
+	form := e.Form
+	if do == "save" && !e.Existing {
+		form = d.o.Editor.Previewed(ctx, who, form)
+	}
+	done, err := d.o.Editor.Put(ctx, request, form.File())
 	e.Valid, e.Focus = err == nil, "verdict"
 	if e.Valid && !request.DryRun {
 		e.Stored = &done.Check

@@ -63,7 +63,7 @@ func TestNginx(t *testing.T) {
 		{"a page is ok", ask("-s", "fine"), 0, `"200 OK" with "fine"`},
 		{"over IPv6", []string{"::1", "-p", plain}, 0, "200 OK"},
 		{"TLS to a port without", ask("-S"), 2, "does not speak TLS"},
-		{"a page that isn't there warns", ask("-u", "/missing"), 1, "404 Not Found"},
+		{"a page that isn't there fails", ask("-u", "/missing"), 2, "404 Not Found"},
 		{"or is what is wanted", ask("-u", "/missing", "-e", "400-404"), 0, "404 Not Found"},
 		{"a broken one fails", ask("-u", "/broken"), 2, "503 Service"},
 		{"an expression", ask("-R", "ALL IS .* here$"), 0, `and "all is fine here"`},
@@ -77,7 +77,7 @@ func TestNginx(t *testing.T) {
 		{"a header", ask("-d", "Content-Type: text/plain"), 0, "in its headers"},
 		{"HEAD", ask("-j", "HEAD"), 0, "200 OK"},
 		{"logged in", ask("-u", "/private/", "--auth-file", loginFile(t, "watch:secret\n"), "-s", "for few"), 0, "200 OK"},
-		{"not logged in", ask("-u", "/private/"), 1, "401 Unauthorized"},
+		{"not logged in", ask("-u", "/private/"), 0, "401 Unauthorized"},
 	})
 	tls := func(args ...string) []string {
 		return append([]string{"127.0.0.1", "-p", secure, "--ca-file", authority.file}, args...)

@@ -66,7 +66,7 @@ func (r Rule) String() string {
 	if r.Operator == "exists" || r.Operator == "absent" {
 		value = ""
 	}
-	textual := strings.HasPrefix(r.Field, "$") || r.Field == "body" || strings.HasPrefix(r.Field, "header ")
+	textual := strings.HasPrefix(r.Field, "$") || r.Field == "body" || r.Field == "domain" || strings.HasPrefix(r.Field, "header ")
 	if textual && value != "" && !strings.ContainsAny(value[:1], `"'[{`) && !strings.ContainsAny(r.Operator, "<>") && (r.Field[0] != '$' || !json.Valid([]byte(value))) {
 		value = inQuotes(value)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -40,11 +39,8 @@ func (e *Editor) vet(ctx context.Context, cat events.Catalog, c events.Check, te
 	if len(problems) > 0 {
 		return confdir.CheckText{}, mistakes(problems)
 	}
-	v := vetting{CheckText: parsed, catalog: cat}
+	v := vetting{CheckText: parsed, catalog: cat, allowed: e.allowed()}
 	v.Definition = cat.Resolved(parsed.Definition)
-	if e.o.Config != "" {
-		v.allowed, _ = confdir.ReadEditors(os.DirFS(e.o.Config)) // The scheduler reports its mistakes.
-	}
 	if parsed.Lines["nodes"]+parsed.Lines["agree"] > 0 || v.CheckFrom {
 		var err error
 		if v.sites, err = e.sites(ctx); err != nil {

@@ -23,6 +23,7 @@ const (
 
 // Seen is how one run of a plugin ended and what it wrote: everything that Judge needs.
 type Seen struct {
+	Plugin   string         // its name, without "check_"
 	TimedOut time.Duration  // the timeout after which the plugin was killed; 0 if it ended by itself
 	NotRun   error          // why the plugin could not be started; nil if it was
 	Exit     int            // its exit code, if Signal is 0
@@ -63,8 +64,10 @@ type Verdict struct {
 //	first line is exactly "OK"                                          ok, whatever the exit code
 //	first word is "FAIL"                                                fail, whatever the exit code
 //	not started; exit code 126 or 127; ended by a signal                unknown
+//	an agent's plugin says that the agent doesn't answer                fail, whatever the exit code
 //	exit code 1, and Java's runtime reports that it could not start     unknown
 //	nothing but white space on standard output                          unknown
+//	exit code 1, first word such as "Error", and no "WARNING"           fail
 //	exit code 0, 1, 2, 3                                                ok, warning, fail, unknown
 //	any other exit code                                                 unknown
 //
@@ -76,6 +79,7 @@ func Judge(s Seen) Verdict {
 	if s.NotRun != nil {
 		return Verdict{Status: events.Unknown, Output: oneLine(s.NotRun.Error())}
 	}
+	s = s.withAgentsReason()
 	stdout := s.Stdout
 	if s.Cut {
 		stdout = cutRune(stdout)
@@ -105,13 +109,16 @@ func status(s Seen, text, visible string) (st events.Status, why string) {
 		return events.Unknown, "one of its processes was killed, and this node is short of memory"
 	case withoutInvisible(line) == "OK":
 		return events.OK, ""
-	case beginsWithFail(visible):
+	case beginsWithFail(visible), s.lacksAgent(s.Stdout):
 		return events.Fail, ""
 	case s.Exit == 1 && s.Signal == 0 && (shows(s.Stdout, signsOfJavaFailure) || shows(s.Stderr, signsOfJavaFailure)):
 		return events.Unknown, "it needs Java, which could not start on this node"
 	}
 	if why := noVerdict(s); why != "" {
 		return events.Unknown, cmp.Or(s.limitOfFiles(), why)
+	}
+	if s.Exit == 1 && reportsError(visible) {
+		return events.Fail, ""
 	}
 	if visible == "" {
 		why = fmt.Sprintf("no text, exit code %d", s.Exit)

@@ -45,6 +45,16 @@ var judgeCases = []struct {
 	{"words of files on standard output are the host's", Seen{Limits: few, Exit: 2, Stdout: []byte("HTTP 500: Too many open files\n")}, events.Fail, "HTTP 500: Too many open files"},
 	{"without limits nothing is a limit", Seen{Crowded: true, Resident: 1 << 40, Exit: 2, Stdout: []byte("x"), Stderr: []byte("Too many open files, out of memory, cannot fork")}, events.Fail, "x"},
 
+	{"a script that says that it has failed gives no warning", Seen{Exit: 1, Stdout: []byte("FAILED: no backup")}, events.Fail, "FAILED: no backup"},
+	{"in any case of letters", Seen{Exit: 1, Stdout: []byte("[error] no queue")}, events.Fail, "[error] no queue"},
+	{"unless it says so", Seen{Exit: 1, Stdout: []byte("ERROR RATE WARNING: 2 %")}, events.Warning, "ERROR RATE WARNING: 2 %"},
+	{"or the word is another", Seen{Exit: 1, Stdout: []byte("error-log is large")}, events.Warning, "error-log is large"},
+	{"or the exit code", Seen{Stdout: []byte("Failed logins: 0")}, events.OK, "Failed logins: 0"},
+	{"a dead agent is down under the import's names", Seen{Plugin: "nagios-nrpe-2", Exit: 3, Stderr: []byte("connect to host db1")}, events.Fail, "connect to host db1"},
+	{"but not for other plugins", Seen{Plugin: "queue", Exit: 2, Stderr: []byte("connect to host db1")}, events.Unknown, "no output, exit code 2"},
+	{"an agent's own report stays as it is", Seen{Plugin: "nrpe", Exit: 3, Stdout: []byte("DB: connect to host db1")}, events.Unknown, "DB: connect to host db1"},
+	{"a refused login stays unknown", Seen{Plugin: "by_ssh", Exit: 3, Stdout: []byte("Remote command execution failed: Permission denied")}, events.Unknown, "Remote command execution failed: Permission denied"},
+
 	{"past the timeout is timeout", Seen{TimedOut: 10 * time.Second}, events.Timeout, "no answer within 10s"},
 	{"past the timeout is timeout even if it had said OK before", Seen{TimedOut: time.Second, Stdout: []byte("OK\n")}, events.Timeout, "no answer within 1s; it said: OK"},
 	{"past the timeout is timeout even if it had said FAIL before", Seen{TimedOut: time.Second, Stdout: []byte("FAIL x\n")}, events.Timeout, "no answer within 1s; it said: FAIL x"},
@@ -189,7 +199,7 @@ func FuzzJudge(f *testing.F) {
 			t.Errorf("first line OK, and %s", v.Status)
 		case s.TimedOut <= 0 && firstWordOfOldRelease(line) == "FAIL" && v.Status != events.Fail:
 			t.Errorf("first word FAIL, and %s", v.Status)
-		case v.Status == events.Fail && exit != 2 && !strings.Contains(withoutInvisible(v.Output), "FAIL"):
+		case v.Status == events.Fail && exit != 2 && !(exit == 1 && reportsError(v.Output)) && !strings.Contains(withoutInvisible(v.Output), "FAIL"):
 			t.Errorf("fail without a reason: %q, exit code %d", s.Stdout, exit)
 		}
 	})

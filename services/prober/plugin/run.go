@@ -143,10 +143,11 @@ func (r *Runner) runFile(ctx context.Context, started time.Time, path string, ru
 			c.env = append(c.env, events.SecretVariable(s.Name)+"="+s.Value.Reveal())
 		}
 		if file.program != "" { // A script must not pass it on to an included plugin that it calls.
-			c.env = append(c.env, frames.EvidenceVariable+"=1")
+			c.env = append(c.env, frames.EvidenceVariable+"=1", frames.AddressVariable+"="+run.Address)
 		}
 		o = r.runCommand(ctx, &c, file, &a.Started)
 	}
+	o.Plugin = run.Plugin
 	o.ChildKilled = shows(o.Stderr, signsOfKill) && r.kills.lately(countOOMKills(), o.ended)
 	a.Elapsed, a.Stopped, a.Usage = o.ended.Sub(a.Started), o.stopped, o.usage
 	var evidence []byte

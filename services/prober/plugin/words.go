@@ -89,3 +89,11 @@ func withoutInvisible(s string) string {
 		return r
 	}, s)
 }
+
+// errorWord matches the start of a line such as "ERROR: no backup" or "[failed]", but not "error-log is large" or "failed=0".
+var errorWord = regexp.MustCompile(`(?i)^[^\pL\pN]*(?:fail|failed|failure|error|critical)(?:$|[^\pL\pN_=-]|-+(?:\s|$))`)
+
+// reportsError reports whether a line is that of an ordinary script that has failed. Its exit code 1 is no warning then.
+func reportsError(line string) bool {
+	return errorWord.MatchString(writtenColour.ReplaceAllString(withoutInvisible(line), "")) && !strings.Contains(line, "WARNING")
+}
