@@ -15,8 +15,8 @@ const (
 	keptRemoved = time.Hour
 	// retired is how long before a check was added a node must have vanished, so that it can't be the job's address.
 	retired = time.Hour
-	// keptPauses is how many pauses of a check excuse its missing runs.
-	keptPauses = 4
+	// keptPauses is how many pauses of a check are kept apart. It must stay below keptSpans.
+	keptPauses = 8
 	// keptNodes is how long a vanished node is remembered.
 	keptNodes = MaxPeriod
 )
@@ -28,7 +28,7 @@ type Book struct {
 	entries   map[events.Check]*entry
 	down      map[events.Check]time.Time
 	paused    map[events.Check]time.Time // since when
-	resumed   map[events.Check][]Span    // the last pauses that have ended
+	resumed   map[events.Check][]Span    // the pauses that have ended, oldest first
 	listening Listening
 	nodes     map[string]time.Time // the other nodes that take beats, and when each was last heard
 	forgotten map[string]time.Time // when nodes were removed for good
@@ -101,12 +101,19 @@ func (b *Book) Configure(checks []Configured, now time.Time) (news []Note) {
 	return news
 }
 
+// addPause adds a pause that has ended. If there are too many, the two oldest become one, so that no run in them is ever missed.
 func (b *Book) addPause(c events.Check, pause Span) {
 	pauses := b.resumed[c]
-	if !slices.ContainsFunc(pauses, func(old Span) bool { return old.To.Equal(pause.To) }) {
-		pauses = append(pauses, pause)
+	if slices.ContainsFunc(pauses, func(old Span) bool { return old.To.Equal(pause.To) }) {
+		return
 	}
-	b.resumed[c] = pauses[max(0, len(pauses)-keptPauses):]
+	pauses = append(pauses, pause)
+	slices.SortFunc(pauses, func(a, b Span) int { return a.To.Compare(b.To) }) // The disk may repeat old ones.
+	if len(pauses) > keptPauses {
+		pauses[1].From = moment.Earlier(pauses[0].From, pauses[1].From)
+		pauses = pauses[1:]
+	}
+	b.resumed[c] = pauses
 }
 
 func (b *Book) entry(c events.Check, now time.Time) *entry {
