@@ -124,7 +124,7 @@ func (f firing) report() alert.Report {
 }
 
 func isWarning(severity string) bool {
-	return slices.Contains([]string{"warning", "info", "p4", "p5"}, strings.ToLower(severity))
+	return slices.Contains([]string{"warning", "info", "none", "p4", "p5"}, strings.ToLower(severity))
 }
 
 // link adds a link, unless it has no address or is there already.
