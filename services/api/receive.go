@@ -71,6 +71,8 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	case !kuma && r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodPost:
 		w.Header().Set("Allow", "GET, HEAD, POST")
 		return refusal.New(refusal.WrongMethod, "use GET, HEAD or POST")
+	case isPreview(r):
+		return refusal.New(refusal.Forbidden, "a chat's preview is no beat")
 	case !d.admits(time.Now()):
 		return refusal.New(refusal.TooOften, "too many beats for this check")
 	}
@@ -99,6 +101,21 @@ func (k *Keeper) take(w http.ResponseWriter, r *http.Request, address string, ku
 	}
 	k.markIfAlone(w)
 	return nil
+}
+
+// previewAgents are parts of the User-Agent with which chats fetch a link for its preview, in lower case. Telegram and iMessage also
+// call themselves Twitterbot, Signal calls itself WhatsApp, and Teams calls itself Skype.
+var previewAgents = []string{
+	"slackbot-linkexpanding", "api.slack.com/robots", "compatible; discordbot", "twitterbot", "whatsapp/", "facebookexternalhit",
+	"skypeuripreview", "microsoftpreview", "mattermost-bot", "rocket.chat", "zulipurlpreview", "synapse (bot", "linkedinbot",
+	"google-pagerenderer", "googlemessages", "mastodon/",
+}
+
+// isPreview reports whether a chat sends the request because somebody has pasted the address there.
+func isPreview(r *http.Request) bool {
+	agent := strings.ToLower(r.UserAgent())
+	onlyReads := r.Method == http.MethodGet || r.Method == http.MethodHead
+	return onlyReads && slices.ContainsFunc(previewAgents, func(part string) bool { return strings.Contains(agent, part) })
 }
 
 // markIfAlone tells a job to report to another node, too, if this one is cut off.
