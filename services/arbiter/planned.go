@@ -1,6 +1,7 @@
 package arbiter
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -43,6 +44,7 @@ func (p *planned) configure(c *events.Catalog) {
 // plan has the silences and maintenance windows that are in force now, or soon.
 type plan struct {
 	silences []events.Silence
+	made     map[string]time.Time // when each of them was made, by its id
 	groups   events.Groups
 	windows  map[string]time.Time // when the maintenance of a host ends
 }
@@ -50,6 +52,35 @@ type plan struct {
 func (p *plan) covers(c events.Check, now time.Time) bool {
 	return p != nil && (now.Before(p.windows[c.Host]) ||
 		slices.ContainsFunc(p.silences, func(s events.Silence) bool { return p.groups.Silenced(&s, c, now) }))
+}
+
+// excuses reports whether an outage counts as planned now. A silence that somebody has made during the outage only stops its notifications.
+func (p *plan) excuses(c events.Check, opened, now time.Time) bool {
+	applies := func(s events.Silence) bool { return !p.made[s.ID].After(opened) && p.groups.Silenced(&s, c, now) }
+	return p != nil && (now.Before(p.windows[c.Host]) || slices.ContainsFunc(p.silences, applies))
+}
+
+// silenceDates knows when silences were made. A silence only says when it begins, so that is when the log stored its first version.
+type silenceDates struct {
+	first map[string]time.Time // by subject
+	last  uint64               // the sequence of the last message that was read
+}
+
+// read adds what the log has stored since the last call.
+func (d *silenceDates) read(ctx context.Context, b *bus.Bus) error {
+	return b.Entries(ctx, events.StreamRemarks, events.AllSilences, d.last, time.Time{}, func(m bus.Entry) {
+		d.first[m.Subject] = cmp.Or(d.first[m.Subject], m.Time)
+		d.last = m.Seq
+	})
+}
+
+// of returns when some silences were made, by their ids. If this node's copy of the log lags behind, a silence's beginning counts.
+func (d *silenceDates) of(silences []events.Silence) map[string]time.Time {
+	made := map[string]time.Time{}
+	for _, s := range silences {
+		made[s.ID] = cmp.Or(d.first[s.Subject()], s.From)
+	}
+	return made
 }
 
 // planFor selects the silences and windows that can cover something before the next call.
@@ -87,10 +118,14 @@ func (s *statistics) followPlanned(ctx context.Context) {
 	}
 	var silences []events.Silence
 	var read time.Time
+	dates := silenceDates{first: map[string]time.Time{}}
 	for {
 		if time.Since(read) > silencesEvery {
 			if all, err := s.bus.Silences(ctx); err == nil { // else the known ones stay in force
-				silences, read = all, time.Now()
+				silences = all
+				if dates.read(ctx, s.bus) == nil {
+					read = time.Now()
+				}
 			}
 		}
 		var hosts map[string]events.HostFile
@@ -99,6 +134,7 @@ func (s *statistics) followPlanned(ctx context.Context) {
 		}
 		now := s.now()
 		p := planFor(silences, hosts, now)
+		p.made = dates.of(p.silences)
 		if groups := s.planned.groups.Load(); groups != nil {
 			p.groups = *groups
 		}

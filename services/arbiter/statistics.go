@@ -112,7 +112,7 @@ func (s *statistics) standings(checks iter.Seq2[events.Check, round.Brief], now 
 		s.open = false
 		for c, b := range checks {
 			s.open = s.open || b.Open
-			if !yield(c, standing(b, b.Open && plan.covers(c, now))) {
+			if !yield(c, standing(b, b.Open && plan.excuses(c, b.Opened, now))) {
 				return
 			}
 		}

@@ -128,6 +128,10 @@ func TestStatisticsOfOneNode(t *testing.T) {
 		if err := b.PutSilence(ctx, events.Silence{ID: "s", Pattern: "www.*", From: clock.now(), Until: clock.now().Add(time.Hour), By: "bob"}); err != nil {
 			t.Fatal(err)
 		}
+		l.all(check, events.OK) // The silence excuses only the next outage.
+		up := now(eleven).Up
+		testkit.Eventually(t, "it counts as up", func() bool { return seconds(now(eleven).Up-up) >= 2 })
+		l.all(check, events.Fail)
 		testkit.Eventually(t, "it counts as silenced", func() bool { return seconds(now(eleven).Silenced) >= 1 })
 
 		clock.set(day.AddDate(0, 0, 1))

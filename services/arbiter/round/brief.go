@@ -3,6 +3,7 @@ package round
 import (
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -12,6 +13,7 @@ type Brief struct {
 	Looked bool // a node has voted UP or DOWN, and not only waits for the first beat of a job
 	Open   bool // its outage is committed
 	Blind  bool
+	Opened time.Time // when that outage began
 }
 
 // Briefs returns the configured checks, in no particular order.
@@ -27,7 +29,11 @@ func Briefs(s *State) iter.Seq2[events.Check, Brief] {
 
 func (c *check) brief() Brief {
 	voted := slices.ContainsFunc(c.results, func(w *lastResult) bool { return w.vote != "" && !w.awaitsBeat })
-	return Brief{Looked: voted, Open: c.outage != nil, Blind: c.blind}
+	b := Brief{Looked: voted, Open: c.outage != nil, Blind: c.blind}
+	if b.Open {
+		b.Opened = c.outage.Opened
+	}
+	return b
 }
 
 // maxChanged is how many checks Changed lists.

@@ -6,7 +6,8 @@
 // What counts as what:
 //
 //   - Available is the time up, as a part of the time up and down. Nothing else counts.
-//   - Down is the time in which an outage was open. During a silence or a maintenance window that is silenced time instead.
+//   - Down is the time in which an outage was open. During a maintenance window, or a silence that was made before the outage began,
+//     that is silenced time instead.
 //   - Blind is the time in which too few nodes could run the check, whatever its state.
 //   - All other time is unmonitored, from the first result of the check on, and until it was removed.
 //
