@@ -3,12 +3,14 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -32,17 +34,24 @@ func (whyCmd) Help() string {
 // Run exits with 0 for any answer, unless there is no such check.
 func (c whyCmd) Run(a *app) error {
 	var at time.Time
+	var err error
 	if c.At != "" {
-		var err error
-		if at, err = view.ParseMoment(c.At, time.Now()); err != nil {
-			return fmt.Errorf("%w: --at: %w", proc.ErrUsage, err)
-		}
+		at, err = view.ParseMoment(c.At, time.Now())
+	}
+	inOtherZone := errors.Is(err, view.ErrZone)
+	if err != nil && !inOtherZone {
+		return fmt.Errorf("%w: --at: %w", proc.ErrUsage, err)
 	}
 	b, _, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
+	if inOtherZone {
+		if at, err = c.mailedTime(a.ctx, b); err != nil {
+			return err
+		}
+	}
 	checks, k, err := c.Target.learn(a.ctx, b, cmp.Or(at, a.now()).Add(-24*time.Hour))
 	if err != nil {
 		return err
@@ -73,6 +82,21 @@ func (c whyCmd) Run(a *app) error {
 		printWhy(a.stdout, answers[0])
 	}
 	return unknown
+}
+
+// mailedTime reads --at in the time zones of the recipients, which only the cluster knows.
+func (c whyCmd) mailedTime(ctx context.Context, b *bus.Bus) (time.Time, error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	k, err := view.Learn(ctx, b, events.StatesRequest{Pattern: c.Target.pattern()})
+	if err != nil {
+		return time.Time{}, logGone(err)
+	}
+	at, err := view.ParseMailed(c.At, time.Now(), k.Catalog)
+	if err != nil {
+		return time.Time{}, fmt.Errorf("%w: --at: %w", proc.ErrUsage, err)
+	}
+	return at, nil
 }
 
 // printAnswers writes the short answer for each check of a host.

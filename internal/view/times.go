@@ -1,7 +1,11 @@
 package view
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,11 +19,19 @@ import (
 var (
 	days = []string{
 		"2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02 15:04 MST", "2006-01-02 15:04:05 MST", "2006-01-02T15:04", "2006-01-02T15:04:05",
-		time.RFC3339, "2006-01-02", time.RFC1123Z,
+		time.RFC3339, "2006-01-02", "2 Jan 2006 15:04:05",
 	}
-	yearless = []string{"2 Jan 15:04", "2 Jan 15:04:05", "2 Jan"}
+	yearless = []string{"2 Jan 15:04", "2 Jan 15:04:05", "2 Jan", "Jan 2 15:04"}
 	clocks   = []string{"15:04", "15:04:05"}
+
+	// withOffset matches a time that ends with its distance from UTC. That is also the short name of many zones, such as +04 in Dubai.
+	withOffset = regexp.MustCompile(`^(.*:\d\d) ([+-]\d\d)(?::?([0-5]\d))?$`)
+	// withShortZone matches a time that ends with the short name of a zone.
+	withShortZone = regexp.MustCompile(`^(.*:\d\d) ([A-Z][A-Za-z]{1,3}[A-Z])$`)
 )
+
+// ErrZone means that a time ends with the short name of a zone, such as NZDT, which isn't that of this host.
+var ErrZone = errors.New("unknown time zone; write UTC, a name such as Europe/Berlin, or no zone for that of this host")
 
 // ParseMoment parses a past time in the zone of now: "2026-12-17 03:00", "sat 03:00" and "03:00" (the last time that the clock showed it),
 // "2h" or "2h ago". A time in the future is an error.
@@ -32,6 +44,44 @@ func ParseMoment(s string, now time.Time) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("%q is in the future: it is %s now", s, Moment(now))
 	}
 	return t, nil
+}
+
+// ParseMailed is ParseMoment for a time as a notification has it: it may end with the short name of the zone of any recipient or person.
+func ParseMailed(s string, now time.Time, c events.Catalog) (time.Time, error) {
+	t, err := ParseMoment(s, now)
+	m := withShortZone.FindStringSubmatch(strings.TrimSpace(s))
+	if !errors.Is(err, ErrZone) || m == nil {
+		return t, err
+	}
+	switch offsets := offsetsOf(m[2], c, now); len(offsets) {
+	case 0:
+		return t, err
+	case 1:
+		return ParseMoment(m[1]+" "+offsets[0], now)
+	default: // CST is in Chicago and in Shanghai.
+		return t, fmt.Errorf("%q: your recipients have several time zones called %s; write %s instead", s, m[2], strings.Join(offsets, " or "))
+	}
+}
+
+// offsetsOf returns what the short name of a zone means to those who get notifications, in summer or in winter: +13:00 for NZDT.
+func offsetsOf(short string, c events.Catalog, now time.Time) (offsets []string) {
+	var zones []string
+	for _, r := range c.Recipients {
+		zones = append(zones, r.Zone)
+	}
+	for _, p := range c.Logins.People {
+		zones = append(zones, p.Zone)
+	}
+	for _, zone := range zones {
+		loc, err := events.Location(zone)
+		for month := 0; err == nil && month < 12; month++ {
+			if t := now.In(loc).AddDate(0, -month, 0); t.Format("MST") == short {
+				offsets = append(offsets, t.Format("-07:00"))
+			}
+		}
+	}
+	slices.Sort(offsets)
+	return slices.Compact(offsets)
 }
 
 // ParseAhead parses a time that is meant to come: "sat 03:00" and "03:00" are the next time that the clock shows it, and "2h" is in two
@@ -51,6 +101,10 @@ func readMoment(s string, now time.Time, ahead bool) (time.Time, error) {
 		}
 		return readMoment(strings.TrimSpace(s[:i]), now.In(loc), ahead)
 	}
+	if m := withOffset.FindStringSubmatch(s); m != nil {
+		offset, _ := time.ParseDuration(m[2] + "h" + cmp.Or(m[3], "0") + "m") // The pattern allows only digits.
+		return readMoment(m[1], now.In(time.FixedZone("", int(offset.Seconds()))), ahead)
+	}
 	for month := range 12 { // "Mon 09:00 CET": the zone of this host, in summer or in winter
 		zone, _ := now.AddDate(0, month, 0).Zone()
 		if rest, ok := strings.CutSuffix(s, " "+zone); ok && !strings.Contains(rest, "-") {
@@ -63,7 +117,7 @@ func readMoment(s string, now time.Time, ahead bool) (time.Time, error) {
 			continue
 		}
 		if strings.HasSuffix(layout, "MST") && t.Location() != now.Location() && t.Location() != time.UTC {
-			return time.Time{}, fmt.Errorf("%q: unknown time zone; write UTC, or no zone for that of this host", s)
+			return time.Time{}, fmt.Errorf("%q: %w", s, ErrZone)
 		}
 		return t, nil
 	}
@@ -79,6 +133,9 @@ func readMoment(s string, now time.Time, ahead bool) (time.Time, error) {
 		if t, ok := readDay(strings.TrimSuffix(first, ","), strings.TrimSpace(rest), now, ahead); ok {
 			return t, nil
 		}
+	}
+	if withShortZone.MatchString(s) {
+		return time.Time{}, fmt.Errorf("%q: %w", s, ErrZone)
 	}
 	return readSpan(s, now, ahead)
 }

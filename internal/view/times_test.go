@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 func TestParseMoment(t *testing.T) {
@@ -49,6 +51,41 @@ func TestParseMoment(t *testing.T) {
 		"":                        "is not a time",
 	} {
 		if got, err := ParseMoment(s, now); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, %v, want an error with %q", s, got, err, want)
+		}
+	}
+}
+
+// Notifications have times in their reader's zone, with its short name.
+func TestParseMailed(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 12, 17, 3, 30, 0, 0, time.UTC)
+	var c events.Catalog
+	for _, zone := range []string{"Pacific/Auckland", "Europe/London", "America/New_York", "Asia/Dubai", "Asia/Kathmandu", "America/Sao_Paulo", "Pacific/Guam"} {
+		c.Recipients = append(c.Recipients, events.Recipient{Zone: zone})
+	}
+	c.Logins.People = []events.Person{{Zone: "Asia/Kolkata"}}
+	read := func(zone, layout string, want time.Time) {
+		loc, _ := events.Location(zone)
+		s := want.In(loc).Format(layout)
+		if got, err := ParseMailed(s, now, c); err != nil || !got.Equal(want) {
+			t.Errorf("%q: %v, %v, want %v", s, got, err, want)
+		}
+	}
+	for _, r := range append(c.Recipients, events.Recipient{Zone: "Asia/Kolkata"}) {
+		for _, layout := range []string{"2006-01-02 15:04:05 MST", "2006-01-02 15:04 MST", "2 Jan 15:04 MST", "Jan 2 15:04 MST", "Mon 2 Jan 15:04 MST"} {
+			read(r.Zone, layout, now.Add(-time.Hour))
+			read(r.Zone, layout, now.AddDate(0, -5, 0))
+		}
+		read(r.Zone, "15:04 MST", now.Add(-time.Hour))
+		read(r.Zone, "Mon 15:04 MST", now.Add(-50*time.Hour))
+	}
+	for _, hour := range []int{5, 6} { // The clocks in New York show 01:30 twice.
+		read("America/New_York", "2006-01-02 15:04 MST", time.Date(2026, 11, 1, hour, 30, 0, 0, time.UTC))
+	}
+	c.Recipients = append(c.Recipients, events.Recipient{Zone: "America/Chicago"}, events.Recipient{Zone: "Asia/Shanghai"})
+	for s, want := range map[string]string{"03:00 CST": "write +08:00 or -06:00", "03:00 JST": "unknown time zone", "2026-12-17 17:00 NZDT": "future"} {
+		if got, err := ParseMailed(s, now, c); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v, want an error with %q", s, got, err, want)
 		}
 	}
