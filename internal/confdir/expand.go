@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // expand adds to the files of hosts what they have from their groups. A file in the host's own directory counts instead of that of a group,
-// and of several groups the first that has the file. The checks for which unsure returns true are left out; it may be nil.
+// and of several groups the first that has the file. Only the files _maintenance add up.
+// The checks for which unsure returns true are left out; it may be nil.
 func (s *Snapshot) expand(unsure func(events.Check) bool) {
 	if len(s.Groups) == 0 {
 		return
@@ -96,8 +96,8 @@ func joinGroup(h *events.HostFile, g *Group) {
 			return events.SameHost(name, h.Host)
 		})
 	}
-	if h.Planned.IsZero() && !g.About.Planned.IsZero() {
-		h.Windows, h.Planned, h.PlannedGroup = g.About.Windows, g.About.Planned, g.Name
+	if !g.About.Planned.IsZero() {
+		h.SetPlans(append(h.AllPlans(), events.Plan{Group: g.Name, Edited: g.About.Planned, Windows: g.About.Windows}))
 	}
 }
 
@@ -113,12 +113,11 @@ func ownChecks(all []events.Definition) []events.Definition {
 // ownHosts returns what hosts have from their own directories.
 func ownHosts(all []events.HostFile) (own []events.HostFile) {
 	for _, h := range all {
+		plans := slices.DeleteFunc(h.AllPlans(), func(p events.Plan) bool { return p.Group != "" })
 		if h.Group != "" {
-			h = events.HostFile{Host: h.Host, Windows: h.Windows, Planned: h.Planned, PlannedGroup: h.PlannedGroup}
+			h = events.HostFile{Host: h.Host}
 		}
-		if h.PlannedGroup != "" {
-			h.Windows, h.Planned, h.PlannedGroup = nil, time.Time{}, ""
-		}
+		h.SetPlans(plans)
 		h.Groups = nil
 		if !h.Edited.IsZero() || !h.Planned.IsZero() {
 			own = append(own, h)
@@ -201,9 +200,11 @@ func Stored(c events.Contribution) Snapshot {
 			about := &group(h.Group).About
 			about.Note, about.Runbook, about.Parents, about.Edited = h.Note, h.Runbook, h.Parents, h.Edited
 		}
-		if h.PlannedGroup != "" {
-			about := &group(h.PlannedGroup).About
-			about.Windows, about.Planned = h.Windows, h.Planned
+		for _, p := range h.AllPlans() {
+			if p.Group != "" {
+				about := &group(p.Group).About
+				about.Windows, about.Planned = p.Windows, p.Edited
+			}
 		}
 	}
 	tests := map[events.Check][]string{} // by group instead of host: the args of its first host

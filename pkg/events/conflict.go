@@ -120,15 +120,22 @@ func (c *Catalog) findHostConflicts(sorted []Contribution, disputed map[string]b
 		}
 		return "hosts.d/" + host + "/" + name
 	}
-	planner := map[string]string{} // the source whose _maintenance is in force
+	planner := map[[2]string]string{} // by host and group: the source whose _maintenance is in force
 	each(func(h *HostFile, used HostFile, source *Contribution) {
-		if planner[h.Host] == "" && h.PlannedGroup == used.PlannedGroup && editTime(h.Planned, source.Time).Equal(used.Planned) {
-			planner[h.Host] = source.Node
+		for _, p := range h.plansAt(source.Time) {
+			key := [2]string{h.Host, p.Group}
+			inForce := func(u Plan) bool { return p.sameFile(u) && p.Edited.Equal(u.Edited) }
+			if planner[key] == "" && slices.ContainsFunc(used.AllPlans(), inForce) {
+				planner[key] = source.Node
+			}
 		}
 	})
 	each(func(h *HostFile, used HostFile, source *Contribution) {
 		c.conflictIf(h.settingsDiffer(&used), file(h.Host, used.Group, "_host"), used.From, source)
-		c.conflictIf(h.windowsDiffer(&used), file(h.Host, used.PlannedGroup, "_maintenance"), planner[h.Host], source)
+		for _, p := range h.AllPlans() {
+			differs := slices.ContainsFunc(used.AllPlans(), p.differs)
+			c.conflictIf(differs, file(h.Host, p.Group, "_maintenance"), planner[[2]string{h.Host, p.Group}], source)
+		}
 	})
 }
 
@@ -143,5 +150,5 @@ func (h *HostFile) settingsDiffer(o *HostFile) bool {
 }
 
 func (h *HostFile) windowsDiffer(o *HostFile) bool {
-	return rivals(h.Planned, h.PlannedGroup, o.Planned, o.PlannedGroup) && !sameWindows(h.Windows, o.Windows)
+	return slices.ContainsFunc(h.AllPlans(), func(p Plan) bool { return slices.ContainsFunc(o.AllPlans(), p.differs) })
 }

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Suppose three pods list the hosts of all Ingresses, and one of them is away. Its last list would keep a deleted Ingress checked. So of a
@@ -66,12 +65,11 @@ func (c *Contribution) replaceList(group string, listed map[string]bool, node st
 
 // without returns the settings of a host that has left a group.
 func (h HostFile) without(group string) HostFile {
+	plans := slices.DeleteFunc(h.AllPlans(), func(p Plan) bool { return p.Group == group })
 	if h.Group == group {
-		h = HostFile{Host: h.Host, Groups: h.Groups, Windows: h.Windows, Planned: h.Planned, PlannedGroup: h.PlannedGroup}
+		h = HostFile{Host: h.Host, Groups: h.Groups}
 	}
-	if h.PlannedGroup == group {
-		h.Windows, h.Planned, h.PlannedGroup = nil, time.Time{}, ""
-	}
+	h.SetPlans(plans)
 	h.Groups = omitEmpty(slices.DeleteFunc(slices.Clone(h.Groups), func(name string) bool { return name == group }))
 	return h
 }

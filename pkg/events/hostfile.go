@@ -35,6 +35,10 @@ type HostFile struct {
 	Groups       []string `json:"groups,omitempty"`        // the groups that the host is in, sorted
 	Group        string   `json:"group,omitempty"`         // the group whose _host it is; empty: the host's own
 	PlannedGroup string   `json:"planned_group,omitempty"` // the same for _maintenance
+
+	// Plans has each _maintenance of a host that has several; see SetPlans. Windows then has the windows of all of them, but on the bus
+	// only the first MaxWindows, because release 1.3 refuses more. Planned and PlannedGroup are about the first file.
+	Plans []Plan `json:"plans,omitempty"`
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -58,12 +62,9 @@ func (h *HostFile) Validate() error {
 	if err := ValidateRunbook(h.Runbook); err != nil {
 		return err
 	}
-	if len(h.Windows) > MaxWindows {
-		return fmt.Errorf("maintenance: %d windows, at most %d are allowed", len(h.Windows), MaxWindows)
-	}
-	for i := range h.Windows {
-		if err := h.Windows[i].Validate(); err != nil {
-			return fmt.Errorf("maintenance: window %d: %w", i+1, err)
+	for _, p := range h.AllPlans() {
+		if err := p.validate(); err != nil {
+			return err
 		}
 	}
 	return cmp.Or(validateGroups(h.Groups), validateGroups(omitEmpty(strings.Fields(h.Group+" "+h.PlannedGroup))),
@@ -100,9 +101,13 @@ func ValidateRunbook(s string) error {
 func (h *HostFile) tidy() {
 	h.Parents, h.Edited, h.Planned = omitEmpty(h.Parents), stamp(h.Edited), stamp(h.Planned)
 	h.Groups = omitEmpty(slices.Compact(slices.Sorted(slices.Values(h.Groups))))
-	h.Windows = omitEmpty(slices.Clone(h.Windows))
-	for i := range h.Windows {
-		h.Windows[i].tidy()
+	plans := h.AllPlans()
+	for i := range plans {
+		plans[i].tidy()
+	}
+	h.SetPlans(plans)
+	if len(h.Plans) > 0 {
+		h.Windows = h.Windows[:min(len(h.Windows), MaxWindows)]
 	}
 }
 
@@ -295,30 +300,29 @@ func (c Catalog) Maintenance(host string, at time.Time) (w Window, until time.Ti
 	return w, until, ok
 }
 
-// mergeHosts merges the settings of hosts. A file in the host's own folder wins over that of a group, and of several the newest, for
-// _host and _maintenance independently. On a tie the node whose name sorts first wins. A host is in a group if one node says so.
+// mergeHosts merges the settings of hosts. A _host in the host's own folder wins over that of a group, and of several the newest. Its
+// files _maintenance add up, and of two copies of one file the newest counts. On a tie the node whose name sorts first wins. A host is
+// in a group if one node says so.
 // Disputed has the hosts of which two copies of a file differ.
 func mergeHosts(sorted []Contribution) (hosts map[string]HostFile, disputed map[string]bool) {
 	disputed = map[string]bool{}
 	for _, c := range sorted {
 		for _, h := range c.Hosts {
 			h.From = c.Node
-			h.Edited, h.Planned = editTime(h.Edited, c.Time), editTime(h.Planned, c.Time)
+			h.Edited = editTime(h.Edited, c.Time)
+			plans := h.plansAt(c.Time)
 			if old, ok := hosts[h.Host]; ok {
 				if h.settingsDiffer(&old) || h.windowsDiffer(&old) {
 					disputed[h.Host] = true
 				}
-				settings, planned := old, old
-				if outranks(h.Edited, h.Group, old.Edited, old.Group) {
-					settings = h
+				groups := asSet(slices.Concat(old.Groups, h.Groups))
+				if !outranks(h.Edited, h.Group, old.Edited, old.Group) {
+					h = old
 				}
-				if outranks(h.Planned, h.PlannedGroup, old.Planned, old.PlannedGroup) {
-					planned = h
-				}
-				groups := omitEmpty(slices.Compact(slices.Sorted(slices.Values(slices.Concat(old.Groups, h.Groups)))))
-				h = settings
-				h.Windows, h.Planned, h.PlannedGroup, h.Groups = planned.Windows, planned.Planned, planned.PlannedGroup, groups
+				h.Groups = groups
+				plans = newestPlans(slices.Concat(old.AllPlans(), plans))
 			}
+			h.SetPlans(plans)
 			if hosts == nil {
 				hosts = map[string]HostFile{}
 			}

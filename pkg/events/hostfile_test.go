@@ -154,7 +154,7 @@ func TestHostsMerge(t *testing.T) {
 			t.Errorf("%+v", got)
 		}
 	}
-	b.Hosts = []events.HostFile{{Host: "www.example.com", Planned: at(0)}}
+	b.Hosts = []events.HostFile{{Host: "www.example.com", Planned: at(0), PlannedGroup: old.PlannedGroup}}
 	for _, order := range [][]events.Contribution{{a, b}, {b, a}} {
 		if got := events.Merge(order).Hosts["www.example.com"]; got.Address != old.Address || got.From != "a" || len(got.Windows) != 0 {
 			t.Errorf("%+v", got)

@@ -84,16 +84,18 @@ func (d *Dashboard) silences(r *http.Request) (any, error) {
 
 // maintenanceOf lists the windows that aren't over. Those of a group are listed once.
 func maintenanceOf(c events.Catalog, at time.Time) (all []maintenance) {
-	seen := map[string]bool{}
-	for of, h := range c.Hosts {
-		if h.PlannedGroup != "" {
-			of = events.GroupPrefix + h.PlannedGroup
+	files := map[string][]events.Window{}
+	for host, h := range c.Hosts {
+		for _, p := range h.AllPlans() {
+			if p.Group == "" {
+				files[host] = p.Windows
+			} else {
+				files[events.GroupPrefix+p.Group] = p.Windows
+			}
 		}
-		if len(h.Windows) == 0 || seen[of] {
-			continue
-		}
-		seen[of] = true
-		for _, w := range h.Windows {
+	}
+	for of, windows := range files {
+		for _, w := range windows {
 			m := maintenance{Window: w, Of: of, Next: w.Next(at)}
 			if until, ok := w.Covers(at); ok {
 				m.Running = until

@@ -36,59 +36,44 @@ func notesOnHosts(s confdir.Snapshot, m *mergedFolder, now time.Time) (notes []s
 	}
 	seen := map[string]bool{} // files of groups, which many hosts have
 	for _, h := range s.Hosts {
-		about, planned := confdir.HostFilesOf(h)
+		about, _ := confdir.HostFilesOf(h)
 		if h.Group != "" && seen[about] {
 			h.Parents = nil
 		}
-		if h.PlannedGroup != "" && seen[planned] {
-			h.Windows = nil
-		}
-		seen[about], seen[planned] = true, true
+		seen[about] = true
 		for _, p := range h.Parents {
 			if !watched[strings.ToLower(p)] {
 				notes = append(notes, fmt.Sprintf("%s: parents: no check of %s in %s", about, p, where))
 			}
 		}
-		over := 0
-		for _, w := range h.Windows {
-			if len(w.Days) == 0 && w.Until.Before(now) {
-				over++
+		for _, p := range h.AllPlans() {
+			if file := setting.File(h.Host, p.Group, confdir.MaintenanceFile); !seen[file] {
+				seen[file] = true
+				notes = append(notes, notesOnWindows(file, p.Windows, now)...)
 			}
-			if word, _, _ := strings.Cut(w.Because, " "); slices.Contains(rareZones, strings.Trim(word, "()[],;:.")) {
-				notes = append(notes, fmt.Sprintf("%s: %q counts as the reason, not as a time zone; replace it with a name such as Europe/Berlin, or begin the reason with another word",
-					planned, word))
-			}
-			if text := moreTime.FindString(w.Because); text != "" {
-				notes = append(notes, fmt.Sprintf("%s: %q counts as the reason, not as a time; write one window a line, with times such as 16:00, or begin the reason with another word",
-					planned, text))
-			}
-		}
-		if over > 0 {
-			notes = append(notes, fmt.Sprintf("%s: %s in the past", planned, events.Count(over, "window")))
 		}
 	}
-	return append(notes, notesOnLostWindows(s)...)
+	return notes
 }
 
-// notesOnLostWindows names the groups whose _maintenance doesn't count for a host, because another group's comes first. People who use
-// groups as tags expect both to count. One host is the example for each pair of groups.
-func notesOnLostWindows(s confdir.Snapshot) (notes []string) {
-	unplanned := map[string]bool{}
-	for _, g := range s.Groups {
-		unplanned[g.Name] = len(g.About.Windows) == 0
-	}
-	seen := map[[2]string]bool{}
-	for _, h := range s.Hosts {
-		for _, group := range h.Groups {
-			pair := [2]string{h.PlannedGroup, group}
-			if h.PlannedGroup == "" || group == h.PlannedGroup || unplanned[group] || seen[pair] {
-				continue
-			}
-			seen[pair] = true
-			file := func(group string) string { return setting.File(h.Host, group, confdir.MaintenanceFile) }
-			notes = append(notes, fmt.Sprintf("%s: doesn't count for hosts that also have %s, such as %s; write the windows of both into %s",
-				file(group), file(h.PlannedGroup), h.Host, file("")))
+// notesOnWindows is notesOnHosts for one file _maintenance.
+func notesOnWindows(file string, windows []events.Window, now time.Time) (notes []string) {
+	over := 0
+	for _, w := range windows {
+		if len(w.Days) == 0 && w.Until.Before(now) {
+			over++
 		}
+		if word, _, _ := strings.Cut(w.Because, " "); slices.Contains(rareZones, strings.Trim(word, "()[],;:.")) {
+			notes = append(notes, fmt.Sprintf("%s: %q counts as the reason, not as a time zone; replace it with a name such as Europe/Berlin, or begin the reason with another word",
+				file, word))
+		}
+		if text := moreTime.FindString(w.Because); text != "" {
+			notes = append(notes, fmt.Sprintf("%s: %q counts as the reason, not as a time; write one window a line, with times such as 16:00, or begin the reason with another word",
+				file, text))
+		}
+	}
+	if over > 0 {
+		notes = append(notes, fmt.Sprintf("%s: %s in the past", file, events.Count(over, "window")))
 	}
 	return notes
 }
