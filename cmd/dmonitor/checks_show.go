@@ -153,7 +153,7 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 	d.Run, secrets, _ = d.Shown()
 	o := origin{file: confdir.FileOf(d), node: d.From}
 	o.lines, o.here = lines(o.file, d.Edited)
-	about, planned := confdir.HostFilesOf(h)
+	about, _ := confdir.HostFilesOf(h)
 	host := origin{file: about, node: h.From}
 	if about != "" {
 		host.lines, host.here = lines(about, h.Edited)
@@ -188,9 +188,12 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 		add(host, "note", h.Note)
 	}
 	add(host, "runbook", h.Runbook)
-	at, _ := lines(planned, h.Planned)
-	for n, w := range h.Windows {
-		all = append(all, checkSetting{Name: "maintenance", Value: windowText(w), Source: planned, Line: at[strconv.Itoa(n+1)]})
+	for _, p := range h.AllPlans() {
+		file := setting.File(h.Host, p.Group, confdir.MaintenanceFile)
+		at, _ := lines(file, p.Edited)
+		for n, w := range p.Windows {
+			all = append(all, checkSetting{Name: "maintenance", Value: windowText(w), Source: file, Line: at[strconv.Itoa(n+1)]})
+		}
 	}
 	return all
 }

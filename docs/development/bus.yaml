@@ -1174,6 +1174,16 @@ components:
         groups: {type: array, maxItems: 64, items: {$ref: '../asyncapi.yaml#/components/schemas/Test'}, description: The groups that the host is in.}
         group: {$ref: '../asyncapi.yaml#/components/schemas/Test', description: 'The group whose _host it is. Missing: the host''s own.'}
         planned_group: {$ref: '../asyncapi.yaml#/components/schemas/Test', description: 'The same for _maintenance.'}
+        plans:
+          type: array
+          description: Each _maintenance of a host that has several. The field maintenance then has the first 64 of all their windows.
+          items:
+            type: object
+            required: [edited]
+            properties:
+              group: {$ref: '../asyncapi.yaml#/components/schemas/Test', description: 'Missing: the host''s own.'}
+              edited: {type: string, format: date-time}
+              windows: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Window'}}
     Rota:
       type: object
       required: [name, turns, edited]

@@ -23,7 +23,10 @@ func (f *flaws) groups() {
 		}
 	}
 	for _, h := range f.catalog.Hosts {
-		named[h.Group], named[h.PlannedGroup] = true, true
+		named[h.Group] = true
+		for _, p := range h.AllPlans() {
+			named[p.Group] = true
+		}
 	}
 	for _, l := range f.catalog.Lists {
 		dir := path.Join(GroupsDir, l.Group)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -97,9 +98,9 @@ func backdated(c events.Contribution, theirs index) events.Contribution {
 	c.Off = changed(c.Off, func(o *events.OffCheck) { lose(ownFile(o.Check), &o.Edited) })
 	c.Checks = changed(c.Checks, func(d *events.Definition) { lose(confdir.FileOf(*d), &d.Edited) })
 	c.Hosts = changed(c.Hosts, func(h *events.HostFile) {
-		about, planned := confdir.HostFilesOf(*h)
+		about, _ := confdir.HostFilesOf(*h)
 		lose(about, &h.Edited)
-		lose(planned, &h.Planned)
+		h.SetPlans(changed(h.AllPlans(), func(p *events.Plan) { lose(setting.File(h.Host, p.Group, confdir.MaintenanceFile), &p.Edited) }))
 	})
 	if c.Logins.Provider != nil {
 		c.Logins.Provider = new(*c.Logins.Provider)

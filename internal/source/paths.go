@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -55,9 +56,11 @@ func Paths(c *events.Contribution) iter.Seq2[string, time.Time] {
 			add(confdir.FileOf(c.Checks[i]), c.Checks[i].Edited)
 		}
 		for i := 0; more && i < len(c.Hosts); i++ {
-			about, planned := confdir.HostFilesOf(c.Hosts[i])
+			about, _ := confdir.HostFilesOf(c.Hosts[i])
 			add(about, c.Hosts[i].Edited)
-			add(planned, c.Hosts[i].Planned)
+			for _, p := range c.Hosts[i].AllPlans() {
+				add(setting.File(c.Hosts[i].Host, p.Group, confdir.MaintenanceFile), p.Edited)
+			}
 		}
 	}
 }

@@ -77,7 +77,7 @@ func (f plannedFile) whyUnseen(c events.Catalog, isParent bool) (why, remedy str
 func plannedFiles(s confdir.Snapshot) (all []plannedFile) {
 	for _, h := range s.Hosts {
 		if _, path := confdir.HostFilesOf(h); path != "" && h.PlannedGroup == "" {
-			all = append(all, plannedFile{path, h.Host, h.Windows})
+			all = append(all, plannedFile{path, h.Host, h.AllPlans()[0].Windows})
 		}
 	}
 	for _, g := range s.Groups {
@@ -86,13 +86,14 @@ func plannedFiles(s confdir.Snapshot) (all []plannedFile) {
 	return all
 }
 
-// hostsByPlannedFile returns the hosts for which each file counts, by its path in lower case. A host's own file replaces that of its group.
+// hostsByPlannedFile returns the hosts for which each file counts, by its path in lower case.
 func hostsByPlannedFile(c events.Catalog) map[string][]string {
 	hosts := map[string][]string{}
 	for name, h := range c.Hosts {
-		_, path := confdir.HostFilesOf(h)
-		path = strings.ToLower(path)
-		hosts[path] = append(hosts[path], name)
+		for _, p := range h.AllPlans() {
+			path := strings.ToLower(setting.File(h.Host, p.Group, confdir.MaintenanceFile))
+			hosts[path] = append(hosts[path], name)
+		}
 	}
 	return hosts
 }

@@ -33,7 +33,7 @@ func TestUnseenMaintenance(t *testing.T) {
 		"unless both have it":     {map[string]string{own: window, "hosts.d/gate/_maintenance": window, page: web, about: "parents: [db, gate]\n"}, ""},
 		"a group has one note":    {map[string]string{shared: window, hosts: "db\ngate\n", page: web}, shared + ":3: "},
 		"one member is enough":    {map[string]string{shared: window, hosts: "db\nwww\n", page: web}, ""},
-		"unless it has its own":   {map[string]string{shared: window, hosts: "db\nwww\n", page: web, "hosts.d/www/_maintenance": "mon 02:00 for 1h\n"}, shared},
+		"also if it has its own":  {map[string]string{shared: window, hosts: "db\nwww\n", page: web, "hosts.d/www/_maintenance": "mon 02:00 for 1h\n"}, ""},
 	} {
 		folder := fstest.MapFS{}
 		for _, host := range []string{"www", "db", "gate"} {

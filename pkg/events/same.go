@@ -116,5 +116,6 @@ func sameValue(a, b reflect.Value) bool {
 func (h *HostFile) equal(o *HostFile) bool {
 	return h.Host == o.Host && h.Address == o.Address && slices.Equal(h.Parents, o.Parents) && h.Note == o.Note && h.Runbook == o.Runbook &&
 		h.Edited.Equal(o.Edited) && (len(h.Windows)+len(o.Windows) == 0 || reflect.DeepEqual(h.Windows, o.Windows)) &&
-		h.Planned.Equal(o.Planned) && h.From == o.From && slices.Equal(h.Groups, o.Groups) && h.Group == o.Group && h.PlannedGroup == o.PlannedGroup
+		h.Planned.Equal(o.Planned) && h.From == o.From && slices.Equal(h.Groups, o.Groups) && h.Group == o.Group && h.PlannedGroup == o.PlannedGroup &&
+		(len(h.Plans)+len(o.Plans) == 0 || reflect.DeepEqual(h.Plans, o.Plans))
 }

@@ -56,7 +56,7 @@ func TestEveryFieldCountsOrIsKnownNotTo(t *testing.T) {
 		{"secrets.d/db", "Name Differ", "", func(c *events.Contribution) any { return &c.Secrets[0] }},
 		{"status.d/shop", "Name", "", func(c *events.Contribution) any { return &c.Pages[0] }},
 		{"status.d/shop", "", "", func(c *events.Contribution) any { return &c.Pages[0].Components[0] }},
-		{"hosts.d/mail/_host", "Host Windows Groups Group PlannedGroup", "Planned", func(c *events.Contribution) any { return &c.Hosts[0] }},
+		{"hosts.d/mail/_host", "Host Windows Groups Group PlannedGroup Plans", "Planned", func(c *events.Contribution) any { return &c.Hosts[0] }},
 		{"hosts.d/mail/_maintenance", "", "", func(c *events.Contribution) any { return &c.Hosts[0].Windows[0] }},
 	} {
 		first := folder()

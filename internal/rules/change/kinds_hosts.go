@@ -70,12 +70,11 @@ func newer(edited time.Time, source string, than File) bool {
 func maintenance(c *events.Catalog) map[string]File {
 	all := map[string]File{}
 	for _, h := range c.Hosts {
-		if h.Planned.IsZero() {
-			continue
-		}
-		path, name := hostFile(h.Host, h.PlannedGroup, "_maintenance")
-		if old, ok := all[path]; !ok || h.Planned.After(old.Edited) {
-			all[path] = File{Path: path, Edited: h.Planned, name: name, Settings: []Setting{{"windows", windows(h.Windows), ByName}}}
+		for _, p := range h.AllPlans() {
+			path, name := hostFile(h.Host, p.Group, "_maintenance")
+			if old, ok := all[path]; !ok || p.Edited.After(old.Edited) {
+				all[path] = File{Path: path, Edited: p.Edited, name: name, Settings: []Setting{{"windows", windows(p.Windows), ByName}}}
+			}
 		}
 	}
 	return all

@@ -50,10 +50,12 @@ func (c *calendar) of(check events.Check) (all []occurrence) {
 		}
 	}
 	host := c.Catalog.Hosts[check.Host]
-	for _, w := range host.Windows {
-		if text, public := events.PublicReason(w.Because); public {
-			for _, i := range c.window(w) {
-				all = append(all, occurrence{interval: i, text: text, known: host.Planned, daily: len(w.Days) > 1})
+	for _, p := range host.AllPlans() {
+		for _, w := range p.Windows {
+			if text, public := events.PublicReason(w.Because); public {
+				for _, i := range c.window(w) {
+					all = append(all, occurrence{interval: i, text: text, known: p.Edited, daily: len(w.Days) > 1})
+				}
 			}
 		}
 	}
