@@ -59,8 +59,10 @@ func futureOf(c *events.Catalog, now time.Time) map[string][]string {
 	}
 	for _, host := range keysOfBoth(c.Hosts, nil) {
 		h := c.Hosts[host]
-		for _, w := range h.Windows {
-			f.addDates(setting.File(h.Host, h.PlannedGroup, "_maintenance"), w.From, w.Until, host)
+		for _, p := range h.AllPlans() {
+			for _, w := range p.Windows {
+				f.addDates(setting.File(h.Host, p.Group, "_maintenance"), w.From, w.Until, host)
+			}
 		}
 	}
 	return f.lines

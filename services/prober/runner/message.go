@@ -46,6 +46,9 @@ func appendRun(b []byte, r *events.Run) []byte {
 	for _, s := range r.Args {
 		b = appendString(b, s)
 	}
+	if r.Address != "" { // Between the installation of a release and the restart, the two sides differ.
+		b = appendString(b, r.Address)
+	}
 	return b
 }
 
@@ -58,6 +61,9 @@ func parseRun(body []byte) (r events.Run, ok bool) {
 		for i := range r.Args {
 			r.Args[i] = f.text()
 		}
+	}
+	if len(f.rest) > 0 {
+		r.Address = f.text()
 	}
 	return r, f.done()
 }
