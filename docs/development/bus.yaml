@@ -699,6 +699,7 @@ components:
         late: {type: integer, minimum: 0, description: How many jobs were dropped since the start because they were late.}
         leaving: {type: boolean, description: The prober is stopping. This is its last message.}
         withheld: {type: array, maxItems: 20, items: {$ref: '#/components/schemas/Withheld'}, description: Plugins that are installed but don't work.}
+        own: {type: array, items: {$ref: '../asyncapi.yaml#/components/schemas/Test'}, description: Those of plugins that replace an included plugin.}
         site_proof: {type: string, maxLength: 256, description: 'Shows that the node really is at its site.'}
         arbiter: {type: boolean, description: 'The node has an arbiter, in the same process.'}
         format: {type: integer, description: 'The format of its release, which says what features it has. Without the field: 3 or older.'}

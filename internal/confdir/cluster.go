@@ -17,7 +17,8 @@ const ClusterFile = "cluster.yaml"
 
 var clusterKeys = append([]string{"smtp_url", "smtp_password", oauthKey, "mail_from", "url", "public_url", "public_listen", "heartbeat_url", checkFromKey}, httpsKeys...)
 
-// ReadCluster reads only ClusterFile. The snapshot has Cluster, unless the file is missing, empty or bad, and the secrets in the file.
+// ReadCluster reads only ClusterFile. The snapshot has Cluster and the secrets in the file, unless the file is missing, empty, or has a
+// mistake outside check_from.
 func ReadCluster(fsys fs.FS) (Snapshot, Problems) {
 	r := &reader{fsys: fsys}
 	r.cluster()
@@ -35,6 +36,9 @@ func (r *reader) cluster() {
 	}
 	c, own, problems := parseCluster(data, r.mode(ClusterFile), edited)
 	r.problems = append(r.problems, problems...)
+	if len(problems) > 0 { // If only check_from has mistakes, the mail server must still work.
+		c, own, problems = parseCluster(checkFromLines.ReplaceAll(data, nil), r.mode(ClusterFile), edited)
+	}
 	if len(problems) > 0 {
 		return
 	}
@@ -130,7 +134,12 @@ func (l *lines) mailSecret(value scalar, what string, mode fs.FileMode, own map[
 // keepCluster is Keep for cluster.yaml. What is secret in it is kept with the secrets.
 func (s *Snapshot) keepCluster(old, fresh Snapshot, problems Problems) {
 	s.Cluster = fresh.Cluster
-	if s.Cluster == nil && problems.Cover(ClusterFile) {
+	switch {
+	case old.Cluster == nil || !problems.Cover(ClusterFile):
+	case s.Cluster == nil:
 		s.Cluster = old.Cluster
+	case s.Cluster.CheckFrom == nil: // The mistake is in check_from.
+		s.Cluster = new(*fresh.Cluster)
+		s.Cluster.CheckFrom = old.Cluster.CheckFrom
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
@@ -15,6 +16,9 @@ const (
 	checkFromKey   = "check_from"
 	writeCheckFrom = `write each entry as "- hosts: [192.168.0.0/16]", with "nodes: [home]" below hosts`
 )
+
+// checkFromLines finds check_from with its entries, also if they aren't valid YAML, or have lost their indentation.
+var checkFromLines = regexp.MustCompile(`(?m)^check_from *:.*(?:\n(?:(?:[ \t\r#-]|hosts:|nodes:).*)?$)*`)
 
 // checkFrom reads the entries of check_from.
 func (l *lines) checkFrom(f field) (all []events.CheckFrom) {
@@ -56,7 +60,7 @@ func validHostsOrNetwork(s string) error {
 	}
 }
 
-// checkFrom reports the nodes and groups in check_from that don't exist.
+// checkFrom reports the nodes and groups in check_from that don't exist, and the patterns that no host's name can match.
 func (f *flaws) checkFrom(nodes []string) {
 	if f.catalog.Cluster == nil {
 		return
@@ -66,7 +70,18 @@ func (f *flaws) checkFrom(nodes []string) {
 		for _, pattern := range entry.Hosts {
 			if group := events.GroupOf(pattern); group != "" && f.catalog.Groups[group] == nil && !f.isEmptyGroup(group) {
 				f.report(ClusterFile, fmt.Sprintf("%s: there is no group %s", checkFromKey, quoted(group)), f.otherGroup(group))
+			} else if !canMatch(pattern) {
+				f.report(ClusterFile, fmt.Sprintf("%s: %s can match no host", checkFromKey, quoted(pattern)), `write for example "*.lan", or 192.168.0.0/16`)
 			}
 		}
 	}
+}
+
+// wildcards finds the parts of a pattern that stand for other characters.
+var wildcards = regexp.MustCompile(`[*?]|\[[^]]*]`)
+
+// canMatch reports whether a value of hosts is a group or a network, or a host could have a name that matches it.
+func canMatch(pattern string) bool {
+	isNetwork := strings.Contains(pattern, "/")
+	return isNetwork || events.GroupOf(pattern) != "" || events.ValidateHost(wildcards.ReplaceAllString(pattern, "x")) == nil
 }

@@ -42,6 +42,37 @@ func TestCheckFrom(t *testing.T) {
 	}
 }
 
+// Whatever is wrong in check_from, the other keys are in force, and so is the last valid check_from.
+func TestMistakeInCheckFromSparesTheMailServer(t *testing.T) {
+	t.Parallel()
+	old, _ := ReadCluster(oneFile(ClusterFile, withCheckFrom, 0o644))
+	for _, bad := range []string{
+		"check_from:\n", "check_from: home\n", "check_from:\n- hosts: [*.lan]\n\n# at home\n  nodes: [home]\n",
+		"check_from:\r\n  - hosts: [a\r\n\r\n    nodes: [Home]\r\n", "check_from:\n  - hosts: [a]\nnodes: [home]\n", withCheckFrom + withCheckFrom,
+	} {
+		fresh, problems := ReadCluster(oneFile(ClusterFile, "smtp_url: smtp://mail.example.com\n"+bad+"mail_from: a@example.com\n", 0o644))
+		c := Keep(old, fresh, problems).Cluster
+		if len(problems) == 0 || c.SMTPURL == "" || c.MailFrom == "" || len(c.CheckFrom) != 2 {
+			t.Errorf("%q: %+v, %v", bad, c, problems)
+		}
+	}
+	if s, _ := ReadCluster(oneFile(ClusterFile, withCheckFrom+"smtp_ur: a\nmail_from: a@example.com\n", 0o644)); s.Cluster != nil {
+		t.Errorf("with a mistake in another key: %+v", s.Cluster)
+	}
+}
+
+func TestPatternThatCanMatchNoHost(t *testing.T) {
+	t.Parallel()
+	for pattern, notes := range map[string]int{
+		".lan": 1, "192.168.": 1, "*.lan.": 1, "^nas$": 1, "*.lan": 0, "nas[0-9].lan": 0, "192.168.*": 0, "fd00::1": 0, "10.0.0.0/8": 0,
+	} {
+		s, problems := ReadCluster(oneFile(ClusterFile, `check_from: [{hosts: ["`+pattern+`"], nodes: [home]}]`, 0o644))
+		if flaws := Flaws(s.Catalog("home"), nil, 0); len(problems) > 0 || len(flaws) != notes {
+			t.Errorf("%s: %v, %v; want %d notes", pattern, problems, flaws, notes)
+		}
+	}
+}
+
 func TestFlawsOfCheckFrom(t *testing.T) {
 	t.Parallel()
 	s, problems := Read(fstest.MapFS{

@@ -24,6 +24,9 @@ type Problem struct {
 
 	// MissingSecret is the name of a secret, if the problem is that the file names it and no source has it.
 	MissingSecret string `json:"-"`
+
+	// Plugin is the name of an included plugin, if the problem is that it refuses the file's arguments.
+	Plugin string `json:"-"`
 }
 
 // missingFolder is the message if there is no directory.

@@ -26,6 +26,7 @@ type Node struct {
 	Format int
 	Prober bool // it only runs checks
 	Down   bool
+	Own    []string // see events.Presence.Own; empty while it is down
 }
 
 // tooOld returns a problem for each node that can't run beside this one, by the node's name. A remote prober only casts its vote, so its

@@ -79,19 +79,19 @@ func (s signs) nodes() []Node {
 			down(name, t.Prober)
 		}
 	}
-	up := func(name string, format int, prober bool) {
-		n := Node{Name: name, Format: cmp.Or(format, unsaid), Prober: prober}
+	up := func(name string, format int, prober bool, own []string) {
+		n := Node{Name: name, Format: cmp.Or(format, unsaid), Prober: prober, Own: own}
 		if other, ok := all[name]; ok && !other.Down { // A node may have several processes.
 			n.Format, n.Prober = min(n.Format, other.Format), n.Prober && other.Prober
 		}
 		all[name] = n
 	}
 	for _, m := range s.members {
-		up(m.Name, m.Format, false)
+		up(m.Name, m.Format, false, nil)
 	}
 	listed := slices.Collect(maps.Values(names)) // A member that is far away answers too late.
 	for _, p := range s.present {
-		up(p.Node, p.Format, !p.Arbiter && !slices.Contains(listed, p.Node))
+		up(p.Node, p.Format, !p.Arbiter && !slices.Contains(listed, p.Node), p.Own)
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
 }

@@ -35,7 +35,8 @@ func vet(e *proc.Env, s confdir.Snapshot, merged *mergedFolder, scope source.Sco
 	secrets := namedSecrets(s, merged, e, e.Config)
 	pages := pageMail{folder: s, merged: merged, scope: scope, secrets: secrets, inEnv: accountIn(e), keyless: merged.ring == nil}
 	pageProblems, pageNotes := pages.judge()
-	return slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets), checkHeartbeat(secrets), pageProblems), slices.Concat(
+	problems := slices.Concat(checkChannels(s, e, secrets), checkMailServer(secrets), checkHeartbeat(secrets), pageProblems, refusedArguments(s, e))
+	return problems, slices.Concat(
 		notesOnBeats(s), notesOnPages(s), pageNotes, notesOnChannels(s, secrets), notesOnMailServer(secrets), notesOnHosts(s, merged, time.Now()),
 		unusablePlugins(withRealPlugins(s), e, installed, nil), notesOnSecrets(s, e, nil),
 	)

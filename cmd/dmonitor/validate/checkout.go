@@ -2,6 +2,7 @@ package validate
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +25,9 @@ func Checkout(dir string, e *proc.Env) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	verdict, err := apply.Checkout(folder, apply.NodeOf(e), vetCheckout, time.Now())
+	node := apply.NodeOf(e)
+	node.Plugins = append(node.Plugins, filepath.Join(dir, "plugins")) // A repository may have the nodes' own plugins, too.
+	verdict, err := apply.Checkout(folder, node, vetCheckout, time.Now())
 	if err != nil {
 		return Report{}, err
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/desk/apply"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
@@ -88,6 +90,20 @@ func (m *mergedFolder) stillMissing(missing confdir.Problems) confdir.Problems {
 		file := strings.ToLower(p.Needs)
 		return recipients[file].Path != "" || rotas[file].Path != ""
 	})
+}
+
+// onNodes is apply.OnNodes if the cluster runs. It asks for the nodes only if their answer can matter.
+func (m *mergedFolder) onNodes(ask Ask, refused confdir.Problems, folder *events.Cluster) confdir.Problems {
+	matters := len(refused) > 0 || folder != nil && len(folder.CheckFrom) > 0
+	if m == nil || !m.live || !matters {
+		return refused
+	}
+	var nodes []feature.Node
+	_ = ask(func(ctx context.Context, b *bus.Bus) (err error) { // Without an answer, the folder is judged alone.
+		nodes, err = feature.Nodes(ctx, b)
+		return err
+	})
+	return apply.OnNodes(refused, folder, m.next, nodes)
 }
 
 // knownNodes returns the nodes and remote probers that are up, or whose absence is a problem. It listens for a moment.

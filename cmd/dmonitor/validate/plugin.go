@@ -70,7 +70,10 @@ func unusablePlugins(s confdir.Snapshot, e *proc.Env, known []string, u *user.Us
 		known = append(known, strings.TrimPrefix(name, plugin.Prefix))
 	}
 	known = append(known, events.WebPlugin)
-	notes = slices.Concat(deadLinks(s, e), refusedArguments(s, e))
+	notes = deadLinks(s, e)
+	for _, p := range judgeArguments(s, e, withheldLogin) {
+		notes = append(notes, p.String())
+	}
 	for _, d := range s.Checks {
 		if slices.Contains(known, d.Plugin) || beat.Is(d.Run) {
 			continue
@@ -90,8 +93,29 @@ func unusablePlugins(s confdir.Snapshot, e *proc.Env, known []string, u *user.Us
 	return notes
 }
 
-// refusedArguments lists the files whose arguments an included plugin refuses. Their checks never have a result.
-func refusedArguments(s confdir.Snapshot, e *proc.Env) (notes []string) {
+// refusedArguments lists the files whose arguments an included plugin refuses. Their checks would never have a result.
+func refusedArguments(s confdir.Snapshot, e *proc.Env) confdir.Problems {
+	return judgeArguments(withRealPlugins(s), e, func(r events.Run) (p confdir.Problem) {
+		if err := plugins.Validate(r.Plugin, r.Host, r.Args); err != nil {
+			p.Message = fmt.Sprintf("%s%s refuses its arguments: %v", plugin.Prefix, r.Plugin, err)
+			p.Remedy = "correct args; man dmonitor-plugins lists the options"
+			p.Plugin = r.Plugin
+		}
+		return p
+	})
+}
+
+// withheldLogin is only a note, because the host's name may lead to the node itself.
+func withheldLogin(r events.Run) (p confdir.Problem) {
+	if plugins.WithholdsLogin(r.Plugin, r.Host, r.Args) {
+		p.Message = plugin.Prefix + r.Plugin + " doesn't send its login without TLS, so the check has no result"
+		p.Remedy = `use https, or allow it: add --cleartext to args, or write a check with url and "cleartext: true"`
+	}
+	return p
+}
+
+// judgeArguments lists what judge finds in the checks of included plugins, once for each file. An empty message means nothing.
+func judgeArguments(s confdir.Snapshot, e *proc.Env, judge func(events.Run) confdir.Problem) (found confdir.Problems) {
 	catalog, seen := s.Catalog(e.Node), map[string]bool{}
 	for _, d := range catalog.Sorted() {
 		file := confdir.FileOf(d)
@@ -99,26 +123,13 @@ func refusedArguments(s confdir.Snapshot, e *proc.Env) (notes []string) {
 			continue
 		}
 		seen[file] = true
-		if p := argumentsProblem(d.Run); p.Message != "" && machine.IsIncluded(e, d.Plugin) {
+		if p := judge(d.Run); p.Message != "" && machine.IsIncluded(e, d.Plugin) {
 			lineOf, _ := confdir.Lines(os.DirFS(e.Config), file, d.Edited)
-			p.File, p.Line = file, lineOf["args"]
-			notes = append(notes, p.String())
+			p.File, p.Line, p.Key = file, lineOf["args"], "args"
+			found = append(found, p)
 		}
 	}
-	return notes
-}
-
-// argumentsProblem returns why an included plugin has no result with these arguments; the message is empty if nothing is wrong.
-func argumentsProblem(r events.Run) (p confdir.Problem) {
-	switch err := plugins.Validate(r.Plugin, r.Host, r.Args); {
-	case err != nil:
-		p.Message = fmt.Sprintf("%s%s refuses its arguments: %v", plugin.Prefix, r.Plugin, err)
-		p.Remedy = "the check has no result until you correct args; man dmonitor-plugins lists the options"
-	case plugins.WithholdsLogin(r.Plugin, r.Host, r.Args):
-		p.Message = plugin.Prefix + r.Plugin + " doesn't send its login without TLS, so the check has no result"
-		p.Remedy = `use https, or allow it: add --cleartext to args, or write a check with url and "cleartext: true"`
-	}
-	return p
+	return found
 }
 
 // deadLinks lists the links in the user's own plugin folders that lead nowhere, if a check needs them. No other plugin runs instead.

@@ -107,6 +107,11 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 		problems = append(problems, *problem)
 	}
 	problems = append(problems, checkSettings(&e, who, snapshot.Nodes, o.Dir == "" && problem == nil)...)
+	another := !folder.Same(dir, installed)
+	if another { // Its files may be copied into the one in use, which has further plugins.
+		e.Plugins = append([]string{filepath.Join(installed, "plugins")}, e.Plugins...)
+	}
+	problems = append(problems, merged.onNodes(o.Ask, refusedArguments(snapshot, &e), snapshot.Cluster)...)
 	v := summarise(snapshot, problems)
 	v.User, v.WhyUser, v.Zone, v.Rotas = who.Name, who.Why, defaults.Zone, rotasOf(snapshot, merged)
 	v.Ignored = ignoredFiles(snapshot, &e, installed)
@@ -121,10 +126,6 @@ func Folder(ctx context.Context, o Options) (Report, error) {
 	v.Notes = append(v.Notes, notesOnPublic(who.FS(dir), snapshot, merged, e.Node)...)
 	v.Notes = append(v.Notes, notesOnZones(who.FS(dir), defaults.Zone)...)
 	v.Notes = append(v.Notes, notesOnFlaws(o.Ask, snapshot, merged, &e, installed, problems)...)
-	another := !folder.Same(dir, installed)
-	if another { // Its files may be copied into the one in use, which has further plugins.
-		e.Plugins = append([]string{filepath.Join(installed, "plugins")}, e.Plugins...)
-	}
 	v.Notes = append(v.Notes, notesOnPlugins(ctx, withRealPlugins(snapshot), &e, o.Stderr)...)
 	v.Notes = append(v.Notes, notesOnSecrets(snapshot, &e, machine.PluginUser(machine.UnitDirs))...)
 	if unheard := v.Checks > 0 && v.Recipients == 0; unheard && o.Dir == "" {

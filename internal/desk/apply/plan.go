@@ -66,7 +66,7 @@ func (a Applier) plan(r Request, s state, now time.Time) plan {
 	sources := append(slices.Clone(others), d.next)
 	after := events.Merge(sources)
 	more, vetted := a.vet(d, after, source.AllSources, now)
-	problems = slices.Concat(problems, source.MissingRecipients(d.tree, d.read, after), more)
+	problems = slices.Concat(problems, source.MissingRecipients(d.tree, d.read, after), OnNodes(more, d.read.Cluster, after, s.nodes))
 	if len(problems) > 0 {
 		return plan{Result: Refused(r, problems)}
 	}
