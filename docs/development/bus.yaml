@@ -542,7 +542,7 @@ components:
         prober: {type: boolean, description: 'For the kind node: it is a remote prober, which is no member of the bus.'}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
-        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, covered, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
+        code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, mistake, covered, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
         quotes: {type: string, maxLength: 256, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
     BlindCheck:
       type: object
@@ -553,6 +553,7 @@ components:
         able: {type: integer, minimum: 0, description: How many sites can run the check.}
         agree: {type: integer, minimum: 1, maximum: 64, description: How many sites have to agree.}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
+        mistake_on: {type: string, description: 'The node whose file for the check has a mistake, so that the check isn''t in the configuration.'}
     Uncommitted:
       type: object
       required: [v, by, since]

@@ -277,7 +277,7 @@ func (s *Status) findMissingRecipients(time.Time) []Finding {
 		return []Finding{{What: "UNTOLD", Text: "nobody is notified of outages", Remedy: "add a file named after a mail address to alert.d, or run: dmonitor notify --add ADDRESS", Later: true}}
 	case s.Recipients > 0 && s.Operators == 0:
 		return []Finding{{
-			What: "UNTOLD", Text: "nobody is notified when dmonitor itself has problems",
+			What: "UNTOLD", Text: "nobody is notified when dmonitor itself has problems, except of blind checks",
 			Remedy: `write "operator: true" into a file of alert.d`, Later: true,
 		}}
 	}

@@ -46,6 +46,8 @@ type Problem struct {
 	Cause string `json:"cause,omitempty"`
 	// Source has the file that the problem is in, if no node's folder has it.
 	Source string `json:"source,omitempty"`
+	// Check, as HOST/TEST, doesn't run because of this mistake in a file. If several checks don't, it is the first of them.
+	Check string `json:"check,omitempty"`
 }
 
 // Tidy changes a report so that Validate accepts it: it cleans and cuts text, sorts the problems, and drops those beyond

@@ -15,6 +15,9 @@ func (t Trouble) Remedy(role Role) string {
 	if t.Kind == TroubleBlind && t.isOverload() {
 		return "the OVERLOAD lines of dmonitor status say which checks take too much, and what to do"
 	}
+	if t.Kind == TroubleBlind && t.Code == "mistake" {
+		return "correct or remove the file; dmonitor validate on that node lists all mistakes"
+	}
 	return t.TroubleKey.Remedy(role)
 }
 

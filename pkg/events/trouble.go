@@ -142,6 +142,9 @@ type BlindCheck struct {
 	Able   int    `json:"able"`   // sites that can run it
 	Agree  int    `json:"agree"`  // sites needed
 	Reason string `json:"reason"` // one sentence for people
+
+	// MistakeOn is the node whose file for the check has a mistake, so that the check isn't in the configuration. Otherwise it is empty.
+	MistakeOn string `json:"mistake_on,omitempty"`
 }
 
 // TroubleID returns the id of a trouble, made from its key and the time it was found.

@@ -22,8 +22,8 @@ const (
 	shownReason = 600
 )
 
-// watchRecipients reports to the state machine who can't be notified, which certificates fail, which senders are refused, and which
-// nodes keep dying or are too old.
+// watchRecipients reports to the state machine who can't be notified, which certificates fail, which senders are refused, which
+// nodes keep dying or are too old, and which files have mistakes.
 func (a *Arbiter) watchRecipients(ctx context.Context) {
 	for sleep.For(ctx, unreachedEvery) {
 		all, err := a.bus.AskHealth(ctx)
@@ -32,6 +32,9 @@ func (a *Arbiter) watchRecipients(ctx context.Context) {
 			a.putTrouble(ctx, trouble.Uncertified{Problems: uncertified(all)})
 			a.putTrouble(ctx, trouble.RefusedSenders{Problems: refusedSenders(all, time.Now())})
 			a.putTrouble(ctx, trouble.Answered{All: all})
+			if a.formats.Oldest() >= trouble.MistakesFormat {
+				a.putTrouble(ctx, trouble.Mistakes{All: all})
+			}
 		}
 	}
 }

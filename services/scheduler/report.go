@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -147,6 +148,7 @@ func problemOf(dir string, p confdir.Problem, inForce events.Catalog) events.Pro
 	return problem.New(problem.FileInvalid, events.Problem{
 		Subject: where, Cause: causeIn(p, effect),
 		Text: where + ": " + p.Message + effect, Remedy: p.Remedy, Urgent: noChecks || nobody,
+		Check: confdir.Unmonitored(os.DirFS(dir), p, inForce),
 	})
 }
 

@@ -107,6 +107,8 @@ func describeBlind(t events.Trouble, ended bool) sheet {
 		"if fewer nodes are enough, set agree in the check's file or DMONITOR_AGREE"
 	if troublecode.OfBlind(t) == troublecode.Overload {
 		do = "give the overloaded nodes less to do; " + t.Remedy(events.RoleUnknown)
+	} else if troublecode.OfBlind(t) == troublecode.Mistake {
+		do = t.Remedy(events.RoleUnknown)
 	}
 	s := sheet{
 		Title:     fmt.Sprintf("BLIND on %s (dmonitor)", checks),
@@ -122,10 +124,11 @@ func describeBlind(t events.Trouble, ended bool) sheet {
 		s.Sentences[0] = fmt.Sprintf("%s %s blind now: too few nodes can run %s. The first has been blind since %s.", checks, isAre(t.Total), itThem(t.Total), stamp(t.Began))
 	}
 	for _, c := range t.Checks[:min(len(t.Checks), events.MaxBlindListed)] {
-		s.Rows = append(s.Rows, []string{
-			cleanName(c.Check.String()),
-			fmt.Sprintf("%d can run it, %d needed: %s", c.Able, c.Agree, events.Cut(line(c.Reason), maxReason)),
-		})
+		why := fmt.Sprintf("%d can run it, %d needed: ", c.Able, c.Agree)
+		if c.MistakeOn != "" {
+			why = "a file has a mistake: "
+		}
+		s.Rows = append(s.Rows, []string{cleanName(c.Check.String()), why + events.Cut(line(c.Reason), maxReason)})
 	}
 	if more := t.Total - len(s.Rows); more > 0 {
 		s.More = fmt.Sprintf("and %d more", more)

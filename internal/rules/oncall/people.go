@@ -44,10 +44,10 @@ func OperatorSettings(c events.Catalog) []events.Recipient {
 	return slices.DeleteFunc(slices.Clone(c.Recipients), func(r events.Recipient) bool { return !r.Operator })
 }
 
-// Operators returns who is notified at a moment of a trouble of dmonitor itself that began earlier. If no operator is due, all are notified:
-// otherwise silence might not mean that all is OK.
-func Operators(c events.Catalog, began, now time.Time) []string {
-	all := OperatorSettings(c)
+// Operators returns who is notified at a moment of a trouble of dmonitor itself that began earlier, and lists some blind checks or none. If
+// no operator is due, all are notified: otherwise silence might not mean that all is OK.
+func Operators(c events.Catalog, blind []events.BlindCheck, began, now time.Time) []string {
+	all := OfTrouble(c, blind)
 	if to := Now(c, all, began, now); len(to) > 0 {
 		return to
 	}

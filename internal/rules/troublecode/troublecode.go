@@ -17,6 +17,7 @@ const (
 	Plain     Code = "plain"      // nothing beyond its kind
 	Overload  Code = "overload"   // blind: a node drops the check
 	Abstains  Code = "abstains"   // blind: the plugin runs, and says UNKNOWN
+	Mistake   Code = "mistake"    // blind: the check's file has a mistake
 	Covered   Code = "covered"    // blind, at its end: checks in a silence or maintenance are still blind
 	Gone      Code = "gone"       // node: it has been silent or stopped since the trouble began
 	NeverSeen Code = "never_seen" // node: the arbiter has waited since then for its first message

@@ -58,6 +58,9 @@ func (b *Board) refreshBlind(o *Overview, now time.Time) {
 		return
 	}
 	all := b.blindChecks(now, events.MaxBlindListed)
+	if len(all) == 0 && slices.ContainsFunc(o.Troubles, listsMistake) { // The board knows only configured checks.
+		return
+	}
 	o.blindReason = countBlind(o.Blind, len(all)-o.Blind)
 	o.blindCauses = blindCauses(all)
 	if slices.ContainsFunc(o.Problems, func(p Problem) bool { return IsUnjoined(p.Problem) }) {
@@ -65,6 +68,10 @@ func (b *Board) refreshBlind(o *Overview, now time.Time) {
 			o.blindCauses[i].Remedy = JoinFirst
 		}
 	}
+}
+
+func listsMistake(t OpenTrouble) bool {
+	return slices.ContainsFunc(t.Checks, func(c events.BlindCheck) bool { return c.MistakeOn != "" })
 }
 
 // countBlind says how many checks are blind. The summary counts those with an open outage as DOWN, so they are named apart.

@@ -15,6 +15,8 @@ type blindChecks struct {
 	presumed map[events.Check]bool   // listed by the open trouble, but not known here
 	clear    time.Time               // since when anyCounts is false
 	covers   func(events.Check) bool // see Covered; nil: nothing is
+
+	definitions []events.Definition // see Configured
 }
 
 // blindCheck is a blind check.
@@ -23,6 +25,8 @@ type blindCheck struct {
 	code    troublecode.Code
 	since   time.Time // or the end of its last silence or maintenance, if that is later
 	covered bool
+
+	reported time.Time // when MistakeOn last reported the mistake
 }
 
 func (c *blindChecks) isCovered(name events.Check) bool { return c.covers != nil && c.covers(name) }
@@ -71,8 +75,10 @@ func (c *blindChecks) drop(name events.Check, now time.Time) {
 }
 
 func (c *blindChecks) configured(checks []events.Definition, now time.Time) {
-	for name := range c.blind {
-		if events.FindDefinition(checks, name) == nil {
+	c.definitions = checks
+	for name, b := range c.blind {
+		isConfigured, hasMistake := events.FindDefinition(checks, name) != nil, b.MistakeOn != ""
+		if isConfigured == hasMistake { // The file was corrected, or the check was removed.
 			c.drop(name, now)
 		}
 	}
@@ -94,10 +100,14 @@ func Presumed(s *State) []events.Check {
 }
 
 // setPresumed marks the checks of an event as presumed blind, unless they are known to be blind.
-func (s *State) setPresumed(t *events.Trouble) {
+func (s *State) setPresumed(t *events.Trouble, now time.Time) {
 	clear(s.checks.presumed)
 	for _, b := range t.Checks {
-		if s.checks.blind[b.Check] == nil {
+		switch {
+		case s.checks.blind[b.Check] != nil:
+		case b.MistakeOn != "":
+			s.checks.addMistake(b, now)
+		default:
 			s.checks.presumed[b.Check] = true
 		}
 	}

@@ -7,6 +7,7 @@
 //
 //   - An event is proposed only if it is true and has been true for its grace (see Rules). A proposal that could not be written
 //     is dropped. If it is still true later, there is a new one.
+//   - A check that doesn't run because its file has a mistake counts as blind, although it isn't configured.
 //   - A check in a silence or maintenance doesn't count as blind, also for the end of that trouble. Its grace begins afterwards.
 //   - A key has at most one open trouble in the log. An event is proposed as the successor of the last one that this arbiter
 //     knows, and the events in the log are adopted, whichever arbiter wrote them. So a trouble is reported once, even across

@@ -119,6 +119,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.checks.cover(in.Is, now)
 	case Configured:
 		s.checks.configured(in.Checks, now)
+	case Mistakes:
+		s.checks.setMistakes(in.All, s.rules.Goodbye, now)
 	case NodePresent:
 		s.present(in.Node, now)
 		s.nodes[in.Node].prober = true
@@ -301,7 +303,7 @@ func (s *State) committed(t *events.Trouble, seq uint64, now time.Time) {
 	s.out = append(s.out, Decision{Kind: Adopted, Trouble: t})
 	switch t.Kind {
 	case events.TroubleBlind:
-		s.setPresumed(t)
+		s.setPresumed(t, now)
 	case events.TroubleMajority:
 		s.dropPublished(t, now)
 	case events.TroubleNode:

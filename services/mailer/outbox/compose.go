@@ -79,6 +79,7 @@ func (s *State) items(t thread) []letter.Item {
 	r := t.shown()
 	x, h := r.story, r.hand
 	item := letter.Item{Notice: h.notice, Attempt: h.attempt, Correction: h.notice.Stale != ""}
+	item.Trouble = s.troubleFor(item.Trouble, r.to)
 	if w := h.notice.Waited; w != nil {
 		item.Failure = w.Failure
 	}
@@ -116,6 +117,7 @@ func (s *State) items(t thread) []letter.Item {
 	}
 	opening.ID, opening.Remark = x.noticeID(1, r.to), nil
 	if x.topic.isTrouble() { // Its letter has one event, and says that it is over.
+		opening.Trouble = s.troubleFor(opening.Trouble, r.to)
 		opening.Closed = cmp.Or(x.ended, h.notice.Trouble.Time)
 		return []letter.Item{opening}
 	}

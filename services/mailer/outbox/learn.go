@@ -87,7 +87,7 @@ func (s *State) learnEvent(e Event, live bool) (x *story, isNew bool) {
 		x.latest = &e
 	}
 	s.learnAlert(x, e)
-	x.learnNet(e)
+	x.learnRecipients(e)
 	s.touch(t)
 	defer s.noteLatest(t)
 	if e.step() <= x.steps {

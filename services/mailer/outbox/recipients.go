@@ -8,8 +8,11 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// learnNet records that the safety net applies to a story, if one of its events says so.
-func (x *story) learnNet(e Event) {
+// learnRecipients records what an event says about the recipients of its story: that the safety net applies, or which checks are blind.
+func (x *story) learnRecipients(e Event) {
+	if e.Trouble != nil && !e.ends() && (e.step() >= x.steps || x.blind == nil) {
+		x.blind = e.Trouble.Checks
+	}
 	if e.Outage != nil && oncall.InNet(e.Outage) {
 		x.inNet = true
 	}
@@ -18,7 +21,7 @@ func (x *story) learnNet(e Event) {
 // recipients returns what the files of those say who may be notified of a story.
 func (x *story) recipients(c *events.Catalog) []events.Recipient {
 	if x.topic.isTrouble() {
-		return oncall.OperatorSettings(*c)
+		return oncall.OfTrouble(*c, x.blind)
 	}
 	return oncall.RecipientsIf(x.inNet, *c, x.topic.check)
 }
@@ -26,7 +29,7 @@ func (x *story) recipients(c *events.Catalog) []events.Recipient {
 // atOnce returns who is notified of an event of a story that isn't its end, and was decided at some time.
 func (x *story) atOnce(c *events.Catalog, decided time.Time) []string {
 	if x.topic.isTrouble() {
-		return oncall.Operators(*c, x.began, decided)
+		return oncall.Operators(*c, x.blind, x.began, decided)
 	}
 	return oncall.AtOnce(*c, x.recipients(c), x.began)
 }
@@ -61,4 +64,12 @@ func untimed(c *events.Catalog, t *topic) []events.Recipient {
 		return slices.DeleteFunc(oncall.OperatorSettings(*c), oncall.Timed)
 	}
 	return slices.DeleteFunc(c.RecipientSettings(t.check), oncall.Timed)
+}
+
+// troubleFor is oncall.TroubleFor. A mailer may send before it has the configuration.
+func (s *State) troubleFor(t *events.Trouble, to string) *events.Trouble {
+	if s.catalog == nil {
+		return t
+	}
+	return oncall.TroubleFor(*s.catalog, t, to)
 }

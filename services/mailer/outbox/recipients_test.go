@@ -152,3 +152,39 @@ func TestOrphansOfOneHostShareMessages(t *testing.T) {
 		})
 	}
 }
+
+func (w *world) aboutBlind(event events.TroubleEvent, step int, names ...string) Event {
+	e := w.trouble(event, step)
+	e.Trouble.TroubleKey = events.TroubleKey{Kind: events.TroubleBlind}
+	for _, name := range names {
+		e.Trouble.Checks = append(e.Trouble.Checks, events.BlindCheck{Check: check(name), Agree: 2})
+	}
+	e.Trouble.Total = len(names)
+	return e
+}
+
+func TestWithoutOperatorsBlindGoesToTheChecksRecipients(t *testing.T) {
+	w := upgraded(t, only("www", ann), only("db", bob), only("gw", boss))
+	w.commit(w.aboutBlind(events.Began, 1, db, www))
+	w.wait(hour)
+	w.commit(w.aboutBlind(events.Ended, 2))
+	w.wait(hour)
+	w.want(boss)
+	for to, host := range map[string]string{ann: "www", bob: "db"} {
+		mails := w.mails(to)
+		if len(mails) != 2 {
+			t.Fatalf("%s has %d mails; want BLIND and its end", to, len(mails))
+		}
+		if got := mails[0].Items[0].Trouble; got.Total != 1 || got.Checks[0].Host != host {
+			t.Errorf("%s reads of %v; want only %s", to, got.Checks, host)
+		}
+	}
+}
+
+func TestWithAnOperatorBlindGoesToNobodyElse(t *testing.T) {
+	w := upgraded(t, only("www", ann), operatorOf("gw", boss))
+	w.commit(w.aboutBlind(events.Began, 1, www))
+	w.wait(hour)
+	w.want(ann)
+	w.want(boss, "BEGAN ")
+}

@@ -79,6 +79,7 @@ type story struct {
 	released     time.Time // when one of its events last left the backlog; zero: none was parked
 	announced    time.Time // when an arbiter last said that it can't commit one of its events
 
+	blind           []events.BlindCheck // in its latest event that lists any
 	beginning, end  moment.Date
 	opening, latest *Event // kept only while they are needed
 	forWait         *Event // its beginning, until people know of it: an edit may make it wait, and then no log may be readable

@@ -63,7 +63,7 @@ func (in Uncommitted) apply(s *State) {
 	id, began := e.story()
 	x := s.storyOf(e.key(), id, began)
 	s.learnAlert(x, e)
-	x.learnNet(e)
+	x.learnRecipients(e)
 	x.announced = s.now
 	if e.ends() {
 		x.proposedEnd = moment.Past(e.decided(), s.now)

@@ -128,6 +128,7 @@ schemas:
             instance: {type: string, description: Differs between two processes with the same name.}
             arbiter: {type: boolean, description: The process also decides about outages.}
             plugins: {type: array, description: Those that it can run., items: {type: string}}
+            own: {type: array, description: Those of plugins that replace an included plugin., items: {type: string}}
             withheld:
               type: array
               description: Plugins that are installed, but would not work.
@@ -175,6 +176,7 @@ schemas:
             subject: {type: string, description: "What has the problem, such as a recipient or a file."}
             cause: {type: string, description: "The evidence, without the subject. Only compare it with that of other problems: its form may change."}
             source: {type: string, description: "The source that has the file, if no node's folder has it."}
+            check: {type: string, description: "The first check that doesn't run because of this mistake in a file, as HOST/TEST."}
       overload:
         type: array
         description: The nodes that drop runs.
