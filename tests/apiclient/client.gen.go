@@ -1187,6 +1187,9 @@ type Status struct {
 		Leaving *bool  `json:"leaving,omitempty"`
 		Node    string `json:"node"`
 
+		// Own Those of plugins that replace an included plugin.
+		Own *[]string `json:"own,omitempty"`
+
 		// Plugins Those that it can run.
 		Plugins *[]string `json:"plugins,omitempty"`
 
@@ -1252,6 +1255,9 @@ type Status struct {
 	Problems *[]struct {
 		// Cause The evidence, without the subject. Only compare it with that of other problems: its form may change.
 		Cause *string `json:"cause,omitempty"`
+
+		// Check The first check that doesn't run because of this mistake in a file, as HOST/TEST.
+		Check *string `json:"check,omitempty"`
 
 		// Code Which problem it is, whatever the text, such as disk-full. New releases add codes.
 		Code *string `json:"code,omitempty"`

@@ -10,7 +10,7 @@ var mayRead = map[string][]string{
 	"what people type, or write in their files": {
 		"cmd/dmonitor/heartbeat_add.go beatContent", "cmd/dmonitor/validate/hosts.go moreTime",
 		"internal/desk/backtestdesk/since.go ParseSince", "internal/desk/editor/form.go String", "internal/desk/notifydesk/link.go urlLine",
-		"internal/desk/filedesk/examples.go Beside",
+		"internal/desk/filedesk/examples.go Beside", "internal/confdir/cluster_check_from.go checkFromLines",
 		"internal/store/files/read.go keyInText", "internal/view/board/search.go hasWord", "internal/view/times.go readSpan",
 		"internal/confdir/duration.go spelled", "internal/confdir/oncall_line.go", "internal/confdir/people_oncall.go absences",
 		"internal/confdir/window_days.go dayListPart", "internal/confdir/yaml.go bareCron", "pkg/events/secret_args.go secretPatterns",
