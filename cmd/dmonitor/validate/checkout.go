@@ -2,7 +2,6 @@ package validate
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -25,9 +24,7 @@ func Checkout(dir string, e *proc.Env) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	node := apply.NodeOf(e)
-	node.Plugins = append(node.Plugins, filepath.Join(dir, "plugins")) // A repository may have the nodes' own plugins, too.
-	verdict, err := apply.Checkout(folder, node, vetCheckout, time.Now())
+	verdict, err := apply.Checkout(folder, apply.NodeOf(e), vetCheckout, time.Now())
 	if err != nil {
 		return Report{}, err
 	}
