@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,5 +35,18 @@ func TestKnownFromMarksAProber(t *testing.T) {
 	t.Parallel()
 	if n := KnownFrom(&events.Presence{Node: "far", Site: "far", Plugins: []string{"ping"}}); !n.Prober {
 		t.Errorf("got %+v, want a prober", n)
+	}
+}
+
+// Two nodes in one rack have formed a cluster. The third may be the second site, however long it takes to start.
+func TestOneSiteWaitsForAListedNode(t *testing.T) {
+	t.Parallel()
+	listed := []embed.Listed{{Addr: "a:2929", Name: "a"}, {Addr: "b:2929", Name: "b"}, {Addr: "c:2929"}}
+	s := signs{members: []bus.Member{{Name: "a", Listed: listed}, {Name: "b", Listed: listed}}}
+	for site, want := range map[string]bool{"rack": true, "cloud": false} {
+		known := []events.KnownNode{{Node: "a", Site: "rack"}, {Node: "b", Site: site}}
+		if got := s.mayLackSecondSite(known, true); got != want {
+			t.Errorf("with b at the site %s: got %v", site, got)
+		}
 	}
 }

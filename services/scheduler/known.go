@@ -16,6 +16,9 @@ import (
 // The default auto and check_from depend on which sites there are. The scheduler for all nodes adds each node that it hears to the
 // configuration, so a restart and a backup have it, too. Only "dmonitor nodes forget" takes one out.
 
+// startWait is how long a member of the bus may take to say that it runs checks.
+const startWait = 30 * time.Second
+
 // needsKnown reports whether a check depends on the known nodes. Once they are published, they are kept up to date.
 func needsKnown(cat *events.Catalog) bool {
 	for _, d := range cat.Checks {
@@ -44,6 +47,7 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 	defer sub.Stop()
 	var (
 		report       = reporter{to: s.o.Problems}
+		firstHeard   time.Time
 		failingSince time.Time
 		over         <-chan time.Time // the node has left, or another scheduler has published it
 	)
@@ -55,7 +59,8 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 			return nil
 		case <-over:
 		case n = <-heard:
-			err = s.addKnown(ctx, n)
+			firstHeard = cmp.Or(firstHeard, time.Now())
+			err = s.addKnown(ctx, n, time.Since(firstHeard) > startWait)
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -70,13 +75,14 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 	}
 }
 
-// addKnown adds a node to the known ones, in place of this node's former names. The first list also gets those that are down.
-func (s *Scheduler) addKnown(ctx context.Context, n events.KnownNode) (err error) {
+// addKnown adds a node to the known ones, in place of this node's former names. The first list also gets those that are down, and
+// has to wait while the cluster forms: see feature.Known. Without a list, auto means two sites.
+func (s *Scheduler) addKnown(ctx context.Context, n events.KnownNode, waited bool) (err error) {
 	ctx, stop := context.WithTimeout(ctx, callTimeout)
 	defer stop()
 	var first []events.KnownNode
 	if len(*s.known.Load()) == 0 {
-		if first, err = feature.Known(ctx, s.o.Bus); err != nil {
+		if first, err = feature.Known(ctx, s.o.Bus, s.o.Node, waited); len(first) == 0 {
 			return err
 		}
 	}

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
@@ -101,13 +103,45 @@ func firstKnownHasThoseThatAreDown(t *testing.T) {
 	}
 	s := &Scheduler{o: Options{Bus: b}}
 	s.known.Store(new([]events.KnownNode))
-	if err := s.addKnown(t.Context(), events.KnownNode{Node: "n0", Site: "n0"}); err != nil {
+	if err := s.addKnown(t.Context(), events.KnownNode{Node: "n0", Site: "n0"}, true); err != nil {
 		t.Fatal(err)
 	}
 	cat, err := b.Catalog(t.Context())
 	if err != nil || !cat.Knows("gone") || !cat.Knows("n0") {
 		t.Errorf("known: %v, %v; want gone and n0", cat.Known, err)
 	}
+}
+
+// Three members have formed a cluster, and only one runs checks yet. It may decide alone only when the others have had time to start.
+// The scheduler is a program of its own here, and no site.
+func TestFormingClusterDoesNotDecideAlone(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 3).Bus(0)
+	check := events.Check{Host: "www", Test: "ssh"}
+	files, _ := confdir.Read(fstest.MapFS{"hosts.d/www/ssh": {}}, confdir.Defaults{AutoAgree: true})
+	if err := b.PutContribution(t.Context(), events.Contribution{Node: "scheduler", Time: time.Now(), Checks: files.Checks}); err != nil {
+		t.Fatal(err)
+	}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() {
+		for sleep.For(t.Context(), 50*time.Millisecond) {
+			_ = b.Publish(&events.Presence{Node: "n0", Site: "n0", Instance: "a", Format: events.Format})
+		}
+	})
+	s := &Scheduler{o: Options{Bus: b, Node: "scheduler"}}
+	s.known.Store(new([]events.KnownNode))
+	wantAgree := func(waited bool, want int) {
+		t.Helper()
+		if err := s.addKnown(t.Context(), events.KnownNode{Node: "n0", Site: "n0"}, waited); err != nil {
+			t.Fatal(err)
+		}
+		if cat, err := b.WholeCatalog(t.Context()); err != nil || cat.Checks[check].Agree != want {
+			t.Fatalf("waited %v: agree is %d, want %d; known: %v, %v", waited, cat.Checks[check].Agree, want, cat.Known, err)
+		}
+	}
+	wantAgree(false, 2)
+	wantAgree(true, 1)
 }
 
 // Without auto, check_from needs the known nodes, too: the nodes that it names may be one site.
