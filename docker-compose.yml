@@ -109,7 +109,7 @@ services:
       DMONITOR_NODE: scheduler
       DMONITOR_INTERVAL: 5s
       DMONITOR_TIMEOUT: 2s
-      DMONITOR_AGREE: ${AGREE:-2}
+      DMONITOR_AGREE: ${AGREE:-}
     volumes: ["./demo/etc:/etc/dmonitor:ro", "keys:/keys:ro"]
     # The checks start with the scheduler, so their hosts must be up by then.
     depends_on: [tokyo, fra, nyc, demo-host, shop, inbox]

@@ -130,7 +130,7 @@ func TestItself(t *testing.T) {
 				s.Blind = []board.BlindCheck{{Check: up, Able: 1, Agree: 2}, {Check: down, Able: 1, Agree: 2}}
 			}, false,
 			"  BLIND  up.example.com/ssh  too few nodes can run this check: 1 of 2 nodes; the same for down.example.com/ssh\n" +
-				"  hint:  start or add a node that can run these checks; a single node needs DMONITOR_AGREE=auto, and dmonitor nodes forget for any that is gone for good\n" +
+				"  hint:  start or add a node that can run these checks; if a node is gone for good, run dmonitor nodes forget NAME\n" +
 				"  VERSIONS  the nodes run different versions, which works: v1 on a; v2 on b\n  hint:  finish the upgrade, one node at a time\n\n",
 		},
 	} {

@@ -79,7 +79,7 @@ func TestStatusOfLoneNode(t *testing.T) {
 		t.Errorf("summary %q, want %q", s.Summary, want)
 	}
 	out := screen(s)
-	for _, want := range []string{"DOWN   down.example.com/ssh  for 1 min", "too few nodes can run this check: 1 of 2 nodes; the same for up.example.com/ssh", "DMONITOR_AGREE=auto"} {
+	for _, want := range []string{"DOWN   down.example.com/ssh  for 1 min", "too few nodes can run this check: 1 of 2 nodes; the same for up.example.com/ssh", "dmonitor nodes forget NAME"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)
 		}

@@ -109,3 +109,16 @@ func TestAutoAgree(t *testing.T) {
 		}
 	}
 }
+
+// A node of 1.3 has the default 2. During an upgrade, the same file on both nodes is no conflict, also if they are at one site.
+func TestAutoBesideTheNumber(t *testing.T) {
+	t.Parallel()
+	files := fstest.MapFS{"hosts.d/www/ssh": {}, "hosts.d/www/ping": {Data: []byte("nodes: [a, b]")}}
+	old, _ := Read(files, Defaults{Agree: 2})
+	ours, _ := Read(files, Defaults{Agree: 2, AutoAgree: true})
+	known := []events.KnownNode{{Node: "a", Site: "rack"}, {Node: "b", Site: "rack"}}
+	cat := events.Merge([]events.Contribution{{Node: "a", Checks: old.Checks}, {Node: "b", Checks: ours.Checks}, {Node: events.RevokedName, Known: known}})
+	if len(cat.Checks) != 2 || len(cat.Conflicts) > 0 {
+		t.Errorf("%d checks; conflicts: %v", len(cat.Checks), cat.Conflicts)
+	}
+}

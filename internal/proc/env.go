@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -51,7 +52,7 @@ type Env struct {
 	MailFrom     string        `env:"MAIL_FROM" help:"sender of the mails (default: mail_from in cluster.yaml, or dmonitor@ the domain in /etc/mailname, or the host's full name)"`
 	Interval     time.Duration `env:"INTERVAL" envDefault:"60s" help:"how often every node runs a check"`
 	Timeout      time.Duration `env:"TIMEOUT" envDefault:"10s" help:"how long a plugin may take"`
-	Agree        int           `env:"AGREE" envDefault:"2" help:"sites that must report DOWN before an outage is declared; auto: 2, or 1 if only one site may run the check"`
+	Agree        int           `env:"AGREE" envDefault:"auto" help:"sites that must report DOWN before an outage is declared; auto: 2, or 1 if only one site may run the check"`
 	Remind       string        `env:"REMIND" envDefault:"4h" help:"how often people are reminded of a check that is still down; off: never"`
 	Flapping     int           `env:"FLAPPING" envDefault:"4" help:"number of outages of one check within an hour after which it counts as flapping: one notification then, and no more until it is stable; 0: a notification for each outage"`
 	Grace        time.Duration `env:"GRACE" envDefault:"30s" help:"operators hear of a node that is gone after twice this time, of one that was stopped after 20 times, and of a lost majority after 1.5 times; if it is set, they hear of blind checks (too few nodes can run them) after this time instead of 5m"`
@@ -78,7 +79,7 @@ type Env struct {
 	publicOff    bool    // DMONITOR_PUBLIC_LISTEN is off, which wins over cluster.yaml
 	lan          bool    // see LoadForLAN
 	graceSet     bool    // see GraceIsSet
-	autoAgree    bool    // DMONITOR_AGREE is auto, and Agree has its default
+	autoAgree    bool    // DMONITOR_AGREE is auto, and Agree is the most that it can mean
 
 	// What WithCluster and FollowEnv add.
 	commonURL string // at which jobs reach any node; empty: none
@@ -108,9 +109,9 @@ func load(environ []string, host string, lan bool) (Env, error) {
 		}
 	}
 	e := Env{lan: lan, graceSet: vars[Prefix+"GRACE"] != ""}
-	if strings.EqualFold(vars[Prefix+"AGREE"], auto) {
+	if agree := vars[Prefix+"AGREE"]; agree == "" || strings.EqualFold(agree, auto) {
 		e.autoAgree = true
-		delete(vars, Prefix+"AGREE")
+		vars[Prefix+"AGREE"] = strconv.Itoa(events.DefaultAgree)
 	}
 	parsers := map[reflect.Type]env.ParserFunc{reflect.TypeFor[time.Duration](): func(s string) (any, error) { return confdir.ParseDuration(s) }}
 	errs, unread := explain(vars, env.ParseWithOptions(&e, env.Options{Prefix: Prefix, Environment: vars, FuncMap: parsers}))

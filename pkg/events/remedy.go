@@ -35,7 +35,7 @@ func (k TroubleKey) Remedy(role Role) string {
 	case k.Kind == TroubleMajority:
 		return "start the nodes that are down: more than half of those in nodes.txt must run and reach each other on port 2929"
 	case k.Kind == TroubleBlind:
-		return "start or add a node that can run these checks; a single node needs DMONITOR_AGREE=auto, and dmonitor nodes forget for any that is gone for good"
+		return "start or add a node that can run these checks; if a node is gone for good, run dmonitor nodes forget NAME"
 	case k.Kind == TroubleDisk:
 		return "free space under the data folder (DMONITOR_DATA) on " + k.Node + ", or repair its disk; dmonitor then continues without a restart"
 	case k.Kind == TroubleCrashes:

@@ -127,7 +127,7 @@ func (m *messages) lone(checks []round.View, sites int, voter string) {
 	if sites >= need {
 		return
 	}
-	m.log.Warn().Msgf("blind: %d of %d needed %ss; start or add a node; a single node needs DMONITOR_AGREE=auto", sites, need, voter)
+	m.log.Warn().Msgf("blind: %d of %d needed %ss; start or add a node", sites, need, voter)
 }
 
 // uncommitted logs that the mailers get an event that can't be committed.

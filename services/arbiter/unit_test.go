@@ -40,7 +40,7 @@ func TestLoneNode(t *testing.T) {
 		a := startArbiter(t, l.cluster.Bus(0), l.cluster.Name(0))
 		l.all(check, events.Fail)
 		testkit.Eventually(t, "the remedy is logged", func() bool {
-			return a.logged("blind: 1 of 2 needed nodes; start or add a node; a single node needs DMONITOR_AGREE=auto")
+			return a.logged("blind: 1 of 2 needed nodes; start or add a node")
 		})
 		testkit.Eventually(t, "the check is blind", func() bool { return a.view(check).Blind })
 		testkit.Eventually(t, "it is down for one node only", func() bool { return a.logged("no agreement: only p0 reports DOWN") })

@@ -60,6 +60,6 @@ func loneProblem(lone []string) events.Problem {
 	return problem.New(problem.DecidesAlone, events.Problem{
 		Cause:  problem.Facts(len(lone), lone[:min(len(lone), loneNamed)]),
 		Text:   fmt.Sprintf("one node alone still decides %s, although there are several sites: %s", events.Count(len(lone), "check"), phrase.Few(lone, loneNamed)),
-		Remedy: `replace DMONITOR_AGREE=1 by DMONITOR_AGREE=auto, and restart this node. If one node is enough for a check, write "agree: 1" into it`,
+		Remedy: `remove DMONITOR_AGREE=1, and restart this node. If one node is enough for a check, write "agree: 1" into it`,
 	})
 }

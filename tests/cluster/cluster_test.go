@@ -98,10 +98,10 @@ func TestKilledNodeLosesNothing(t *testing.T) {
 	}
 }
 
-// One node alone is blind by definition: it opens no outage, and explains what to do.
+// If two must agree, one node alone is blind: it opens no outage, and explains what to do.
 func TestLoneNodeIsBlind(t *testing.T) {
 	t.Parallel()
-	s := rig.NewStage(t, 1, interval)
+	s := rig.NewStage(t, 1, interval, "DMONITOR_AGREE=2")
 	rig.WaitClients(t, s.Nodes)
 	results := rig.Subscribe(t, s.Nodes[0].Addr+":4222", "dmonitor.results.>")
 	outages := rig.Subscribe(t, s.Nodes[0].Addr+":4222", "dmonitor.outages.>")
@@ -112,10 +112,10 @@ func TestLoneNodeIsBlind(t *testing.T) {
 		t.Errorf("a lone node declared %+v", e)
 	}
 	out, code := s.Nodes[0].Run("status")
-	if code != 1 || !strings.Contains(out, "BLIND") || !strings.Contains(out, "DMONITOR_AGREE=auto") {
+	if code != 1 || !strings.Contains(out, "BLIND") || !strings.Contains(out, "start or add a node") {
 		t.Errorf("status: exit code %d\n%s", code, out)
 	}
-	rig.Until(t, "the log says that it is blind", func() bool { return strings.Contains(s.Nodes[0].Log(), "DMONITOR_AGREE=auto") })
+	rig.Until(t, "the log says that it is blind", func() bool { return strings.Contains(s.Nodes[0].Log(), "start or add a node") })
 }
 
 // If an edit has a mistake, dmonitor reports file and line, and keeps the last valid version.

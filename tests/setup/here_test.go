@@ -65,7 +65,7 @@ func TestHere(t *testing.T) {
 	t.Log("Two more machines.")
 	fra := w.add("fra.test", "nyc.test")[0]
 	const nodes = "root@tokyo.test root@fra.test root@nyc.test"
-	w.setup(0, with(strings.Fields(nodes), "--package", todaysPackage(t), "--yes"), "fra: copy DMONITOR_AGREE from tokyo")
+	w.setup(0, with(strings.Fields(nodes), "--package", todaysPackage(t), "--yes"), "fra: start dmonitor")
 	fra.wantNodes("fra", "nyc", "tokyo")
 	tokyo.want(1, setupHere, "dmonitor setup "+nodes)
 	w.Host.Up()
@@ -80,9 +80,6 @@ func TestHereLater(t *testing.T) {
 	t.Parallel()
 	tokyo := newWorld(t).add("tokyo.test")[0]
 	tokyo.installPackage()
-	tokyo.run("dmonitor add mail.test ping")
-	tokyo.want(1, setupHere, "WARNING: nothing is monitored", "add --yes")
-	tokyo.run("rm -r /etc/dmonitor/hosts.d/mail.test; echo DMONITOR_AGREE=1 >>/etc/default/dmonitor; systemctl restart dmonitor")
 	tokyo.watch()
 	tokyo.want(0, setupHere, "write the cluster key", "/login?link=")
 	tokyo.wantNoWarning()

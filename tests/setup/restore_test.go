@@ -37,15 +37,15 @@ func TestReplaceAndRestore(t *testing.T) {
 	const secret, variables = "cat /etc/dmonitor/secrets.d/ping", "grep -v '^#' /etc/default/dmonitor | xargs"
 
 	t.Log("One machine decides alone.")
-	w.setup(0, with(one, "--notify", "you@example.com", "--smtp", w.SMTPURL), "set DMONITOR_AGREE", "create secrets.d/ping")
+	w.setup(0, with(one, "--notify", "you@example.com", "--smtp", w.SMTPURL), "create secrets.d/ping")
 	ping := tokyo.run(secret)
 	tokyo.run(`printf '%s\n' DMONITOR_PUBLIC_LISTEN=:8081 DMONITOR_SITE=asia 'DMONITOR_HEARTBEAT_URL="http://127.0.0.1:8080/healthz?hunter2"' >>/etc/default/dmonitor`)
 	tokyo.watch()
 	tokyo.run("mkdir -p repo/hosts.d/mail.test; echo 'expect: every 1d' >repo/hosts.d/mail.test/backup; dmonitor apply repo")
 
 	t.Log("With a second site, two must agree.")
-	out := w.setup(0, three, "fra: copy DMONITOR_AGREE, DMONITOR_HEARTBEAT_URL, DMONITOR_PUBLIC_LISTEN from tokyo")
-	const shared = "DMONITOR_AGREE=auto DMONITOR_PUBLIC_LISTEN=:8081 DMONITOR_HEARTBEAT_URL=http://127.0.0.1:8080/healthz?hunter2\n"
+	out := w.setup(0, three, "fra: copy DMONITOR_HEARTBEAT_URL, DMONITOR_PUBLIC_LISTEN from tokyo")
+	const shared = "DMONITOR_PUBLIC_LISTEN=:8081 DMONITOR_HEARTBEAT_URL=http://127.0.0.1:8080/healthz?hunter2\n"
 	if got := nyc.run(variables); got != shared || strings.Contains(out, "hunter2") {
 		t.Fatalf("nyc has %q, or setup has shown a value", got)
 	}

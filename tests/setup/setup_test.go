@@ -178,7 +178,7 @@ func TestProber(t *testing.T) {
 	w.setup(0, with(node, "--prober", "ann@office.test"), "tokyo: restart", "WARNING: nothing is monitored", "office: start dmonitor-prober")
 	tokyo.wantNodes("office", "tokyo")
 	tokyo.watch()
-	contains(t, tokyo.run("grep ^DMONITOR_AGREE /etc/default/dmonitor"), "DMONITOR_AGREE=auto\n")
+	tokyo.run("! grep ^DMONITOR_AGREE /etc/default/dmonitor")
 	contains(t, office.run("stat -c '%U %a' /etc/dmonitor/prober.creds; test ! -e /etc/dmonitor/cluster.key"), "dmonitor 600")
 	w.setup(0, with(node, "--prober", "ann@office.test"), "Nothing has to be changed")
 	w.setup(0, with(node, "--remove", "ann@office.test"), "revoke the credentials of office", "office: stop")
@@ -244,7 +244,7 @@ func TestOwnProgram(t *testing.T) {
 	one := []string{"--yes", "ann@tokyo.test"}
 	login := with(one, "--smtp", "smtp://ann@mail.test:587")
 	w.setup(1, login, "needs a password; nothing was changed")
-	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program", "set DMONITOR_AGREE")
+	w.setup(0, with(login, "--smtp-password-file", "password"), "install this program")
 	contains(t, tokyo.run("cd /etc/dmonitor; stat -c '%U:%G %a' secrets.d/smtp; cat secrets.d/smtp; dmonitor validate"), "root:dmonitor 640\n"+password+"\n")
 	if log := tokyo.run("journalctl -o cat"); !strings.Contains(log, "COMMAND=") || strings.Contains(log, "$secret") {
 		t.Errorf("sudo must log its commands, and they must not have the password:\n%s", log)

@@ -62,11 +62,6 @@ func (s *Setup) Do(ctx context.Context, p *plan.Plan) error {
 			}
 			changing, waited = false, true
 		}
-		if step.AfterProbers {
-			if err := s.awaitProbers(ctx, p); err != nil {
-				return err
-			}
-		}
 		what := fmt.Sprintf("[%d/%d] %s: %s", i+1, len(p.Steps), step.On.Name, step)
 		if err := s.showing(what, func() error { return s.step(ctx, p, step) }); err != nil {
 			return Failure{step, i, len(p.Steps), err}
@@ -99,8 +94,6 @@ func (s *Setup) step(ctx context.Context, p *plan.Plan, step plan.Step) (err err
 		return m.edit(ctx, defaultsFile, func(text string) string { return withVariables(text, step.Values) })
 	case plan.CopyVariables:
 		return m.copyVariables(ctx, s.at(step.From), step.Values)
-	case plan.SetAuto:
-		return m.edit(ctx, defaultsFile, withAuto)
 	case plan.UnsetAgree:
 		return m.edit(ctx, defaultsFile, withoutAgree)
 	case plan.CopyFiles:

@@ -50,11 +50,6 @@ func withCopies(text, other string, names []string) string {
 	return strings.Join(lines, "")
 }
 
-// withAuto puts the line for auto in place of the marked line.
-func withAuto(text string) string {
-	return strings.Join(split(withoutAgree(text)), "") + plan.AgreeVar + "=" + plan.Auto + "\n"
-}
-
 // withoutAgree removes the marked line and its mark.
 func withoutAgree(text string) string {
 	lines := slices.Collect(strings.Lines(text))

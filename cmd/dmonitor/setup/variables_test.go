@@ -42,9 +42,6 @@ func TestMarkedAgree(t *testing.T) {
 			t.Errorf("%s: marked %v, own %q", c.rule, m.MarkedAgree, m.OwnAgree)
 		}
 	}
-	if got := withAuto(marked + "X=1"); got != "#DMONITOR_AGREE=2\nX=1\nDMONITOR_AGREE=auto\n" {
-		t.Errorf("with auto: %q", got)
-	}
 	if got := withoutAgree(agreeLine + "\n" + marked + "X=1\n"); got != agreeLine+"\n#DMONITOR_AGREE=2\nX=1\n" {
 		t.Errorf("got %q", got)
 	}

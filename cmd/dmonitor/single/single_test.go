@@ -41,7 +41,7 @@ func TestLoad(t *testing.T) {
 		use        Use
 		vars, want string
 	}{
-		"an ordinary node":  {nil, Command, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"an ordinary node":  {nil, Command, "", "host auto 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"the first start":   {nil, RunInit, "", "host auto :8080 http://localhost:8080"},
 		"a new container":   {used, RunInit, "DMONITOR_NODE= DMONITOR_AGREE=", "first auto :8080 http://localhost:8080"},
 		"a command":         {used, Command, "", "first auto :8080 http://localhost:8080"},
@@ -49,10 +49,10 @@ func TestLoad(t *testing.T) {
 		"variables":         {used, RunInit, "DMONITOR_NODE=fra DMONITOR_AGREE=2 DMONITOR_HTTP_LISTEN=:90", "fra 2 :90 http://localhost:90"},
 		"other nodes":       {files{"etc/nodes.txt": threeNodes}, RunInit, "", "host auto :8080 http://localhost:8080"},
 		"a restore":         {restored, RunInit, "", "old auto :8080 http://localhost:8080"},
-		"an ordinary one":   {restored, Run, "", "old 2 127.0.0.1:8080 http://127.0.0.1:8080"},
-		"with a new name":   {restored, Run, "DMONITOR_NODE=fra", "fra 2 127.0.0.1:8080 http://127.0.0.1:8080"},
-		"into a cluster":    {files{"var/names.json": old, "etc/nodes.txt": threeNodes}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
-		"no restore":        {files{"var/names.json": `{"node":"old"}`}, Run, "", "host 2 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"an ordinary one":   {restored, Run, "", "old auto 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"with a new name":   {restored, Run, "DMONITOR_NODE=fra", "fra auto 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"into a cluster":    {files{"var/names.json": old, "etc/nodes.txt": threeNodes}, Run, "", "host auto 127.0.0.1:8080 http://127.0.0.1:8080"},
+		"no restore":        {files{"var/names.json": `{"node":"old"}`}, Run, "", "host auto 127.0.0.1:8080 http://127.0.0.1:8080"},
 		"another site once": {files{"var/init.json": `{"node":"first","grown":true}`}, RunInit, "", "first auto :8080 http://localhost:8080"},
 	} {
 		_, environ := newMachine(t, c.files)

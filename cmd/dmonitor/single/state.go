@@ -14,7 +14,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/proc"
-	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -80,11 +79,7 @@ func Load(environ []string, host string, use Use) (proc.Env, error) {
 		}
 	}
 	environ = withDefault(environ, "NODE", name)
-	if !s.exists() && use != RunInit {
-		return proc.Load(environ, host)
-	}
-	environ = withDefault(environ, "AGREE", setting.Auto)
-	if use == Run {
+	if use == Run || use == Command && !s.exists() {
 		return proc.Load(environ, host)
 	}
 	return proc.LoadForLAN(environ, host)

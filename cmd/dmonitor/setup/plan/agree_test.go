@@ -73,7 +73,7 @@ func TestReplaceAtOneSite(t *testing.T) {
 			}
 			mustCarryOut(t, w, line)
 			for name, m := range w.machines {
-				decidesAlone := m.Running[AgreeVar] == Auto || m.Running[AgreeVar] == "1" && m.MarkedAgree
+				decidesAlone := m.Running[AgreeVar] == "" || m.Running[AgreeVar] == "1" && m.MarkedAgree
 				if !decidesAlone || m.Running[siteVar] != "rack" {
 					t.Errorf("%s, interrupted after %d steps: %s runs with %v", line, steps, name, m.Running)
 				}
@@ -115,25 +115,25 @@ func TestSiteOfLostNode(t *testing.T) {
 	}
 }
 
-// One machine gets auto, which new nodes inherit. The marked line of a node that began with 1.2 must go before a second site can vote.
-func TestAuto(t *testing.T) {
+// The marked line of a node that began with 1.2 must go before a second site can vote.
+func TestMarkedLine(t *testing.T) {
 	t.Parallel()
-	written := func(w *world) { w.at("a").Running[AgreeVar] = "" }
+	removed := func(w *world) { w.at("a").Running[AgreeVar] = "1" }
 	wantPlans(t, []scene{
 		{rule: "one machine keeps its marked line", before: "a", change: marked("a"), line: "a"},
 		{
-			rule: "it gets auto before its prober starts", before: "a", change: marked("a"), line: "a +p",
-			steps: "set:a auto:a restart:a! install:p creds:p set:p start:p",
+			rule: "it loses the line before its prober starts", before: "a", change: marked("a"), line: "a +p",
+			steps: "set:a unagree:a restart:a! install:p creds:p set:p start:p",
 		},
 		{
 			rule: "or before its start, if it is stopped", before: "a", line: "a +p", want: upgrade("2"),
-			change: all(marked("a"), stop("a")), steps: "install:a set:a auto:a start:a install:p creds:p set:p start:p",
+			change: all(marked("a"), stop("a")), steps: "install:a set:a unagree:a start:a install:p creds:p set:p start:p",
 		},
-		{rule: "also if the prober is there already", before: "a +p", change: marked("a"), line: "a +p", steps: "auto:a restart:a!"},
-		{rule: "several nodes get the usual default", before: "a", change: marked("a"), line: "a b", steps: anySteps, says: "remove setup's line"},
-		{rule: "an interrupted run still restarts it", before: "a", change: written, line: "a", steps: "restart:a!"},
-		{rule: "then nothing is left", before: "a", line: "a"},
-		{rule: "new nodes get it, too", before: "a", line: "a b", steps: anySteps, says: "copy DMONITOR_AGREE from a", not: "remove"},
+		{rule: "also if the prober is there already", before: "a +p", change: marked("a"), line: "a +p", steps: "unagree:a restart:a!"},
+		{rule: "or for a second node", before: "a", change: marked("a"), line: "a b", steps: anySteps, says: "remove setup's line"},
+		{rule: "an interrupted run still restarts it", before: "a +p", change: removed, line: "a +p", steps: "restart:a!"},
+		{rule: "a new cluster has no line", line: "a", steps: anySteps, not: AgreeVar},
+		{rule: "nobody lacks the default", before: "a b", change: all(setEnv(AgreeVar, Auto, "a"), func(w *world) { w.at("a").OwnAgree = Auto }), line: "a b", not: AgreeVar},
 		{
 			rule: "people's line takes over from the marked one", before: "a", line: "a", steps: "unagree:a restart:a!",
 			change: all(marked("a"), func(w *world) { w.at("a").OwnAgree = "2" }),
@@ -156,26 +156,16 @@ func TestWhatCountsAsASecondSite(t *testing.T) {
 		q.Name, q.Address, q.Up, q.Member = "c", address("c"), true, true
 		return inViews(func(v *View) { v.Nodes[2] = q })
 	}
-	silent := func(machines []Machine) { machines[0].View = nil }
-	withoutLine := func(w *world) { w.at("a").OwnAgree, w.at("a").Running[AgreeVar] = "", "" }
 	const unset = "unagree:a unagree:b restart:a restart:b"
 	wantPlans(t, []scene{
 		{rule: "a node that isn't named, and says another site", change: inOneRack, seen: unnamedC(Peer{Site: "cloud"}), line: "a b", steps: unset},
 		{rule: "not if it runs no checks", change: inOneRack, seen: unnamedC(Peer{Site: "cloud", OnlyBus: true}), line: "a b"},
-		{rule: "a remote prober that isn't named", before: "a", change: marked("a"), seen: withPeer(Peer{Name: "p", Up: true}), line: "a", steps: "auto:a restart:a!"},
+		{rule: "a remote prober that isn't named", before: "a", change: marked("a"), seen: withPeer(Peer{Name: "p", Up: true}), line: "a", steps: "unagree:a restart:a!"},
 		{
 			rule: "not a node that has left the list", change: inOneRack,
 			seen: withPeer(Peer{Name: "x", Up: true, Member: true, Site: "cloud"}), line: "a b c",
 		},
-		{
-			rule: "a remote prober at the node's site is none, but a second machine", before: "a", change: withoutLine,
-			seen: withPeer(Peer{Name: "p", Up: true, Site: "a"}), line: "a",
-		},
-		{
-			rule: "a silent node that lets no remote prober in is alone", before: "a", change: withoutLine, seen: silent, line: "a",
-			steps: "auto:a restart:a!",
-		},
-		{rule: "one that does may have some", before: "a", change: all(withoutLine, setEnv(ClientVar, ":4222", "a")), seen: silent, line: "a"},
+		{rule: "nor a remote prober at the node's site", before: "a", change: marked("a"), seen: withPeer(Peer{Name: "p", Up: true, Site: "a"}), line: "a"},
 		{rule: "people's line is left alone", before: "a", change: func(w *world) { byPeople(w, "a") }, line: "a", not: AgreeVar},
 		{
 			rule: "it is named when several sites with it get a new node", before: "a b", change: func(w *world) { byPeople(w, "a", "b") },

@@ -18,7 +18,7 @@ func TestHere(t *testing.T) {
 	hasNoRisk := func(p *Plan) bool { return len(p.Risks()) == 0 }
 	const nameAll = "dmonitor setup root@a.test root@b.test root@c.test"
 	wantPlans(t, []scene{
-		{rule: "a new node restarts without a warning", change: justInstalled, seen: here, line: "a", steps: anySteps, says: "restart", holds: hasNoRisk},
+		{rule: "a new node needs no restart", change: justInstalled, seen: here, line: "a", steps: "key:a ping:a", holds: hasNoRisk},
 		{rule: "a second run does nothing", before: "a", seen: here, line: "a"},
 		{rule: "a node of a cluster is refused", before: "a b c", seen: here, line: "a", refusal: nameAll},
 		{rule: "also while it is stopped", before: "a b c", change: stop("a"), seen: here, line: "a", refusal: nameAll},

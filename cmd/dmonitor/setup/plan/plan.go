@@ -50,7 +50,6 @@ func Make(machines []Machine, w Want) (*Plan, error) {
 	for _, p := range m.probers {
 		m.prober(p)
 	}
-	m.unsetAgree()
 	for _, p := range m.nodes {
 		m.warnOfOldFiles(p)
 		m.noteVariables(p)
@@ -113,7 +112,9 @@ func (m *maker) prepare(p *Place) {
 	if vars := m.variables(p, p.variables()); len(vars) > 0 {
 		m.add(SetVariables, p, assignments(vars)...)
 	}
-	m.prepareAgree(p)
+	if p.MarkedAgree && m.outgrown(p) {
+		m.add(UnsetAgree, p)
+	}
 	m.copyLostFiles(p)
 	m.restoreFiles(p)
 }
@@ -233,8 +234,8 @@ func (m *maker) restarts() {
 		if m.Upgrade && m.outdated(p) && p.Active {
 			return Upgrade, true
 		}
-		lacksVariables := len(m.variables(p, p.Running)) > 0 || m.lacksAgree(p)
-		return Restart, !m.joins(p) && (m.Upgrade && p.Stale || lacksVariables)
+		needsOtherVariables := len(m.variables(p, p.Running)) > 0 || m.runsWithOutgrownLine(p)
+		return Restart, !m.joins(p) && (m.Upgrade && p.Stale || needsOtherVariables)
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 func brief(p *Plan) string {
 	names := []string{
 		"install", "key", "creds", "set", "list", "start", "restart", "upgrade", "restore", "mail", "recipient", "revoke", "stop", "forget", "forget", "heartbeat",
-		"vars", "unagree", "copy", "ping", "files", "data", "auto",
+		"vars", "unagree", "copy", "ping", "files", "data",
 	}
 	var words []string
 	for _, s := range p.Steps {
@@ -50,7 +50,7 @@ func TestMake(t *testing.T) {
 		},
 		{rule: "a second run changes nothing", before: "a b c", line: "c b a", want: Want{Notify: []string{"You@example.com"}}},
 		{rule: "a new node starts before the others list it", before: "a b c", line: "a b c d", steps: "install:d key:d list:d start:d list:a list:b list:c"},
-		{rule: "a single node joins last, and the plan says what that costs", before: "a", line: "a b", steps: "install:b key:b vars:b list:b start:b list:a start:a!"},
+		{rule: "a single node joins last, and the plan says what that costs", before: "a", line: "a b", steps: "install:b key:b list:b start:b list:a start:a!"},
 		{rule: "a node that is only missing stays", before: "a b c", line: "a b", says: "also lists c.test"},
 		{rule: "a new list must reach all nodes", before: "a b c", line: "a b d", refusal: "has to change on c.test"},
 		{rule: "a stopped node starts", before: "a b c", change: stop("b"), line: "a b c", steps: "start:b"},
@@ -101,7 +101,7 @@ func TestMake(t *testing.T) {
 		{rule: "a cluster doesn't move to empty machines in one run", before: "a b c", line: "a b c d", want: remove("a", "b", "c"), refusal: "has the history of a"},
 		{rule: "nor does a single node", before: "a", line: "a d", want: remove("a"), refusal: "has the history of a"},
 		{rule: "a stopped node doesn't take over from running ones", before: "a b c", change: stop("c"), line: "a b c", want: remove("a", "b"), refusal: "may be old"},
-		{rule: "a running one does", before: "a b c", line: "a b c", want: remove("a", "b"), steps: "restore:c auto:c list:c stop:a forget:c stop:b forget:c restart:c!"},
+		{rule: "a running one does", before: "a b c", line: "a b c", want: remove("a", "b"), steps: "restore:c list:c stop:a forget:c stop:b forget:c"},
 		{
 			rule: "a node whose files aren't stored isn't forgotten", before: "a b c d", change: unstored, line: "b c d -a", want: remove("a"),
 			steps: "list:b list:c list:d stop:a", says: "a isn't forgotten",
@@ -188,17 +188,17 @@ func TestMake(t *testing.T) {
 		{rule: "the advice fits any installation", before: "a b c", line: "a b +c", refusal: "#how-do-i-uninstall-it"},
 		{rule: "a silent node may be gone", before: "a b c", change: func(w *world) { w.at("b").Unreachable, w.at("b").Silent = "x", true }, line: "a b c", refusal: "--remove"},
 		{rule: "one that answers isn't", before: "a b c", change: func(w *world) { w.at("b").Unreachable = "sudo" }, line: "a b c", refusal: "sudo; nothing was"},
-		{rule: "one machine decides alone", line: "a", steps: "install:a key:a auto:a start:a ping:a"},
-		{rule: "with a remote prober, it needs auto for its heartbeat checks", line: "a +p", steps: "install:a key:a set:a auto:a start:a ping:a install:p creds:p set:p start:p"},
+		{rule: "one machine decides alone", line: "a", steps: "install:a key:a start:a ping:a"},
+		{rule: "one with a remote prober", line: "a +p", steps: "install:a key:a set:a start:a ping:a install:p creds:p set:p start:p"},
 		{
-			rule: "with auto it needs no change for a prober", before: "a", line: "a +p",
+			rule: "it only has to let a later prober in", before: "a", line: "a +p",
 			steps: "set:a restart:a! install:p creds:p set:p start:p",
 		},
 		{rule: "a prober that isn't named still counts", before: "a +p", line: "a"},
 		{rule: "nor when the prober leaves", before: "a +p", line: "a", want: remove("p"), steps: "revoke:a forget:a"},
 		{
 			rule: "a second machine at the same site is no second site", before: "a", line: "a b",
-			change: func(w *world) { w.at("b").Env[siteVar] = "a" }, steps: "install:b key:b vars:b list:b start:b list:a start:a!",
+			change: func(w *world) { w.at("b").Env[siteVar] = "a" }, steps: "install:b key:b list:b start:b list:a start:a!",
 		},
 		{
 			rule: "people's own line stays", before: "a", line: "a b", change: func(w *world) { byPeople(w, "a") },
@@ -311,7 +311,7 @@ func TestInterruptions(t *testing.T) {
 			if had > 0 && m.Env["DMONITOR_PUBLIC_LISTEN"] == "" {
 				t.Fatalf("%s doesn't listen for jobs\n%s", p.Name, broken)
 			}
-			if alone := len(whole.List)+len(whole.Probers) == 1; alone && m.Running[AgreeVar] != Auto {
+			if alone := len(whole.List)+len(whole.Probers) == 1; alone && m.Running[AgreeVar] != "" {
 				t.Fatalf("%s runs with %v\n%s", p.Name, m.Running, broken)
 			}
 		}

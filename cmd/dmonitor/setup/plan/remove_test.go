@@ -148,9 +148,9 @@ func TestWhenARemovedNodeIsForgotten(t *testing.T) {
 			change: all(source(Source{NoFiles: "too big"}), func(w *world) { w.at("d").HasFiles = true }),
 		},
 		{
-			rule: "of two nodes, one leaves before the other restarts", before: "a b", line: "a b", want: remove("b"),
-			steps: "auto:a list:a stop:b forget:a restart:a!",
-			holds: func(p *Plan) bool { return slices.Equal(p.Steps[1].Removed, []string{"b", "b.test"}) },
+			rule: "of two nodes, one leaves, and the other goes on", before: "a b", line: "a b", want: remove("b"),
+			steps: "list:a stop:b forget:a",
+			holds: func(p *Plan) bool { return slices.Equal(p.Steps[0].Removed, []string{"b", "b.test"}) },
 		},
 	})
 }

@@ -38,33 +38,33 @@ func TestRestore(t *testing.T) {
 			rule: "a new name gets the files of a lost one", line: "a x",
 			steps: "install:a key:a files:a install:x key:x files:x data:a list:a start:a list:x start:x forget:a",
 		},
-		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a auto:a files:a files:a data:a start:a forget:a"},
+		{rule: "one machine gets all, and decides alone", line: "a", steps: "install:a key:a files:a files:a data:a start:a forget:a"},
 		{
 			rule: "files that clash stay in force", line: "a", change: func(_ *world, b *Backup) { b.Files["b"][BeatSecretFile] = "other" },
-			steps: "install:a key:a auto:a files:a data:a start:a", says: "b doesn't come back",
+			steps: "install:a key:a files:a data:a start:a", says: "b doesn't come back",
 		},
 		{
-			rule: "so do files that aren't stored", line: "a", steps: "install:a key:a auto:a files:a data:a start:a", says: "b doesn't come back",
+			rule: "so do files that aren't stored", line: "a", steps: "install:a key:a files:a data:a start:a", says: "b doesn't come back",
 			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Checks = nil, "too old", 1 },
 		},
 		{
-			rule: "or if the node had only recipients", line: "a", steps: "install:a key:a auto:a files:a data:a start:a", says: "b doesn't come back",
+			rule: "or if the node had only recipients", line: "a", steps: "install:a key:a files:a data:a start:a", says: "b doesn't come back",
 			change: func(_ *world, b *Backup) {
 				b.Files["b"], b.Sources[1].NoFiles, b.Sources[1].Recipients = nil, "too old", 1
 			},
 		},
 		{
-			rule: "a node that had nothing to store is forgotten", line: "a", steps: "install:a key:a auto:a files:a data:a start:a forget:a",
+			rule: "a node that had nothing to store is forgotten", line: "a", steps: "install:a key:a files:a data:a start:a forget:a",
 			change: func(_ *world, b *Backup) { b.Files["b"], b.Sources[1].NoFiles = nil, "too old" },
 		},
 		{
-			rule: "so is one whose checks are stored", line: "a", steps: "install:a key:a auto:a files:a files:a data:a start:a forget:a",
+			rule: "so is one whose checks are stored", line: "a", steps: "install:a key:a files:a files:a data:a start:a forget:a",
 			change: func(_ *world, b *Backup) { b.Sources[1].Checks = 1 },
 		},
 		{
 			rule: "but not if its files have left their new node since the restore", line: "a", steps: "start:a", says: "b doesn't come back",
 			change: func(w *world, b *Backup) {
-				_, _ = w.carryOut("a", Want{Programs: debs("1"), Backup: b}, 6) // up to data:a
+				_, _ = w.carryOut("a", Want{Programs: debs("1"), Backup: b}, 5) // up to data:a
 				w.at("a").Files = []string{BeatSecretFile}
 			},
 		},
@@ -87,7 +87,7 @@ func TestRestore(t *testing.T) {
 		},
 		{rule: "a backup without the secret of jobs gets it", line: "a b", change: func(_ *world, b *Backup) { b.Sources[0].BeatSecret = new(false) }, steps: whole + " ping:a"},
 		{
-			rule: "a remote prober has survived", line: "a +p", steps: "install:a key:a set:a auto:a files:a files:a data:a start:a forget:a",
+			rule: "a remote prober has survived", line: "a +p", steps: "install:a key:a set:a files:a files:a data:a start:a forget:a",
 			change: func(w *world, _ *Backup) { w.machines["p"] = running("a", "+p").at("p") },
 		},
 		{rule: "a second run changes nothing", line: "a b", change: restore, says: "an earlier run has restored"},

@@ -22,7 +22,7 @@ const (
 	AgreeVar  = "DMONITOR_AGREE"
 )
 
-// Auto is the value of AgreeVar that follows the number of sites.
+// Auto is the default of AgreeVar, which follows the number of sites.
 const Auto = "auto"
 
 // CredsFile is where a remote prober gets its credentials.

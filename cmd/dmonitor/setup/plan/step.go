@@ -34,7 +34,6 @@ const (
 	WriteBeatSecret           // unless a source has it by then
 	RestoreFiles              // [source]: from the backup
 	RestoreData               // [the time of the backup]
-	SetAuto                   // AgreeVar=auto, in place of the marked line
 )
 
 // A Step changes one machine.
@@ -47,8 +46,6 @@ type Step struct {
 	Program Program  // for Install and Upgrade
 	Down    bool     // the node isn't in the cluster, so its restart costs nothing
 	Risk    string   // how it costs the cluster its majority
-
-	AfterProbers bool // it waits until all remote probers are up
 
 	DropsOwnKey bool // of WriteKey: nothing needs the key that the machine has made for itself
 }
@@ -78,8 +75,6 @@ func (s Step) String() string {
 		return fmt.Sprintf("upgrade from %s to %s, and wait until it is back", s.On.Version, s.Program.Version)
 	case CopyVariables:
 		return "copy " + strings.Join(s.Values, ", ") + " from " + s.From.Name
-	case SetAuto:
-		return "set " + AgreeVar + ", so that one site decides where no other can"
 	case UnsetAgree:
 		return "remove setup's line " + AgreeVar + "=1, so that two sites must agree"
 	case WriteBeatSecret:

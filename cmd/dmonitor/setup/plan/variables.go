@@ -166,7 +166,8 @@ func (m *maker) noteVariables(p *Place) {
 			_, has := have[name]
 			bySetup := name == NodeVar || name == AgreeVar && other.OwnAgree == ""
 			outgrown := name == AgreeVar && value == "1" && m.sites() > 1
-			if !has && value != "" && !bySetup && !outgrown && other.Service == p.Service {
+			isDefault := value == "" || name == AgreeVar && value == Auto
+			if !has && !isDefault && !bySetup && !outgrown && other.Service == p.Service {
 				names = append(names, name)
 			}
 		}

@@ -95,7 +95,7 @@ func TestInheritFromOneNode(t *testing.T) {
 	if _, err := w.carryOut("a b", Want{Programs: debs("1")}, -1); err != nil {
 		t.Fatal(err)
 	}
-	if got := assignments(w.at("b").Running); !slices.Equal(got, []string{"DMONITOR_AGREE=auto", "TZ=UTC"}) {
+	if got := assignments(w.at("b").Running); !slices.Equal(got, []string{"TZ=UTC"}) {
 		t.Errorf("b runs with %q", got)
 	}
 }
@@ -103,7 +103,7 @@ func TestInheritFromOneNode(t *testing.T) {
 func TestWhoInherits(t *testing.T) {
 	t.Parallel()
 	zone := func(names ...string) func(*world) { return setEnv("TZ", "UTC", names...) }
-	const copies = "copy DMONITOR_AGREE, TZ from a"
+	const copies = "copy TZ from a"
 	wantPlans(t, []scene{
 		{
 			rule: "not a node that has worked before", before: "a b c", change: all(zone("a", "b"), stop("c")), line: "a b c",

@@ -9,7 +9,7 @@ import (
 // versionRun matches a text and the number after it, without its leading zeros. Both may be empty.
 var versionRun = regexp.MustCompile(`^(\D*)0*(\d*)`)
 
-// IsTooOld reports whether a program is from before 1.3. It would not start with AgreeVar=auto.
+// IsTooOld reports whether a program is from before 1.3. It can't run beside this release.
 func IsTooOld(version string) bool {
 	return compareVersions(strings.TrimPrefix(version, "v"), "1.3~") < 0
 }

@@ -154,8 +154,6 @@ func (w *world) take(m *Machine, s Step, want Want) {
 			m.Env[name] = s.From.Env[name]
 		}
 		m.OwnAgree = m.Env[AgreeVar]
-	case SetAuto:
-		m.Env[AgreeVar], m.OwnAgree, m.MarkedAgree = Auto, Auto, false
 	case UnsetAgree:
 		delete(m.Env, AgreeVar)
 		m.MarkedAgree = false
