@@ -30,6 +30,12 @@ const (
 	harmlessHeaders = " accept accept-encoding accept-language cache-control host origin user-agent "
 )
 
+// OnlyReads reports whether an additional run of an included plugin with these arguments is harmless. It sends nothing.
+func OnlyReads(name, host string, args []string) bool {
+	c, err := parsed(name, host, args)
+	return err == nil && c != nil && c.onlyReads(args)
+}
+
 // repeatable reports whether running a failed check with --each-address is harmless, and can tell more than this evidence.
 func (c *call) repeatable(e *evidence, args []string) bool {
 	return e.failed && c.canTryMore(e) && c.onlyReads(args)

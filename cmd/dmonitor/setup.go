@@ -165,6 +165,10 @@ func (c setupCmd) run(a *app, s *setup.Setup) error {
 			return err
 		}
 	}
+	s.TryChecks(a.ctx, p)
+	if a.ctx.Err() != nil {
+		return errors.New("interrupted; nothing was changed")
+	}
 	printSetupPlan(a.stdout, p, network)
 	if advice := s.Advice(a.ctx, p); advice != "" {
 		fmt.Fprintf(a.stdout, "\n%s\n\n", advice)

@@ -24,7 +24,8 @@ type validateCmd struct {
 	JSON bool   `name:"json" help:"Print as JSON."`
 
 	NoPrograms bool `help:"Don't run the programs that list the hosts of groups."`
-	Checkout   bool `help:"Check a folder by the rules of dmonitor apply, without a cluster; the default is then the current folder."`
+	Checkout   bool `help:"Check a folder by the rules of dmonitor apply, without a cluster; the default is then the current folder." xor:"run"`
+	RunChecks  bool `name:"run" help:"Also run each check that only reads, once, from this machine, and name those that aren't up." xor:"run"`
 	sinceFlag
 }
 
@@ -69,6 +70,9 @@ func (c validateCmd) Run(a *app) error {
 	}
 	if err != nil {
 		return err
+	}
+	if c.RunChecks {
+		return c.runChecks(a, v, dir, &e)
 	}
 	if c.JSON {
 		return printJSON(a.stdout, v, exitIf(!v.Valid))

@@ -1,0 +1,26 @@
+package setup
+
+import (
+	"fmt"
+	"testing"
+)
+
+// Only a check that is up today is a surprise. One with a warning is up.
+func TestNewlyFailed(t *testing.T) {
+	t.Parallel()
+	const run = `{"run": {"not_up": [{"host": "a", "test": "https", "output": "FAIL 404"}, {"host": "b", "test": "ssh", "output": "FAIL refused"}]}}`
+	const a, b = `[{"host": "a", "test": "https"}]`, `[{"host": "b", "test": "ssh"}]`
+	for status, want := range map[string]string{
+		`{"down": ` + b + `, "warnings": ` + a + `}`: "[a/https]",
+		`{"suspected": ` + a + `}`:                   "[b/ssh]",
+		`{"partial": ` + a + `, "blind": ` + b + `}`: "[]",
+		"": "[a/https b/ssh]",
+	} {
+		if got, err := newlyFailed(answer{"run": run, "status": status}); err != nil || fmt.Sprint(got) != want {
+			t.Errorf("with the status %s: got %v, %v; want %s", status, got, err, want)
+		}
+	}
+	if _, err := newlyFailed(answer{"run": ""}); err == nil {
+		t.Error("no report must not look as if all checks were up")
+	}
+}

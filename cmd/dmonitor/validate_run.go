@@ -1,0 +1,127 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins"
+	"github.com/dmonitor/dmonitor/services/prober"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
+	"github.com/dmonitor/dmonitor/services/prober/runner"
+)
+
+const runsAtOnce = 32
+
+// checkRuns is what --run adds to the report.
+type checkRuns struct {
+	Ran     int          `json:"ran"`
+	LeftOut int          `json:"left_out"`
+	NotUp   []checkNotUp `json:"not_up"`
+}
+
+type checkNotUp struct {
+	events.Check
+	Status events.Status `json:"status"`
+	Output string        `json:"output"`
+}
+
+// runChecks prints the report, and what the checks say. A mistake in one file doesn't keep the other checks from running.
+func (c validateCmd) runChecks(a *app, v validate.Report, dir string, e *proc.Env) error {
+	checks := checksWith(a, v, dir, e)
+	all := len(checks)
+	checks = slices.DeleteFunc(checks, func(d events.Definition) bool {
+		mayRun := d.LooksFrom(cmp.Or(v.Source.Node, e.Node)) && plugins.OnlyReads(d.Plugin, d.Host, d.Args) && machine.IsIncluded(e, d.Plugin)
+		return !mayRun
+	})
+	runs := checkRuns{Ran: len(checks), LeftOut: all - len(checks)}
+	err := withOwnPlugins(a, e, func(r prober.Runner) { runs.NotUp = runOnce(a.ctx, r, checks) })
+	if err := cmp.Or(a.ctx.Err(), err); err != nil {
+		return err
+	}
+	failed := exitIf(!v.Valid || len(runs.NotUp) > 0)
+	if c.JSON {
+		return printJSON(a.stdout, struct {
+			validate.Report
+			Run checkRuns `json:"run"`
+		}{v, runs}, failed)
+	}
+	_ = printValidation(a, v, dir, e) // It only returns the exit code.
+	fmt.Fprintf(a.stdout, "ran %s from this machine: %d not up\n", events.Count(runs.Ran, "check"), len(runs.NotUp))
+	for _, r := range runs.NotUp {
+		fmt.Fprintf(a.stdout, "  %s  %s\n", r.Check, r.Output)
+	}
+	if runs.LeftOut > 0 {
+		fmt.Fprintf(a.stdout, "left out %s: for other nodes, or not known to be safe to repeat\n", events.Count(runs.LeftOut, "check"))
+	}
+	return failed
+}
+
+// checksWith returns the checks that would be in force with the folder. Those of other sources count, too, if the cluster answers.
+func checksWith(a *app, v validate.Report, dir string, e *proc.Env) []events.Definition {
+	var sources []events.Contribution
+	_ = a.ask(func(ctx context.Context, b *bus.Bus) (err error) { // Without an answer, the folder has to do.
+		sources, err = b.Contributions(ctx)
+		return err
+	})
+	own := v.Source
+	if v.Changes == nil {
+		s, _ := confdir.Read(os.DirFS(dir), e.Defaults()) // The report has the problems.
+		own = events.Contribution{Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Cluster: s.Cluster}
+	}
+	sources = slices.DeleteFunc(sources, func(c events.Contribution) bool { return c.Node == own.Node })
+	return events.Merge(append(sources, own)).Sorted()
+}
+
+// withOwnPlugins calls do with a runner that has only the plugins in this program. Before an upgrade, the installed ones are the old release's.
+func withOwnPlugins(a *app, e *proc.Env, do func(prober.Runner)) error {
+	dir, err := os.MkdirTemp("", "dmonitor-plugins-")
+	if err != nil {
+		return fmt.Errorf("create a folder for the shipped plugins: %w", err)
+	}
+	defer os.RemoveAll(dir)
+	if err := cmp.Or(linkPlugins(dir), os.Chmod(dir, 0o755)); err != nil { //nolint:gosec // The plugins may have a user of their own.
+		return err
+	}
+	o := machine.PluginOptions(e)
+	o.Dirs = []string{dir}
+	if who := machine.PluginUser(machine.UnitDirs); who != nil && os.Geteuid() == 0 {
+		return machine.AsUser(a.ctx, who, o, a.stderr, func(r *runner.Client) error {
+			do(r)
+			return nil
+		})
+	}
+	r, err := plugin.NewRunner(o)
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	do(r)
+	return nil
+}
+
+// runOnce runs the checks, and returns those that aren't up, in the same order.
+func runOnce(ctx context.Context, r prober.Runner, checks []events.Definition) []checkNotUp {
+	all := make([]checkNotUp, len(checks))
+	var running errgroup.Group
+	running.SetLimit(runsAtOnce)
+	for i := range checks {
+		running.Go(func() error {
+			answer := r.Run(ctx, checks[i].Run)
+			all[i] = checkNotUp{checks[i].Check, answer.Status, answer.Output}
+			return nil
+		})
+	}
+	_ = running.Wait() // No run returns an error.
+	return slices.DeleteFunc(all, func(c checkNotUp) bool { return c.Status.Vote() == events.Up })
+}
