@@ -101,7 +101,8 @@ func TestKilledNodeLosesNothing(t *testing.T) {
 // If two must agree, one node alone is blind: it opens no outage, and explains what to do.
 func TestLoneNodeIsBlind(t *testing.T) {
 	t.Parallel()
-	s := rig.NewStage(t, 1, interval, "DMONITOR_AGREE=2")
+	s := rig.SetStage(t, 1, interval, "DMONITOR_AGREE=2")
+	s.Nodes[0].Start()
 	rig.WaitClients(t, s.Nodes)
 	results := rig.Subscribe(t, s.Nodes[0].Addr+":4222", "dmonitor.results.>")
 	outages := rig.Subscribe(t, s.Nodes[0].Addr+":4222", "dmonitor.outages.>")
