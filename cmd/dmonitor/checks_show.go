@@ -153,7 +153,7 @@ func settingsOf(c events.Catalog, check events.Check, lines linesIn) []checkSett
 	d.Run, secrets, _ = d.Shown()
 	o := origin{file: confdir.FileOf(d), node: d.From}
 	o.lines, o.here = lines(o.file, d.Edited)
-	about, _ := confdir.HostFilesOf(h)
+	about := confdir.HostFileOf(h)
 	host := origin{file: about, node: h.From}
 	if about != "" {
 		host.lines, host.here = lines(about, h.Edited)

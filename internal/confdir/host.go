@@ -127,7 +127,7 @@ func (s Snapshot) Circles() Problems {
 	parents, files := map[string][]string{}, map[string]string{}
 	s = s.ExpandParents()
 	for _, h := range s.Hosts {
-		files[strings.ToLower(h.Host)], _ = HostFilesOf(h)
+		files[strings.ToLower(h.Host)] = HostFileOf(h)
 		for _, p := range h.Parents {
 			name, _, _ := strings.Cut(p, "/")
 			parents[strings.ToLower(h.Host)] = append(parents[strings.ToLower(h.Host)], name)

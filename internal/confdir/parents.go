@@ -66,7 +66,7 @@ func (s Snapshot) expandParents() (hosts []events.HostFile, problems Problems) {
 		}
 		parents, message, remedy := expandGroups(h, known, members)
 		hosts[i].Parents = parents
-		if file, _ := HostFilesOf(h); message != "" && !reported[file] {
+		if file := HostFileOf(h); message != "" && !reported[file] {
 			reported[file] = true
 			problems = append(problems, Problem{File: file, Message: "parents: " + message, Remedy: remedy})
 		}

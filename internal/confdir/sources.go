@@ -14,15 +14,12 @@ import (
 // FileOf returns the file that defines a check, relative to the configuration folder: hosts.d/HOST/TEST or groups.d/GROUP/TEST.
 func FileOf(d events.Definition) string { return setting.FileOf(&d) }
 
-// HostFilesOf returns the files that a host's settings and its maintenance windows are from; empty if there is none.
-func HostFilesOf(h events.HostFile) (about, planned string) {
-	file := func(group, name string, edited time.Time) string {
-		if edited.IsZero() {
-			return ""
-		}
-		return setting.File(h.Host, group, name)
+// HostFileOf returns the file that a host's settings are from; empty if there is none.
+func HostFileOf(h events.HostFile) string {
+	if h.Edited.IsZero() {
+		return ""
 	}
-	return file(h.Group, HostFile, h.Edited), file(h.PlannedGroup, MaintenanceFile, h.Planned)
+	return setting.File(h.Host, h.Group, HostFile)
 }
 
 // Lines returns the line of each setting in cluster.yaml, or in a file of a check, a host, a recipient or a status page, by its key.

@@ -98,7 +98,7 @@ func backdated(c events.Contribution, theirs index) events.Contribution {
 	c.Off = changed(c.Off, func(o *events.OffCheck) { lose(ownFile(o.Check), &o.Edited) })
 	c.Checks = changed(c.Checks, func(d *events.Definition) { lose(confdir.FileOf(*d), &d.Edited) })
 	c.Hosts = changed(c.Hosts, func(h *events.HostFile) {
-		about, _ := confdir.HostFilesOf(*h)
+		about := confdir.HostFileOf(*h)
 		lose(about, &h.Edited)
 		h.SetPlans(changed(h.AllPlans(), func(p *events.Plan) { lose(setting.File(h.Host, p.Group, confdir.MaintenanceFile), &p.Edited) }))
 	})

@@ -56,7 +56,7 @@ func Paths(c *events.Contribution) iter.Seq2[string, time.Time] {
 			add(confdir.FileOf(c.Checks[i]), c.Checks[i].Edited)
 		}
 		for i := 0; more && i < len(c.Hosts); i++ {
-			about, _ := confdir.HostFilesOf(c.Hosts[i])
+			about := confdir.HostFileOf(c.Hosts[i])
 			add(about, c.Hosts[i].Edited)
 			for _, p := range c.Hosts[i].AllPlans() {
 				add(setting.File(c.Hosts[i].Host, p.Group, confdir.MaintenanceFile), p.Edited)

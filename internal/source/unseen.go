@@ -76,8 +76,8 @@ func (f plannedFile) whyUnseen(c events.Catalog, isParent bool) (why, remedy str
 
 func plannedFiles(s confdir.Snapshot) (all []plannedFile) {
 	for _, h := range s.Hosts {
-		if _, path := confdir.HostFilesOf(h); path != "" && h.PlannedGroup == "" {
-			all = append(all, plannedFile{path, h.Host, h.AllPlans()[0].Windows})
+		if !h.Planned.IsZero() && h.PlannedGroup == "" {
+			all = append(all, plannedFile{setting.File(h.Host, "", confdir.MaintenanceFile), h.Host, h.AllPlans()[0].Windows})
 		}
 	}
 	for _, g := range s.Groups {

@@ -11,11 +11,23 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
 // listEvery is how often the plugin folders are read, which takes two system calls for each plugin. A run doesn't depend on the
 // list: it finds its plugin by itself.
 const listEvery = 3 * time.Second
+
+// compareEvery is how often the prober looks for people's own plugins with the name of an included one. That reads the files.
+const compareEvery = time.Minute
+
+// ownPlugins returns the plugins that replace an included one.
+func ownPlugins(dirs []string) []string {
+	finder := plugin.Finder{Dirs: dirs}
+	included := finder.Included()
+	return slices.DeleteFunc(finder.Plugins(), func(name string) bool { return !plugins.Has(name) || slices.Contains(included, name) })
+}
 
 // arbiterPatience is how long the arbiter beside this prober may judge nothing until the other nodes learn that it doesn't work, and one of
 // them takes its place. A new configuration with very many checks keeps it busy for seconds.
@@ -72,6 +84,10 @@ func (p *Prober) presence() events.Presence {
 	if p.o.Socket != "" || len(p.plugins) == 0 || now.Sub(p.listed) >= listEvery {
 		p.plugins, p.listed = p.runner.Plugins(), now // reads folders: not under the lock
 	}
+	if now.Sub(p.compared) >= compareEvery {
+		p.own = ownPlugins(p.o.PluginDirs)
+		p.compared = now
+	}
 	if p.o.SiteProof != nil && now.Sub(p.proved) >= listEvery {
 		p.proof, p.proved = p.o.SiteProof(), now // may read a file
 	}
@@ -81,7 +97,7 @@ func (p *Prober) presence() events.Presence {
 	return events.Presence{
 		Node: p.o.Node, Site: p.o.Site, Version: p.o.Version, Instance: p.conflict.instance,
 		Plugins: p.withBuiltIn(workingPlugins(slices.Clone(p.plugins), p.withheld)), Withheld: p.withheld, Running: p.queue.Running(), Late: p.queue.Late(),
-		SiteProof: p.proof, Format: events.Format, Arbiter: p.o.Arbiter != nil && p.o.Arbiter.Beats(arbiterPatience),
+		Own: p.own, SiteProof: p.proof, Format: events.Format, Arbiter: p.o.Arbiter != nil && p.o.Arbiter.Beats(arbiterPatience),
 	}
 }
 

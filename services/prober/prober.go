@@ -97,6 +97,8 @@ type Prober struct {
 	conflict nameConflict  // used by one goroutine
 	plugins  []string      // that are installed; used by the goroutine of Run, like listed
 	listed   time.Time     // when plugins was read
+	own      []string      // see events.Presence.Own
+	compared time.Time     // when own was read
 	proof    string        // that this node is at its site; used by the same goroutine, like proved
 	proved   time.Time     // when proof was read
 

@@ -95,3 +95,14 @@ func TestLimits(t *testing.T) {
 		t.Errorf("this machine has %d bytes of memory", child.MachineMemory())
 	}
 }
+
+// apply accepts any arguments for a plugin that a node has replaced.
+func TestPresenceNamesPluginsThatReplaceIncludedOnes(t *testing.T) {
+	t.Parallel()
+	s := &stage{t: t, dir: t.TempDir()}
+	s.plugin("http", "echo OK")
+	s.plugin("queue", "echo OK")
+	if got := ownPlugins([]string{s.dir}); !slices.Equal(got, []string{"http"}) {
+		t.Errorf("%q", got)
+	}
+}

@@ -36,7 +36,7 @@ func notesOnHosts(s confdir.Snapshot, m *mergedFolder, now time.Time) (notes []s
 	}
 	seen := map[string]bool{} // files of groups, which many hosts have
 	for _, h := range s.Hosts {
-		about, _ := confdir.HostFilesOf(h)
+		about := confdir.HostFileOf(h)
 		if h.Group != "" && seen[about] {
 			h.Parents = nil
 		}

@@ -26,6 +26,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
+	"github.com/dmonitor/dmonitor/internal/rules/setting"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -150,9 +151,11 @@ func summarise(s confdir.Snapshot, problems confdir.Problems) Report {
 	}
 	windows, counted := 0, map[string]bool{} // All hosts of a group have one file.
 	for _, h := range s.Hosts {
-		if _, file := confdir.HostFilesOf(h); !counted[file] {
-			counted[file] = true
-			windows += len(h.Windows)
+		for _, p := range h.AllPlans() {
+			if file := setting.File(h.Host, p.Group, confdir.MaintenanceFile); !counted[file] {
+				counted[file] = true
+				windows += len(p.Windows)
+			}
 		}
 	}
 	return Report{
