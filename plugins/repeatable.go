@@ -33,7 +33,7 @@ const (
 // OnlyReads reports whether an additional run of an included plugin with these arguments is harmless. It sends nothing.
 func OnlyReads(name, host string, args []string) bool {
 	c, err := parsed(name, host, args)
-	return err == nil && c != nil && c.onlyReads(args)
+	return err == nil && c != nil && (c.plugin.name == prefix+"ping" || c.onlyReads(args))
 }
 
 // repeatable reports whether running a failed check with --each-address is harmless, and can tell more than this evidence.

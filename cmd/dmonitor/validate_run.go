@@ -40,12 +40,10 @@ type checkNotUp struct {
 func (c validateCmd) runChecks(a *app, v validate.Report, dir string, e *proc.Env) error {
 	checks := checksWith(a, v, dir, e)
 	all := len(checks)
-	checks = slices.DeleteFunc(checks, func(d events.Definition) bool {
-		mayRun := d.LooksFrom(cmp.Or(v.Source.Node, e.Node)) && plugins.OnlyReads(d.Plugin, d.Host, d.Args) && machine.IsIncluded(e, d.Plugin)
-		return !mayRun
-	})
-	runs := checkRuns{Ran: len(checks), LeftOut: all - len(checks)}
-	err := withOwnPlugins(a, e, func(r prober.Runner) { runs.NotUp = runOnce(a.ctx, r, checks) })
+	checks = slices.DeleteFunc(checks, func(d events.Definition) bool { return !d.LooksFrom(cmp.Or(v.Source.Node, e.Node)) })
+	harmless := harmlessRuns(checks, e)
+	runs := checkRuns{Ran: len(harmless), LeftOut: all - len(harmless)}
+	err := withOwnPlugins(a, e, func(r prober.Runner) { runs.NotUp = runOnce(a.ctx, r, harmless) })
 	if err := cmp.Or(a.ctx.Err(), err); err != nil {
 		return err
 	}
@@ -65,6 +63,19 @@ func (c validateCmd) runChecks(a *app, v validate.Report, dir string, e *proc.En
 		fmt.Fprintf(a.stdout, "left out %s: for other nodes, or not known to be safe to repeat\n", events.Count(runs.LeftOut, "check"))
 	}
 	return failed
+}
+
+// harmlessRuns returns the runs of those checks that may be repeated. A check from the web page keeps the limits of editors.yaml.
+func harmlessRuns(checks []events.Definition, e *proc.Env) (runs []events.Run) {
+	editors, _ := confdir.ReadEditors(os.DirFS(e.Config)) // After a mistake, Allow refuses.
+	for _, d := range checks {
+		inner, fromPage := d.Unrestricted()
+		isIncluded := fromPage || machine.IsIncluded(e, d.Plugin)
+		if run, err := editors.Allow(d.Run); err == nil && isIncluded && plugins.OnlyReads(inner.Plugin, d.Host, inner.Args) {
+			runs = append(runs, run)
+		}
+	}
+	return runs
 }
 
 // checksWith returns the checks that would be in force with the folder. Those of other sources count, too, if the cluster answers.
@@ -111,13 +122,13 @@ func withOwnPlugins(a *app, e *proc.Env, do func(prober.Runner)) error {
 }
 
 // runOnce runs the checks, and returns those that aren't up, in the same order.
-func runOnce(ctx context.Context, r prober.Runner, checks []events.Definition) []checkNotUp {
+func runOnce(ctx context.Context, r prober.Runner, checks []events.Run) []checkNotUp {
 	all := make([]checkNotUp, len(checks))
 	var running errgroup.Group
 	running.SetLimit(runsAtOnce)
 	for i := range checks {
 		running.Go(func() error {
-			answer := r.Run(ctx, checks[i].Run)
+			answer := r.Run(ctx, checks[i])
 			all[i] = checkNotUp{checks[i].Check, answer.Status, answer.Output}
 			return nil
 		})
