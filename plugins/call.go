@@ -164,7 +164,7 @@ func (c *call) parseHost() error {
 		return fmt.Errorf("want one host, not %s", quote(withoutLogin(strings.Join(args, " "))))
 	case len(args) == 1 && c.host != "" && c.host != args[0]:
 		return fmt.Errorf("two hosts: %s and -H %s", quote(withoutLogin(args[0])), quote(withoutLogin(c.host)))
-	case len(args) == 1 && args[0] == address && c.flags.NFlag() == 0 && isAddress(address) && strings.Contains(name, "."):
+	case len(args) == 1 && args[0] == address && c.flags.NFlag() == 0 && strings.Contains(name, "."):
 		return c.setHostAt(name, address) // An empty file has the address as its only argument.
 	case len(args) == 1:
 		return c.setHost(args[0])

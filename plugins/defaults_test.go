@@ -24,7 +24,9 @@ func echoing(t *testing.T) (port string) {
 		name, port, _ := net.SplitHostPort(r.Host)
 		switch r.URL.Path {
 		case "/away":
-			http.Redirect(w, r, "http://localhost:"+port, http.StatusFound)
+			http.Redirect(w, r, "http://localhost:"+port+r.URL.Query().Get("to"), http.StatusTemporaryRedirect)
+		case "/www":
+			http.Redirect(w, r, "http://www."+r.Host, http.StatusFound)
 		case "/here":
 			http.Redirect(w, r, "/", http.StatusFound)
 		case "/private":
@@ -47,6 +49,13 @@ func TestRedirectsTakeNoKeyToAnotherSite(t *testing.T) {
 		args := append(strings.Fields(c.options), "127.0.0.1", "-4", "-p", port, "-k", "X-Key: k", "-k", "Authorization: l", "-s", c.page)
 		expectRun(t, nil, "http", args, exitOK, c.page)
 	}
+	expectRun(t, nil, "http", []string{"127.0.0.1:" + port, "-4", "-u", "/away", "-P", "password=a"}, exitUnknown, "only with -f follow")
+	expectRun(t, nil, "http", []string{"127.0.0.1:" + port, "-4", "-u", "/away?to=/private", "-k", "Authorization: l"}, exitUnknown, "gets none")
+
+	args := []string{"shop.test:" + port, "-u", "/www", "-k", "Authorization: l", "-s", "name=www.shop.test; key=; login=l;"}
+	if o := run(withPatience(t), "http", args, func(string) string { return "" }, addressBook{"shop.test": "127.0.0.1", "www.shop.test": "127.0.0.1"}); o.exit != exitOK {
+		t.Errorf("www. is the same site: %s", o)
+	}
 }
 
 func TestTheAddressOfTheHostHoldsWithArguments(t *testing.T) {
@@ -58,6 +67,7 @@ func TestTheAddressOfTheHostHoldsWithArguments(t *testing.T) {
 		{"and at each address", "web1.test", "127.0.0.1", "http --each-address -s name=web1.test;", "200 OK"},
 		{"and in an empty file", "web1.test", "127.0.0.1", "http 127.0.0.1", "http://web1.test:"},
 		{"the address may be a name", "web1.test", "localhost", "http -4 -s name=web1.test;", "200 OK"},
+		{"also in an empty file", "web1.test", "localhost", "http localhost", "http://web1.test:"},
 		{"which replaces a label", "shop", "localhost", "http -4 -s name=localhost;", "200 OK"},
 		{"other plugins connect there", "db1", "127.0.0.1", "tcp -w 60", "127.0.0.1"},
 		{"a host in the arguments wins", "web1.test", "127.0.0.9", "http -H 127.0.0.1:" + port + " -s name=127.0.0.1;", "200 OK"},

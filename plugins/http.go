@@ -178,10 +178,13 @@ func (w *httpCheck) turnedAway(resp *http.Response, o outcome) outcome {
 	if blame, blamed := w.ownCert.blame(&w.call.course, o); blamed {
 		return blame
 	}
-	sentLogin := resp.Request.Header.Get("Authorization") != ""
 	failsByAnswer := o.exit == exitFail && !o.overLimit
-	if failsByAnswer && sentLogin && refusesLogin(resp.StatusCode) {
+	switch sentLogin := resp.Request.Header.Get("Authorization") != ""; {
+	case !failsByAnswer:
+	case sentLogin && refusesLogin(resp.StatusCode):
 		return unknown("%s answers, but refuses the login of this node: %s", where(resp.Request.URL), quote(resp.Status))
+	case w.hasLogin() && resp.StatusCode == http.StatusUnauthorized:
+		return unknown("a redirect leads to %s, which wants a login, and gets none; check that address instead", where(resp.Request.URL))
 	}
 	return o
 }

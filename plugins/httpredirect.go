@@ -77,25 +77,31 @@ func (w *httpCheck) follow(ctx context.Context, x *exchange, req *webcheck.Reque
 		if w.redirects == "host" && !staysAtHost {
 			return nil, redirectError{fmt.Errorf("redirect to another host, %s", shownLocation(to.String()))}
 		}
-		w.redirect(req, to, resp.StatusCode)
+		if err := w.redirect(req, to, resp.StatusCode); err != nil {
+			return nil, err
+		}
 	}
 }
 
-// redirect changes a request for its next URL.
-func (w *httpCheck) redirect(req *webcheck.Request, to *url.URL, status int) {
+// redirect changes a request for its next URL. Without -f, nobody has asked for that, so nothing goes to another site or away from TLS that
+// may be a key.
+func (w *httpCheck) redirect(req *webcheck.Request, to *url.URL, status int) error {
 	req.Header = req.Header.Clone() // The first request stays as it was.
 	login := req.Header["Authorization"]
 	leavesTLS := req.URL.Scheme == "https" && to.Scheme == "http"
-	keepsLogin := strings.EqualFold(req.URL.Hostname(), to.Hostname()) && (!leavesTLS || w.auth.cleartext)
-	if w.redirects == "" && (leavesTLS || route{req.URL, to}.leavesSite()) { // Nobody has asked for that, and any header may be a key.
-		maps.DeleteFunc(req.Header, func(name string, _ []string) bool {
-			return name != "Content-Type" && !hasWord(harmlessHeaders, strings.ToLower(name))
-		})
-	}
+	leavesSite := route{req.URL, to}.leavesSite()
 	redirect(req, to, status)
-	if keepsLogin && login != nil {
+	if login != nil && !leavesSite && (!leavesTLS || w.auth.cleartext) {
 		req.Header["Authorization"] = login
 	}
+	if w.redirects != "" || !leavesTLS && !leavesSite {
+		return nil
+	}
+	maps.DeleteFunc(req.Header, func(name string, _ []string) bool { return !hasWord(harmlessHeaders, strings.ToLower(name)) })
+	if req.Body != "" {
+		return own("a redirect asks for the body at %s, which gets it only with -f follow", where(to))
+	}
+	return nil
 }
 
 // hostOf returns the host name in a request's Host header, without port.

@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/proc"
@@ -65,13 +67,17 @@ func (c addCmd) webArgs() []string {
 	return args
 }
 
-// nodesAreCurrent reports whether no node is known that has an earlier release.
-func (a *app) nodesAreCurrent() bool {
+// nodesAreCurrent reports whether all nodes have this release. If the cluster doesn't answer, that is only known of a single node.
+func (a *app) nodesAreCurrent(e *proc.Env) bool {
 	var nodes []feature.Node
-	_ = a.ask(func(ctx context.Context, b *bus.Bus) (err error) { // Without a cluster, this machine's release decides.
+	err := a.ask(func(ctx context.Context, b *bus.Bus) (err error) {
 		nodes, err = feature.Nodes(ctx, b)
 		return err
 	})
+	if err != nil {
+		folder, _ := confdir.Read(os.DirFS(e.Config), e.Defaults()) // Only its nodes matter here.
+		return len(folder.Nodes) <= 1
+	}
 	return feature.AllCurrent(nodes)
 }
 

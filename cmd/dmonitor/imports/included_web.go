@@ -39,7 +39,7 @@ func (d *draft) useWebCheck(c *check, m *command) bool {
 
 // request returns what the converted arguments of check_http ask and want. Ok is false if a web check can't do that.
 func (c *command) request() (r request, ok bool) {
-	r = request{login: c.login, statuses: "100-499", insecure: c.unverified}
+	r = request{login: c.login, statuses: "200-399", insecure: c.unverified}
 	port, path := usualPorts[c.plugin], ""
 	for i := 0; i < len(c.args); i++ {
 		switch name := c.args[i]; {
@@ -60,9 +60,6 @@ func (c *command) request() (r request, ok bool) {
 				return r, false
 			}
 		}
-	}
-	if r.statuses == "100-499" {
-		r.wants = append(r.wants, want{condition: "status < 400", warn: true})
 	}
 	if r.body != "" {
 		r.method = cmp.Or(r.method, "POST")

@@ -16,11 +16,15 @@ func TestNewlyFailed(t *testing.T) {
 		`{"partial": ` + a + `, "blind": ` + b + `}`: "[]",
 		"": "[a/https b/ssh]",
 	} {
-		if got, err := newlyFailed(answer{"run": run, "status": status}); err != nil || fmt.Sprint(got) != want {
+		if got, err := surprisesIn(answer{"run": run, "status": status}); err != nil || fmt.Sprint(got.failed) != want {
 			t.Errorf("with the status %s: got %v, %v; want %s", status, got, err, want)
 		}
 	}
-	if _, err := newlyFailed(answer{"run": ""}); err == nil {
+	got, err := surprisesIn(answer{"run": `{"problems": [{"file": "hosts.d/a/http"}], "run": {"left_out": 3}}`})
+	if err != nil || len(got.mistakes) != 1 || got.leftOut != 3 {
+		t.Errorf("mistakes, and checks that were left out: got %+v, %v", got, err)
+	}
+	if _, err := surprisesIn(answer{"run": ""}); err == nil {
 		t.Error("no report must not look as if all checks were up")
 	}
 }
