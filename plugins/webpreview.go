@@ -14,10 +14,11 @@ import (
 // previewTime is how long a person waits for a preview.
 const previewTime = 3 * time.Second
 
-// Preview says who answers the first request of a new web check. It is empty if nobody does.
+// Preview says who answers the first request of a new web check.
 type Preview struct {
 	OtherSite  string // the scheme and host to which redirects lead, unless that is the page's own site
 	Challenger string // the vendor of a bot challenge
+	Failure    string // why the check isn't up now; empty if it is
 	// Domain is the URL's registered domain, if a working page answers there. It is empty if a condition is about the domain already.
 	Domain string
 	// AsksForPassword is set if the reply is a 401, and the check has neither a header nor a condition about the status.
@@ -55,10 +56,14 @@ func PreviewOf(ctx context.Context, name string, given []string) (p Preview) {
 	}
 	p.Challenger = web.Challenger(s.answer.Header)
 	if s.trouble.exit != exitOK {
+		p.Failure = clean(s.problem(&r.values), maxLine)
 		return p
 	}
 	maySendKey := len(s.step.Request(&r.values).Header) > 1 // besides User-Agent
 	p.AsksForPassword = s.answer.Status == http.StatusUnauthorized && !s.step.NamesStatus() && !maySendKey
+	if s.exit() >= exitFail && !p.AsksForPassword {
+		p.Failure = clean(s.problem(&r.values), maxLine)
+	}
 	domain := webcheck.DomainOf(s.route.from)
 	isRegistered := strings.Contains(domain, ".") && !isAddress(domain)
 	works := isPage(s.answer.Status) || p.AsksForPassword

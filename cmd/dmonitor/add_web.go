@@ -61,8 +61,11 @@ func plainOrQuoted(s string) string {
 // webArgs returns the arguments of the web check.
 func (c addCmd) webArgs() []string {
 	args := []string{"--url=" + c.url}
-	for _, condition := range slices.Concat(c.Assert, c.Warn) {
+	for _, condition := range c.Assert {
 		args = append(args, "--assert="+condition)
+	}
+	for _, condition := range c.Warn {
+		args = append(args, "--warn="+condition)
 	}
 	return args
 }
@@ -89,6 +92,8 @@ func (a *app) noteWhoAnswers(preview plugins.Preview) {
 	}
 	if preview.Challenger != "" {
 		fmt.Fprintf(a.stdout, "note: %s answers with a bot challenge, so the check can't see the page. Exempt the nodes from it.\n", preview.Challenger)
+	} else if preview.Failure != "" {
+		fmt.Fprintf(a.stdout, "note: the first request from this machine has failed: %s\n", preview.Failure)
 	}
 }
 

@@ -31,7 +31,7 @@ var moreVerdicts = map[string]verdict{
 	"a login in -k":                  {"nagios", nagiosRuns("check_http -H WEB -u /key -k 'Authorization: Basic Ym9iOmh1bnRlcjI='"), up},
 	"a token in -k":                  {"nagios", nagiosRuns("check_http -H WEB -u /any -k 'X-Api-Key: hunter2' -R '^FINE$' -w 5 -c 9"), up},
 	"its text counts":                {"nagios", nagiosRuns("check_http -H WEB -u '/any?token=hunter2' -s other"), down},
-	"its status 4xx is a warning":    {"nagios", nagiosRuns("check_http -H WEB -u /missing -P 'user=a&password=hunter2'"), 1},
+	"its status 4xx is down":         {"nagios", nagiosRuns("check_http -H WEB -u /missing -P 'user=a&password=hunter2'"), 2},
 	"the ends of a word":             {"nagios", nagiosRuns(`check_http -H WEB -u /health -r '\<queue\>'`), up},
 	"two fields that differ":         {"gatus", gatusWants("[BODY].parts[0].status == [BODY].parts[1].status"), down},
 	"two fields that are the same":   {"gatus", gatusWants("[BODY].parts[0].status == [BODY].status"), up},
