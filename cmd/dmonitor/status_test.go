@@ -234,8 +234,10 @@ func TestStatusNamesSuspectedChecks(t *testing.T) {
 	for _, c := range []events.Check{up, down} {
 		catalog.Checks[c] = events.Definition{Check: c, Plugin: "ssh", Agree: 2, Interval: events.Millis(time.Minute)}
 	}
-	f := view.Facts{Catalog: catalog}
-	f.Nodes = []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}}
+	f := view.Facts{
+		Catalog: catalog,
+		Nodes:   []events.Presence{{Node: "fra", Site: "fra", Plugins: []string{"ssh"}}, {Node: "nyc", Site: "nyc", Plugins: []string{"ssh"}}},
+	}
 	earlier := resultOf("fra", up, events.Fail, "FAIL refused")
 	earlier.Time = earlier.Time.Add(-2 * time.Minute)
 	f.Results = []bus.Arrived{

@@ -68,7 +68,7 @@ func TestTheWayOfAnOutage(t *testing.T) {
 func start(t *testing.T, b *bus.Bus, inbox *smtptest.Inbox) {
 	check := events.Definition{
 		Interval: events.Millis(time.Minute), Agree: 2, Remind: events.Millis(events.DefaultRemind),
-		Run: events.Run{Check: ssh, Plugin: "ssh", Timeout: events.Millis(10 * time.Second)},
+		Check: ssh, Plugin: "ssh", Timeout: events.Millis(10 * time.Second),
 	}
 	must(t, b.PutContribution(t.Context(), events.Contribution{
 		Node: "fra", Time: time.Now(), Checks: []events.Definition{check}, Recipients: []events.Recipient{{Address: "ann@example.com"}},

@@ -184,7 +184,7 @@ func TestFlawsCountNodes(t *testing.T) {
 	t.Parallel()
 	d := events.Definition{
 		Agree: 3,
-		Check: events.Check{Host: "a", Test: "ssh"},
+		Host:  "a", Test: "ssh",
 	}
 	c := events.Catalog{Checks: map[events.Check]events.Definition{d.Check: d}}
 	got := Flaws(c, []string{"fra", "fra-example-com", "nyc", "nyc-example-com"}, 2)

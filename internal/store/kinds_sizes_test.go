@@ -74,8 +74,8 @@ func (u usual) samples(t *testing.T) map[events.RecordKind][]sample {
 		ID: u.id(8), Incident: u.id(8), Page: "shop", Time: u.moment(), By: "ann.miller", Stage: customer.Identified, Text: strings.Repeat("text ", 50),
 	}
 	planned := customer.Planned{
-		Page:        "shop",
-		Maintenance: customer.Maintenance{ID: u.id(16), Text: strings.Repeat("text ", 20), From: sampleTime, Until: sampleTime},
+		Page: "shop",
+		ID:   u.id(16), Text: strings.Repeat("text ", 20), From: sampleTime, Until: sampleTime,
 	}
 	var bundle events.Bundle
 	var replies phone.Replies

@@ -70,8 +70,10 @@ func TestRenamingAJobThatHasReportedNeedsYes(t *testing.T) {
 		}
 		s.want(Request{}, jobOn("db0"), Applied)
 		s.want(Request{}, jobOn("db1"), Applied)
-		note := beat.Note{Host: "db1", Test: "backup"}
-		note.Beats = []beat.Beat{{Kind: beat.Succeeded, Node: "fra", Time: s.Now()}}
+		note := beat.Note{
+			Host: "db1", Test: "backup",
+			Beats: []beat.Beat{{Kind: beat.Succeeded, Node: "fra", Time: s.Now()}},
+		}
 		must(t, store.NewBeats(s.Bus).Put(t.Context(), note))
 		s.want(Request{}, jobOn("pg1"), Unconfirmed)
 		s.want(Request{Yes: true}, jobOn("pg1"), Applied)

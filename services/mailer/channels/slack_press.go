@@ -36,7 +36,7 @@ func parseSlackPress(payload []byte, now time.Time) (p slackPress, ok bool) {
 	button := says.Actions[0]
 	p = slackPress{
 		user: says.User.ID, channel: says.Channel.ID,
-		Answer: Answer{Token: button.Value, By: cmp.Or(says.User.Name, says.User.Username, says.User.ID), Time: now},
+		Token: button.Value, By: cmp.Or(says.User.Name, says.User.Username, says.User.ID), Time: now,
 	}
 	if button.ID == slackRemind {
 		p.For = time.Hour

@@ -114,7 +114,7 @@ func (n *node) schedule(at time.Duration) {
 			}
 			r := Request{
 				ID: fmt.Sprint(i), Owner: k.owner, Due: n.now.Add(n.phase), Arrived: n.now, MaxWait: k.interval,
-				Run: events.Run{Host: host, Test: fmt.Sprint("t", ki), Plugin: k.plugin, Timeout: events.Millis(k.timeout)},
+				Host: host, Test: fmt.Sprint("t", ki), Plugin: k.plugin, Timeout: events.Millis(k.timeout),
 			}
 			n.add(k, r)
 			if k.confirmed {
