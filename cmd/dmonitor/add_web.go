@@ -79,7 +79,7 @@ func (a *app) nodesAreCurrent(e *proc.Env) bool {
 	})
 	if err != nil {
 		folder, _ := confdir.Read(os.DirFS(e.Config), e.Defaults()) // Only its nodes matter here.
-		return len(folder.Nodes) <= 1
+		return len(folder.Nodes) <= 1 && len(e.Nodes) <= 1
 	}
 	return feature.AllCurrent(nodes)
 }

@@ -134,12 +134,12 @@ func (d *draft) useIncluded(c *check, s standard, args []string) bool {
 		c.louder(noiseCertificate)
 	}
 	m.moveLogin()
-	if d.useWebCheck(c, m) {
-		return true
-	}
 	isWeb := strings.HasPrefix(m.plugin, "http")
 	if isWeb && !slices.Contains(m.args, "-e") {
 		c.louder(noiseClientError)
+	}
+	if d.useWebCheck(c, m) {
+		return true
 	}
 	named := isWeb || m.plugin == "cert" || m.plugin == "dns" && m.has("s") // It asks for the name, which is not just a way to find the host.
 	c.address = m.host == cmp.Or(c.host.address, c.host.name) || m.host == c.host.name && !named

@@ -35,7 +35,7 @@ const (
 const (
 	noiseHostDown noise = `TOOL didn't notify of services while their host was down; dmonitor does, and groups them. ` +
 		`To sleep through a reboot, give them a "for" as long as that of the host's check`
-	noiseClientError noise = `a 4xx was a warning in TOOL; in dmonitor it is down, but a 401 is up. ` +
+	noiseClientError noise = `a 4xx was a warning in TOOL; in dmonitor it is down, but a 401 is up unless the check sends a secret. ` +
 		`If a page is meant to answer 403, add -e 403 to args`
 	noiseUnreachable noise = `a parent suppresses nothing while somebody is notified of the host behind it, but not of the parent. ` +
 		`Add these people to the parent's recipients`

@@ -27,7 +27,7 @@ type surprises struct {
 }
 
 // TryChecks runs the checks with the new program on each node that the plan upgrades. The plan gets a warning for each check that is up
-// today, and would no longer be, and for each mistake in a file. Nothing is installed.
+// today, and would no longer be, and for each node with mistakes in its files. Nothing is installed.
 func (s *Setup) TryChecks(ctx context.Context, p *plan.Plan) {
 	warned := map[events.Check]bool{}
 	for _, step := range p.Steps {
@@ -49,7 +49,8 @@ func (s *Setup) TryChecks(ctx context.Context, p *plan.Plan) {
 			warned[c.Check] = true
 		}
 		if len(found.mistakes) > 0 {
-			p.Warnings = append(p.Warnings, printable(fmt.Sprintf("the new program finds mistakes on %s: %v", step.On.Name, found.mistakes[:1].Err())))
+			all := events.Count(len(found.mistakes), "mistake")
+			p.Warnings = append(p.Warnings, printable(fmt.Sprintf("the new program finds %s on %s, such as %s", all, step.On.Name, found.mistakes[0])))
 		}
 		if found.leftOut > 0 {
 			p.Notes = append(p.Notes, fmt.Sprintf("%s: setup has left out %s, such as those that log in or have their own plugins; the changelog says what changes for them",
