@@ -19,14 +19,13 @@ import (
 // list: it finds its plugin by itself.
 const listEvery = 3 * time.Second
 
-// compareEvery is how often the prober looks for people's own plugins with the name of an included one. That reads the files.
+// compareEvery is how often the prober looks for people's own plugins with the name of an included one. That follows each link.
 const compareEvery = time.Minute
 
 // ownPlugins returns the plugins that replace an included one.
 func ownPlugins(dirs []string) []string {
 	finder := plugin.Finder{Dirs: dirs}
-	included := finder.Included()
-	return slices.DeleteFunc(finder.Plugins(), func(name string) bool { return !plugins.Has(name) || slices.Contains(included, name) })
+	return slices.DeleteFunc(finder.Plugins(), func(name string) bool { return !plugins.Has(name) || !finder.IsOwn(name) })
 }
 
 // arbiterPatience is how long the arbiter beside this prober may judge nothing until the other nodes learn that it doesn't work, and one of

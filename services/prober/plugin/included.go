@@ -63,6 +63,12 @@ func (f Finder) Included() []string {
 	})
 }
 
+// IsOwn reports whether a plugin is installed, and is no link to one of dmonitor's programs.
+func (f Finder) IsOwn(name string) bool {
+	path, err := f.Find(name)
+	return err == nil && !isOurs(path) && !isSelf(path)
+}
+
 // find returns the file to run for a plugin.
 func (r *Runner) find(name string) (string, error) {
 	if name == events.WebPlugin || name == events.RestrictedPlugin || name == frames.Trace {
