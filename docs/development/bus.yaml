@@ -600,6 +600,7 @@ components:
           items: {type: string, maxLength: 4096}
         timeout_ms: &timeout {$ref: '../asyncapi.yaml#/components/schemas/Millis'}
         retries: &retries {type: integer, minimum: 0, maximum: 5, description: 'How often a node repeats a failed try before it reports DOWN. Missing: the default for the plugin.'}
+        address: &hostAddress {type: string, description: 'From the host''s _host. Included plugins connect there, unless args name a host.'}
         interval_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis', description: A job that waited longer is dropped.}
         due: {type: string, format: date-time, description: 'The scheduler''s clock.'}
         owner: &owner
@@ -649,6 +650,7 @@ components:
         args: *args
         timeout_ms: *timeout
         retries: *retries
+        address: *hostAddress
         trace: {type: boolean, description: The nodes also trace their path to the host.}
     Result:
       type: object
@@ -1074,6 +1076,7 @@ components:
         args: *args
         timeout_ms: *timeout
         retries: *retries
+        address: *hostAddress
         interval_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis'}
         agree: {type: integer, minimum: 1, maximum: 64}
         own_agree: {type: boolean, description: The check's text has agree.}
@@ -1179,13 +1182,14 @@ components:
         plans:
           type: array
           description: Each _maintenance of a host that has several. The field maintenance then has the first 64 of all their windows.
-          items:
-            type: object
-            required: [edited]
-            properties:
-              group: {$ref: '../asyncapi.yaml#/components/schemas/Test', description: 'Missing: the host''s own.'}
-              edited: {type: string, format: date-time}
-              windows: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Window'}}
+          items: {$ref: '#/components/schemas/Plan'}
+    Plan:
+      type: object
+      required: [edited]
+      properties:
+        group: {$ref: '../asyncapi.yaml#/components/schemas/Test', description: 'Missing: the host''s own.'}
+        edited: {type: string, format: date-time}
+        windows: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Window'}}
     Rota:
       type: object
       required: [name, turns, edited]

@@ -11,7 +11,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
@@ -21,12 +20,6 @@ const listEvery = 3 * time.Second
 
 // compareEvery is how often the prober looks for people's own plugins with the name of an included one. That follows each link.
 const compareEvery = time.Minute
-
-// ownPlugins returns the plugins that replace an included one.
-func ownPlugins(dirs []string) []string {
-	finder := plugin.Finder{Dirs: dirs}
-	return slices.DeleteFunc(finder.Plugins(), func(name string) bool { return !plugins.Has(name) || !finder.IsOwn(name) })
-}
 
 // arbiterPatience is how long the arbiter beside this prober may judge nothing until the other nodes learn that it doesn't work, and one of
 // them takes its place. A new configuration with very many checks keeps it busy for seconds.
@@ -84,7 +77,7 @@ func (p *Prober) presence() events.Presence {
 		p.plugins, p.listed = p.runner.Plugins(), now // reads folders: not under the lock
 	}
 	if now.Sub(p.compared) >= compareEvery {
-		p.own = ownPlugins(p.o.PluginDirs)
+		p.own = plugin.Finder{Dirs: p.o.PluginDirs}.Replaced()
 		p.compared = now
 	}
 	if p.o.SiteProof != nil && now.Sub(p.proved) >= listEvery {

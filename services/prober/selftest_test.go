@@ -1,6 +1,7 @@
 package prober
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
 
 // TestAPluginThatCannotWorkIsNotOffered: the node reports that from its first presence on, and abstains until the plugin works.
@@ -102,7 +104,17 @@ func TestPresenceNamesPluginsThatReplaceIncludedOnes(t *testing.T) {
 	s := &stage{t: t, dir: t.TempDir()}
 	s.plugin("http", "echo OK")
 	s.plugin("queue", "echo OK")
-	if got := ownPlugins([]string{s.dir}); !slices.Equal(got, []string{"http"}) {
+	shipped := &stage{t: t, dir: t.TempDir()}
+	program := filepath.Join(shipped.dir, "dmonitor-plugins")
+	shipped.plugin("ssh", "echo OK")
+	err := os.Rename(filepath.Join(shipped.dir, "check_ssh"), program)
+	for _, name := range []string{"check_http", "check_ssh"} {
+		err = errors.Join(err, os.Symlink(program, filepath.Join(shipped.dir, name)))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := (plugin.Finder{Dirs: []string{s.dir, shipped.dir}}).Replaced(); !slices.Equal(got, []string{"http"}) {
 		t.Errorf("%q", got)
 	}
 }

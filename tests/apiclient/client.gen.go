@@ -1543,11 +1543,14 @@ type Trouble struct {
 
 	// Checks Some or all of the blind checks: too few nodes can run them.
 	Checks *[]struct {
-		Able   *int    `json:"able,omitempty"`
-		Agree  *int    `json:"agree,omitempty"`
-		Host   *string `json:"host,omitempty"`
-		Reason *string `json:"reason,omitempty"`
-		Test   *string `json:"test,omitempty"`
+		Able  *int    `json:"able,omitempty"`
+		Agree *int    `json:"agree,omitempty"`
+		Host  *string `json:"host,omitempty"`
+
+		// MistakeOn The node whose file for the check has a mistake.
+		MistakeOn *string `json:"mistake_on,omitempty"`
+		Reason    *string `json:"reason,omitempty"`
+		Test      *string `json:"test,omitempty"`
 	} `json:"checks,omitempty"`
 
 	// Code What reason says, for programs: plain, overload, abstains, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.

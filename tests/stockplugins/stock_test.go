@@ -139,7 +139,7 @@ func TestStockAndShipped(t *testing.T) {
 		{"http: a page", "plugin: http\nargs: [-H, 127.0.0.1, -p, '" + web + "']", events.OK, "HTTP OK"},
 		{"http: a page with a text", "plugin: http\nargs: [-H, 127.0.0.1, -p, '" + web + "', -u, /, -s, hello]", events.OK, "HTTP OK"},
 		{"http: a page without it", "plugin: http\nargs: [-H, 127.0.0.1, -p, '" + web + "', -s, goodbye]", events.Fail, "string 'goodbye' not found"},
-		{"http: not found", "plugin: http\nargs: [-I, 127.0.0.1, -p, '" + web + "', -u, /404]", events.Warning, "404 Not Found"},
+		{"http: not found", "plugin: http\nargs: [-I, 127.0.0.1, -p, '" + web + "', -u, /404, -e, '200']", events.Fail, "404 Not Found"}, // Without -e, the stock one warns.
 		{"http: out of order", "plugin: http\nargs: [-I, 127.0.0.1, -p, '" + web + "', -u, /500]", events.Fail, "500 Internal Server Error"},
 		{"http: a closed port", "plugin: http\nargs: [-I, 127.0.0.1, -p, '" + refusing + "']", events.Fail, "Connection refused"},
 		{"http: silence, and its own timeout", "plugin: http\nargs: [-H, 127.0.0.1, -p, '" + silent + "', -t, '1']", events.Fail, "Socket timeout after 1 second"},

@@ -63,10 +63,13 @@ func (f Finder) Included() []string {
 	})
 }
 
-// IsOwn reports whether a plugin is installed, and is no link to one of dmonitor's programs.
-func (f Finder) IsOwn(name string) bool {
-	path, err := f.Find(name)
-	return err == nil && !isOurs(path) && !isSelf(path)
+// Replaced lists the included plugins in whose place one of people's own runs.
+func (f Finder) Replaced() []string {
+	return slices.DeleteFunc(f.Plugins(), func(name string) bool {
+		path, err := f.Find(name)
+		hasOurs := func(dir string) bool { return isOurs(filepath.Join(dir, Prefix+name)) }
+		return err != nil || isOurs(path) || !slices.ContainsFunc(f.Dirs, hasOurs)
+	})
 }
 
 // find returns the file to run for a plugin.

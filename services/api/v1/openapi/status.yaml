@@ -263,6 +263,7 @@ schemas:
             able: {type: integer}
             agree: {type: integer}
             reason: {type: string}
+            mistake_on: {type: string, description: The node whose file for the check has a mistake.}
       total: {type: integer, description: How many checks are blind.}
       recipients: {type: array, description: Those who can't be notified., items: {type: string}}
       urgent: {type: boolean, description: The node's disk stores nothing.}
