@@ -83,7 +83,10 @@ func TestDowntimeCausesNoAlarmAndHidesNoDeadJob(t *testing.T) {
 	}{{"killed", first.Kill, first.Start}, {"frozen", first.Freeze, first.Thaw}, {"all", each((*rig.Node).Kill), each((*rig.Node).Start)}} {
 		dying := jobs[fault.host+"/job"]
 		dying.Await(t)
-		rig.Until(t, "all is well", func() bool { _, code := s.Nodes[1].Run("status"); return code == 0 })
+		rig.Until(t, "all is well, and the first node has published its recipient", func() bool {
+			out, code := s.Nodes[1].Run("status")
+			return code == 0 && strings.Contains(out, "; 1 recipient;")
+		})
 		fault.begin()
 		dying.Dead.Store(true)
 		began := time.Now()
