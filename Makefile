@@ -8,7 +8,7 @@ TOOLS   := .cache/bin
 GOLANGCI_LINT := $(TOOLS)/golangci-lint-v2.16.0
 GOVULNCHECK   := $(TOOLS)/govulncheck-v1.11.0
 # The newest nfpm whose own dependencies are available from the module proxy.
-NFPM          := $(TOOLS)/nfpm-v2.49.2
+NFPM          := $(TOOLS)/nfpm-v2.45.2
 MD2MAN        := $(TOOLS)/go-md2man-v2.0.7
 HELM          := $(TOOLS)/helm-v4.3.3
 
@@ -422,7 +422,7 @@ $(GOLANGCI_LINT):
 	mv $(TOOLS)/golangci-lint $@
 
 $(NFPM):
-	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+	GOBIN="$(CURDIR)/$(TOOLS)" .ci/retry $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 	mv $(TOOLS)/nfpm $@
 
 $(MD2MAN):
