@@ -54,6 +54,8 @@ type Process struct {
 	Public *http.ServeMux
 	// Beats is the plugin of heartbeat checks, which the prober runs; nil: this process receives no beats.
 	Beats func(context.Context, events.Run) events.Result
+	// Offline reports whether this process's prober doesn't reach the Internet. Call it only when the parts run. Nil: there is no prober.
+	Offline func() bool
 	// ClusterHeartbeat returns the address of the outgoing heartbeat in cluster.yaml, or an empty one. It is called every few seconds, unless
 	// DMONITOR_HEARTBEAT_URL is set. Nil: only that variable counts for this process.
 	ClusterHeartbeat func() events.SecretValue

@@ -98,14 +98,7 @@ func shows(c events.Catalog, p *events.StatusPage, check events.Check) bool {
 // longerThanChildren finds the parents that suppress nothing for a while, because nobody has been notified of them yet. A heartbeat check
 // can't have the key, so it is no reason for a note.
 func longerThanChildren(c events.Catalog, checks []events.Definition) (found alike) {
-	ofHost := map[string][]events.Check{}
-	for _, d := range checks {
-		ofHost[d.Host] = append(ofHost[d.Host], d.Check)
-	}
-	parentsOf := map[string][]events.Check{}
-	for host := range ofHost {
-		parentsOf[host] = cover.Parents(&c, host, func(parent string) []events.Check { return ofHost[parent] })
-	}
+	parentsOf := cover.AllParents(&c)
 	for _, child := range checks {
 		if child.NoRecipients || beat.Is(child.Run) {
 			continue

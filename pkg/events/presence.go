@@ -39,6 +39,7 @@ type Presence struct {
 	SiteProof string `json:"site_proof,omitempty"`
 	Arbiter   bool   `json:"arbiter,omitempty"` // the same process has an arbiter, and it judges
 	Format    int    `json:"format,omitempty"`  // see Format; 0: 3 or older
+	Offline   bool   `json:"offline,omitempty"` // the node doesn't reach the Internet, and abstains from the checks there
 }
 
 // Withheld is a plugin that is installed on a node but would not work there.

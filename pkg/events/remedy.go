@@ -42,6 +42,8 @@ func (k TroubleKey) Remedy(role Role) string {
 		return "on " + k.Node + ", look for the reason in the log (journalctl -u dmonitor), and for a lack of memory (dmesg)"
 	case k.Kind == TroubleUpgrade:
 		return "upgrade the older nodes, one at a time; dmonitor status names them"
+	case k.Kind == TroubleOffline:
+		return "check the router and its connection to the Internet; if those work, check the node's resolver in /etc/resolv.conf"
 	case k.Kind == TroubleReach:
 		return "check what the reason names: the mail server, the channel's service, or the file in alert.d; then try: dmonitor notify --test"
 	case k.Kind == TroubleCertificate:

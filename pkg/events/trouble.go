@@ -33,12 +33,13 @@ const (
 	TroubleSender      TroubleKind = "sender"  // a sender of alerts keeps using its former key
 	TroubleCrashes     TroubleKind = "crashes" // a node keeps dying; it is also the kind of that node's problem
 	TroubleUpgrade     TroubleKind = "upgrade" // a node is too old for this cluster; it is also the kind of the nodes' problems about that
+	TroubleOffline     TroubleKind = "offline" // some nodes don't reach the Internet; it is also the kind of their problems
 )
 
 // TroubleKinds lists every kind.
 var TroubleKinds = []TroubleKind{
 	TroubleBlind, TroubleNode, TroubleMajority, TroubleDisk, TroubleReach, TroubleCertificate, TroubleLink, TroubleCopy, TroubleSender,
-	TroubleCrashes, TroubleUpgrade,
+	TroubleCrashes, TroubleUpgrade, TroubleOffline,
 }
 
 // hasNode reports whether a trouble of this kind is about one node.

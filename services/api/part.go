@@ -42,6 +42,9 @@ func part(p *proc.Process, vet apply.Vet) (proc.Part, error) {
 		Off:    func() bool { return p.Env.HTTPListen == proc.HTTPOff && env().PublicListen == "" },
 		Secret: func(c events.Catalog) (events.SecretValue, error) { return p.Secret(c, events.BeatSecret) },
 		Reachable: func() bool {
+			if p.Offline != nil && p.Offline() {
+				return false
+			}
 			// A member that reaches no other one has probably lost its network.
 			return p.Accepts() && p.Bus.Conn().IsConnected() && (p.Env.BusURL != "" || p.Bus.Alone() || len(p.Bus.Members()) > 0)
 		},

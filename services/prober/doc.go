@@ -9,6 +9,7 @@
 //   - Otherwise included plugins wait only while memory or open files are short, or the processor time of the arbiters or of their
 //     worker (on Linux). In a busy worker, owners get equal numbers of runs.
 //   - A check that fails is tried again before the node votes DOWN, as package retry decides. All tries of a run make one result.
+//   - A run is unknown if the node's own uplink or resolver may be to blame for its failure, as package uplink/proof decides.
 //   - A timeout has no result if a try of the same check that began later was up meanwhile.
 //   - Slots and processor time are shared equally between owners (sources and editors), and then between an owner's plugins. Among
 //     those, confirmations and quick checks get the most slots, and hanging checks the fewest. Package admit decides all that.

@@ -33,6 +33,7 @@ func (p *Prober) publishPresence(ctx context.Context) {
 	for {
 		p.expire(ctx)
 		p.reportWorker(time.Now())
+		p.uplink.Tick(ctx)
 		pr := p.presence()
 		p.outbox.flush()
 		if err := p.o.Bus.Publish(&pr); err != nil {
@@ -83,6 +84,7 @@ func (p *Prober) presence() events.Presence {
 	if p.o.SiteProof != nil && now.Sub(p.proved) >= listEvery {
 		p.proof, p.proved = p.o.SiteProof(), now // may read a file
 	}
+	isOffline := p.uplink.IsOffline()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lastPresence = time.Now()
@@ -90,6 +92,7 @@ func (p *Prober) presence() events.Presence {
 		Node: p.o.Node, Site: p.o.Site, Version: p.o.Version, Instance: p.conflict.instance,
 		Plugins: p.withBuiltIn(workingPlugins(slices.Clone(p.plugins), p.withheld)), Withheld: p.withheld, Running: p.queue.Running(), Late: p.queue.Late(),
 		Own: p.own, SiteProof: p.proof, Format: events.Format, Arbiter: p.o.Arbiter != nil && p.o.Arbiter.Beats(arbiterPatience),
+		Offline: isOffline,
 	}
 }
 

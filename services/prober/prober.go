@@ -27,6 +27,7 @@ import (
 	"github.com/dmonitor/dmonitor/services/prober/retry"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
 	"github.com/dmonitor/dmonitor/services/prober/trace"
+	"github.com/dmonitor/dmonitor/services/prober/uplink"
 )
 
 const (
@@ -94,6 +95,7 @@ type Prober struct {
 	last     lastVotes
 	outbox   outbox
 	traces   *trace.Tracer // nil without Options.Traces
+	uplink   *uplink.Watch // nil: the node never abstains for being offline
 	conflict nameConflict  // used by one goroutine
 	plugins  []string      // that are installed; used by the goroutine of Run, like listed
 	listed   time.Time     // when plugins was read
@@ -198,6 +200,7 @@ func (p *Prober) Run(ctx context.Context) (err error) {
 	p.mu.Unlock()
 	p.runs.Wait()
 	p.traces.Close()
+	p.uplink.Close()
 	p.outbox.close()
 	if !errors.Is(err, ErrNameTaken) {
 		p.publishLeaving()

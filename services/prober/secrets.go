@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/proc"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 )
@@ -81,6 +82,7 @@ func (p *Prober) withBuiltIn(plugins []string) []string {
 type merged struct {
 	process *proc.Process
 	latest  atomic.Pointer[events.Catalog]
+	parents atomic.Pointer[map[string][]events.Check] // by host
 }
 
 // follow keeps it up to date until ctx ends. Only a member of the bus and a process with the cluster key may read the configuration.
@@ -89,7 +91,10 @@ func (m *merged) follow(ctx context.Context) {
 	if p.Env.BusURL != "" && (p.Env.BusCreds != "" || p.Ring() == nil) {
 		return
 	}
-	err := p.Bus.FollowCatalog(ctx, func(c events.Catalog) { m.latest.Store(&events.Catalog{Secrets: c.Secrets, Hosts: c.Hosts}) })
+	err := p.Bus.FollowCatalog(ctx, func(c events.Catalog) {
+		m.latest.Store(&events.Catalog{Secrets: c.Secrets, Hosts: c.Hosts})
+		m.parents.Store(new(cover.AllParents(&c)))
+	})
 	if ctx.Err() == nil {
 		p.Log.Error().Err(err).Msg("can't follow the configuration; checks get only the secrets in this node's own folder")
 	}
@@ -104,6 +109,13 @@ func (m *merged) catalog() events.Catalog {
 
 func (m *merged) secret(name string) (events.SecretValue, error) {
 	return m.process.Secret(m.catalog(), name)
+}
+
+func (m *merged) parentsOf(host string) []events.Check {
+	if all := m.parents.Load(); all != nil {
+		return (*all)[host]
+	}
+	return nil
 }
 
 func (m *merged) address(host string) string { return m.catalog().Hosts[host].Address }

@@ -11,6 +11,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/store/watch"
 	"github.com/dmonitor/dmonitor/services/prober/admit"
+	"github.com/dmonitor/dmonitor/services/prober/uplink"
 )
 
 // Part returns the prober as a part of a process, set up by its environment.
@@ -35,6 +36,10 @@ func part(p *proc.Process, arbiter *proc.Pulse) (proc.Part, error) {
 	if err != nil {
 		return proc.Part{}, err
 	}
+	s.uplink = uplink.New(uplink.Options{
+		Network: uplink.System{Ping: s.ping}, Parents: config.parentsOf, Data: p.Env.Data, Problems: p.Problems, Log: p.Log,
+	})
+	p.Offline = s.uplink.IsOffline
 	run := func(ctx context.Context) error {
 		var following sync.WaitGroup
 		defer following.Wait()

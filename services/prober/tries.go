@@ -18,11 +18,13 @@ type checkRun struct {
 	answer  plugin.Answer // of the try that counts
 	failure string        // the output of the latest try that has failed
 	cpu     time.Duration // of all tries
+	began   time.Time
+	offline bool // the node's own network may be to blame for its failures
 }
 
 // runCheck runs one request until own ends, and publishes the result. If its first try is stopped for others, the request waits again.
 func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
-	run := checkRun{Request: o, tries: retry.Job(o.Run, o.Arrived, o.MaxWait)}
+	run := checkRun{Request: o, began: time.Now(), tries: retry.Job(o.Run, o.Arrived, o.MaxWait)}
 	if o.Confirms != "" {
 		run.tries = retry.Confirmation(o.Run, o.Arrived)
 	}
@@ -48,7 +50,9 @@ func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	if a.Stopped || ctx.Err() != nil { // A node that stops between two tries doesn't vote.
 		return
 	}
-	r.FailedTries = run.tries.Failed()
+	if !run.offline {
+		r.FailedTries = run.tries.Failed()
+	}
 	p.last.recordFailedTries(&r)
 	if a.Status.Vote() == events.Up {
 		r.FailedOutput = run.failure
@@ -86,9 +90,17 @@ const killSlack = 3 * time.Second
 
 // try calls the plugin once, and returns what follows.
 func (p *Prober) try(ctx, own context.Context, run *checkRun) retry.Verdict {
+	stopWatching := p.uplink.Begin(ctx, run.Run)
 	a := p.answer(ctx, own, run.Request)
+	stopWatching()
 	run.cpu += a.Usage.CPU
 	p.judge(run.Request, &a)
+	if why := p.offlineReason(ctx, run, &a); why != "" {
+		a.Verdict = plugin.Verdict{Status: events.Unknown, Output: why, Detail: a.Output}
+		run.answer = a
+		run.offline = true
+		return retry.Counts
+	}
 	ended := retry.Try{Vote: a.Status.Vote(), Elapsed: a.Elapsed, Advice: a.Retry, Silent: a.Probe.Unreached()}
 
 	p.mu.Lock()

@@ -26,6 +26,7 @@ var purePackages = []string{
 	"services/prober/others",
 	"services/prober/retry",
 	"services/prober/trace/when",
+	"services/prober/uplink/proof",
 	"services/arbiter/findings",
 	"services/arbiter/round",
 	"services/arbiter/trouble",

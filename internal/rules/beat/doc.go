@@ -24,7 +24,7 @@
 //
 // # Excused runs
 //
-// A node doesn't listen while it is stopped, paused or cut off from all others, or while its disk fails.
+// A node doesn't listen while it is stopped, paused, offline or cut off from all others, or while its disk fails.
 //
 // Nothing excuses a reported failure. An outage of the parents doesn't excuse a job that has reported during it. A heartbeat check that is
 // itself a parent is never excused, because its outage suppresses notifications about the hosts behind it.

@@ -3,6 +3,7 @@
 package cover
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -35,6 +36,27 @@ func Parents(catalog *events.Catalog, host string, checksOf func(host string) []
 			return nil
 		}
 		all = append(all, found...)
+	}
+	return all
+}
+
+// AllParents returns the Parents of each host that names some.
+func AllParents(catalog *events.Catalog) map[string][]events.Check {
+	var ofHost map[string][]events.Check
+	checksOf := func(host string) []events.Check {
+		if ofHost == nil { // Most configurations never get here.
+			ofHost = map[string][]events.Check{}
+			for _, c := range slices.SortedFunc(maps.Keys(catalog.Checks), events.Check.Compare) {
+				ofHost[c.Host] = append(ofHost[c.Host], c)
+			}
+		}
+		return ofHost[host]
+	}
+	all := map[string][]events.Check{}
+	for host, file := range catalog.Hosts {
+		if len(file.Parents) > 0 {
+			all[host] = Parents(catalog, host, checksOf)
+		}
 	}
 	return all
 }

@@ -11,6 +11,7 @@ const (
 	KindHistory     = "history"
 	KindClock       = "clock"
 	KindResolver    = "resolver"
+	KindOffline     = string(events.TroubleOffline)
 	KindAgree       = "agree"
 	KindUpgrade     = string(events.TroubleUpgrade)
 	KindKey         = "key"
@@ -67,6 +68,8 @@ const (
 	ClockDiffers Code = "clock-differs"
 
 	ResolverDead Code = "resolver-dead"
+
+	NodeOffline Code = "node-offline"
 
 	DecidesAlone Code = "decides-alone"
 

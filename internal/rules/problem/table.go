@@ -46,6 +46,8 @@ var table = map[Code]Row{
 
 	ResolverDead: {Kind: KindResolver, Grouped: true},
 
+	NodeOffline: {Kind: KindOffline},
+
 	DecidesAlone: {Kind: KindAgree},
 
 	NodeLacksFeatures: {Kind: KindUpgrade},
