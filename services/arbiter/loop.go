@@ -136,7 +136,7 @@ func (a *Arbiter) present(ctx context.Context, p *events.Presence, at time.Time)
 	a.alerts.Peer(p.Node, p.Arbiter)
 	a.claims.record(p.Node, p.Site, a.key != nil && a.key().ProvesSite(p.Node, p.Site, p.SiteProof))
 	a.apply(ctx, round.NodePresent{Presence: p}, at)
-	a.applyTrouble(ctx, trouble.NodePresent{Node: p.Node})
+	a.applyTrouble(ctx, trouble.NodePresent{Node: p.Node, Offline: p.Offline && a.mayReportOffline()})
 }
 
 func (a *Arbiter) gone(ctx context.Context, node string, goodbye bool, at time.Time) {

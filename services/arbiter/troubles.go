@@ -131,6 +131,13 @@ func (a *Arbiter) reportCovered(ctx context.Context) {
 	a.applyTrouble(ctx, trouble.Covered{Is: func(c events.Check) bool { return plan.covers(c, now) }})
 }
 
+// mayReportOffline reports whether somebody would hear that a node is offline. Otherwise people hear of the blind checks.
+func (a *Arbiter) mayReportOffline() bool {
+	c := a.catalog.Load()
+	hasOperators := c == nil || len(c.Operators()) > 0
+	return hasOperators && a.formats.Oldest() >= trouble.OfflineFormat
+}
+
 // blindness gives a decision of package round about a blind check to package trouble.
 func (a *Arbiter) blindness(ctx context.Context, d round.Decision) {
 	if d.Kind == round.NotBlind {

@@ -57,6 +57,8 @@ func describeTrouble(t events.Trouble, o Options) sheet {
 		s = describeCrashes(t, over)
 	case events.TroubleUpgrade:
 		s = describeUpgrade(t, over)
+	case events.TroubleOffline:
+		s = describeOffline(t, over)
 	case events.TroubleReach:
 		s = describeReach(t, over)
 	case events.TroubleCertificate:

@@ -76,6 +76,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	sender := events.TroubleKey{Kind: events.TroubleSender}
 	crashes := events.TroubleKey{Kind: events.TroubleCrashes, Node: "fra"}
 	upgrade := events.TroubleKey{Kind: events.TroubleUpgrade}
+	offline := events.TroubleKey{Kind: events.TroubleOffline}
 	link := events.TroubleKey{Kind: events.TroubleLink}
 	behind := events.TroubleKey{Kind: events.TroubleCopy}
 	removedProber := removed
@@ -103,6 +104,8 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-crashes-ended":   plain(troubleOf(crashes, events.Ended, 2, "node fra is stable again, after 10 min"), nil),
 		"trouble-upgrade":         plain(troubleOf(upgrade, events.Began, 1, "node fra runs a release before 1.1"), nil),
 		"trouble-upgrade-ended":   plain(troubleOf(upgrade, events.Ended, 2, "no node that is up is too old, after 12 min"), nil),
+		"trouble-offline":         plain(troubleOf(offline, events.Began, 1, "node fra can't reach the Internet"), nil),
+		"trouble-offline-ended":   plain(troubleOf(offline, events.Ended, 2, "no node that is up is offline, after 12 min"), nil),
 		"trouble-prober":          plain(prober, nil),
 		"trouble-node-removed":    plain(removed, nil),
 		"trouble-prober-removed":  plain(removedProber, nil),

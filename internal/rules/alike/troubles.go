@@ -20,6 +20,8 @@ func (c Cause) Repeats(t events.Trouble) bool {
 			return troublecode.Quotes(t, r.Problem)
 		case events.TroubleUpgrade:
 			return problem.Code(r.Problem.Code) == problem.NodeLacksFeatures
+		case events.TroubleOffline:
+			return problem.Code(r.Problem.Code) == problem.NodeOffline
 		default:
 			return false
 		}

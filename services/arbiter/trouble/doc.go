@@ -1,5 +1,5 @@
 // Package trouble decides when the operators are notified about problems of dmonitor itself: checks are blind, a node is down or keeps
-// dying, nothing can be committed, a disk fails or soon will, nodes can't reach each other, a copy stays behind, or a node is too old.
+// dying, nothing can be committed, a disk fails or soon will, nodes can't reach each other, a copy stays behind, or a node is too old or offline.
 // Like package round it is a state machine without a clock, a network
 // or a log of its own: observations and the time go in through Apply, decisions come out.
 //
@@ -9,6 +9,7 @@
 //     is dropped. If it is still true later, there is a new one.
 //   - A check that doesn't run because its file has a mistake counts as blind, although it isn't configured.
 //   - A check in a silence or maintenance doesn't count as blind, also for the end of that trouble. Its grace begins afterwards.
+//   - While a node is offline, no trouble begins about checks from which nodes abstain, or about recipients who can't be reached.
 //   - A key has at most one open trouble in the log. An event is proposed as the successor of the last one that this arbiter
 //     knows, and the events in the log are adopted, whichever arbiter wrote them. So a trouble is reported once, even across
 //     restarts.

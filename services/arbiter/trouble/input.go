@@ -26,7 +26,10 @@ type Covered struct{ Is func(events.Check) bool }
 type Configured struct{ Checks []events.Definition }
 
 // NodePresent is a node that reports that it is up. The caller passes each report.
-type NodePresent struct{ Node string }
+type NodePresent struct {
+	Node    string
+	Offline bool // it doesn't reach the Internet
+}
 
 // NodeGone is a node that stopped reporting, or stopped with a goodbye.
 type NodeGone struct {

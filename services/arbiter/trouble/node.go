@@ -19,6 +19,7 @@ type node struct {
 	neverSeen bool // it has never reported to this arbiter
 	hidden    bool // its messages may be missing only because of a cut; see hide
 
+	offline bool      // as of its last report
 	prober  bool      // it runs plugins, and reports itself that it is up
 	member  bool      // it has answered as a member
 	addr    string    // of its member, as listed by the members; empty: none is known

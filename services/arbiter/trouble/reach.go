@@ -39,7 +39,8 @@ func (s *State) dueReach(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	switch {
 	case s.reach.changed.IsZero():
 	case open == nil && len(s.reach.all) > 0:
-		return moment.Later(s.reach.changed, s.graceFrom).Add(s.rules.Back), events.Began, true
+		at := moment.Later(s.reach.changed, s.graceFrom).Add(s.rules.Back)
+		return moment.Later(at, s.lastOffline.Add(s.rules.Again)), events.Began, true // Without an uplink, sending fails until a later retry.
 	case open != nil && len(s.reach.all) == 0: // The nodes may have been restarted, and find out again whether it is true.
 		return moment.Later(s.reach.changed, m.learned).Add(s.rules.Again), events.Ended, true
 	case open != nil && len(open.Recipients) < events.MaxList: // An event lists no more, so further ones would be news again and again.

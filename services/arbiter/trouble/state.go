@@ -52,6 +52,9 @@ type State struct {
 	cut      condition
 	behind   condition
 	tooOld   condition
+	offline  condition
+
+	lastOffline time.Time // when a node was last offline
 
 	certificates reportedProblems
 	senders      reportedProblems
@@ -77,7 +80,7 @@ func New(by string, r Rules) *State {
 	s.checks.blind, s.checks.presumed = map[events.Check]*blindCheck{}, map[events.Check]bool{}
 	for _, kind := range []events.TroubleKind{
 		events.TroubleBlind, events.TroubleMajority, events.TroubleReach, events.TroubleCertificate, events.TroubleLink, events.TroubleCopy,
-		events.TroubleSender, events.TroubleUpgrade,
+		events.TroubleSender, events.TroubleUpgrade, events.TroubleOffline,
 	} {
 		s.keyState(events.TroubleKey{Kind: kind})
 	}
@@ -117,6 +120,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.checks.drop(in.Check, now)
 	case Covered:
 		s.checks.cover(in.Is, now)
+		s.excuseAbstentions(now)
 	case Configured:
 		s.checks.configured(in.Checks, now)
 	case Mistakes:
@@ -124,6 +128,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 	case NodePresent:
 		s.present(in.Node, now)
 		s.nodes[in.Node].prober = true
+		s.setOffline(in, now)
 	case Members:
 		s.members(in, now)
 	case Expected:
@@ -220,6 +225,8 @@ func (s *State) due(m *keyState) (at time.Time, event events.TroubleEvent, ok bo
 		at, event, ok = s.dueCondition(m, s.cut, s.rules.Node, s.rules.Back)
 	case events.TroubleUpgrade: // A node may miss one question.
 		at, event, ok = s.dueCondition(m, s.tooOld, s.rules.Node, time.Minute)
+	case events.TroubleOffline:
+		at, event, ok = s.dueCondition(m, s.offline, s.rules.Node, onlineAfter)
 	case events.TroubleCopy: // After an election, the new leader needs a while to notice such a copy.
 		at, event, ok = s.dueCondition(m, s.behind, s.rules.Copy, s.rules.Node)
 	}
@@ -269,6 +276,8 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 		s.describeCondition(t, s.behind, "no replica is behind on a node that is up and can store")
 	case events.TroubleUpgrade:
 		s.describeCondition(t, s.tooOld, "no node that is up is too old")
+	case events.TroubleOffline:
+		s.describeCondition(t, s.offline, "no node that is up is offline")
 	case events.TroubleMajority:
 		describeMajority(t, m.open())
 	}

@@ -1,0 +1,24 @@
+package letter
+
+import (
+	"fmt"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+func describeOffline(t events.Trouble, ended bool) sheet {
+	if ended {
+		return sheet{
+			Title:     "ONLINE again (dmonitor)",
+			Sentences: []string{fmt.Sprintf("All nodes that are up reach the Internet, as of %s.", stamp(t.Time))},
+		}
+	}
+	return sheet{
+		Title:     "OFFLINE: no connection to the Internet (dmonitor)",
+		Sentences: []string{fmt.Sprintf("dmonitor lost its connection to the Internet at %s.", stamp(t.Began))},
+		Facts: []fact{
+			{"Means", "a node that is offline blames no host on the Internet, and excuses missing beats; it goes on checking the local network"},
+			{"Do", t.Remedy(events.RoleUnknown)},
+		},
+	}
+}
