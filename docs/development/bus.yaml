@@ -160,7 +160,7 @@ channels:
         enum: [began, grew, ended]
         description: What happened. New values may be added; ignore those that you don't know.
       kind:
-        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes, upgrade]
+        enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes, upgrade, offline]
         description: The kind of problem.
       about:
         description: The node that has the problem; "all" if it isn't about one node.
@@ -463,7 +463,8 @@ components:
         A problem of dmonitor itself. blind: too few nodes can run some checks. node: a node is gone. majority: there is
         none, so nothing can be committed. disk: a node's disk is almost full, or can't be written.
         reach: some recipients can't be notified. crashes: a node keeps dying. upgrade: a node is too old.
-      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes, upgrade]
+        offline: some nodes don't reach the Internet.
+      enum: [blind, node, majority, disk, reach, certificate, link, copy, sender, crashes, upgrade, offline]
     TroubleEvent:
       type: string
       description: What happened to a trouble.
@@ -706,6 +707,7 @@ components:
         site_proof: {type: string, maxLength: 256, description: 'Shows that the node really is at its site.'}
         arbiter: {type: boolean, description: 'The node has an arbiter, in the same process.'}
         format: {type: integer, description: 'The format of its release, which says what features it has. Without the field: 3 or older.'}
+        offline: {type: boolean, description: 'The node doesn''t reach the Internet, and abstains from the checks of hosts there.'}
     Withheld:
       type: object
       description: A plugin that doesn't work on this node. The node abstains from its checks.
