@@ -105,7 +105,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-upgrade":         plain(troubleOf(upgrade, events.Began, 1, "node fra runs a release before 1.1"), nil),
 		"trouble-upgrade-ended":   plain(troubleOf(upgrade, events.Ended, 2, "no node that is up is too old, after 12 min"), nil),
 		"trouble-offline":         plain(troubleOf(offline, events.Began, 1, "node fra can't reach the Internet"), nil),
-		"trouble-offline-ended":   plain(troubleOf(offline, events.Ended, 2, "no node that is up is offline, after 12 min"), nil),
+		"trouble-offline-ended":   plain(troubleOf(offline, events.Ended, 2, "no running node is offline any more, after 12 min"), nil),
 		"trouble-prober":          plain(prober, nil),
 		"trouble-node-removed":    plain(removed, nil),
 		"trouble-prober-removed":  plain(removedProber, nil),

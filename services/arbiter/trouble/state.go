@@ -277,7 +277,7 @@ func (s *State) event(m *keyState, event events.TroubleEvent, now time.Time) *ev
 	case events.TroubleUpgrade:
 		s.describeCondition(t, s.tooOld, "no node that is up is too old")
 	case events.TroubleOffline:
-		s.describeCondition(t, s.offline, "no node that is up is offline")
+		s.describeCondition(t, s.offline, "no running node is offline any more")
 	case events.TroubleMajority:
 		describeMajority(t, m.open())
 	}
