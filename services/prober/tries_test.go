@@ -70,15 +70,15 @@ func TestWhichTryCounts(t *testing.T) {
 		after    time.Duration
 	}{
 		{"ok", false, 10 * s, events.OK, "1", 0, 0},
-		{"fail fail fail", false, 10 * s, events.Fail, "3", 3, s},
+		{"fail fail fail", false, 10 * s, events.Fail, "3", 3, 5 * s},
 		{"fail fail ok", true, 10 * s, events.OK, "3", 2, s},
-		{"fail unknown", false, 10 * s, events.Fail, "1", 1, s / 2},
+		{"fail unknown", false, 10 * s, events.Fail, "1", 1, 5 * s / 2},
 		{"hang hang", false, 10 * s, events.Fail, "2", 2, 2 * hang},
 		{"hang hang", false, 48 * s, events.Fail, "1", 1, 48*s + hang},
 		{"hang ok", true, 10 * s, events.OK, "2", 1, hang},
 		{"hang hang", true, 10 * s, events.Fail, "1", 1, 10 * s},
 		{"fail hang", true, 48 * s, events.Fail, "1", 1, 10 * s},
-		{"fail frozen", false, 10 * s, events.Unknown, "this node stood still", 1, time.Hour + s/2},
+		{"fail frozen", false, 10 * s, events.Unknown, "this node stood still", 1, time.Hour + 5*s/2},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			metrics := prometheus.NewRegistry()

@@ -31,8 +31,29 @@ func slowest(t *testing.T, c cluster, then func(*world), options ...option) (lon
 	return longest
 }
 
-// The mail is due within 3 s of the first failed try, and the mailer needs some of that time.
-func TestRefusedConnectionIsAnOutageAtOnce(t *testing.T) {
+// Two deploys in a row restart the website, each for just under five seconds.
+func TestShortRestartIsNoOutage(t *testing.T) {
+	t.Parallel()
+	const restart = 4900 * time.Millisecond
+	for _, c := range withPairs {
+		for phase := time.Millisecond; phase < events.DefaultInterval; phase += 250 * time.Millisecond {
+			w := newWorld(c, healthy).pass(5)
+			w.wait(phase)
+			for range 2 {
+				w.fails = dead
+				w.wait(restart)
+				w.fails = healthy
+				w.wait(events.DefaultInterval - restart)
+			}
+			if len(w.outages) > 0 {
+				t.Fatalf("%s: restarts %v after a run are an outage", c.name, phase)
+			}
+		}
+	}
+}
+
+// The mail is due within 8 s of the first failed try, and the mailer needs some of that time.
+func TestRefusedConnectionIsSoonAnOutage(t *testing.T) {
 	t.Parallel()
 	untilFirstTry := func(w *world) {
 		tried := false
@@ -44,8 +65,8 @@ func TestRefusedConnectionIsAnOutageAtOnce(t *testing.T) {
 	for _, c := range withPairs {
 		took := slowest(t, c, untilFirstTry)
 		t.Logf("%s: %v", c.name, took)
-		if took > 2500*time.Millisecond {
-			t.Error("want 2.5 s at most")
+		if took > 6500*time.Millisecond {
+			t.Error("want 6.5 s at most")
 		}
 	}
 }

@@ -52,12 +52,13 @@ type node struct {
 	history retry.History
 }
 
-// run is a job or a confirmation that waits for the end of a try.
+// run is a job or a confirmation that waits for the end of a try, or of a pause.
 type run struct {
 	retry.Run
 	node     *node
 	confirms string
 	try      retry.Try
+	pauses   bool
 	ends     time.Duration
 }
 
@@ -127,17 +128,25 @@ func (w *world) wait(d time.Duration) {
 		if due >= end {
 			return
 		}
-		w.beginTry(&run{Run: retry.Job(w.def.Run, w.clock(), interval), node: w.nodes[w.jobs%len(w.nodes)]}, 0)
+		w.beginTry(&run{Run: retry.Job(w.def.Run, w.clock(), interval), node: w.nodes[w.jobs%len(w.nodes)]})
 		w.jobs++
 	}
 }
 
 func (w *world) confirm(n *node, id string) {
-	w.beginTry(&run{Run: retry.Confirmation(w.def.Run, w.clock()), node: n, confirms: id}, 0)
+	w.beginTry(&run{Run: retry.Confirmation(w.def.Run, w.clock()), node: n, confirms: id})
 }
 
-func (w *world) beginTry(r *run, pause time.Duration) {
+// pause makes a run wait for its next try. The website may recover meanwhile.
+func (w *world) pause(r *run) {
+	r.pauses = true
+	r.ends = w.now + r.Pause()
+	w.await(r)
+}
+
+func (w *world) beginTry(r *run) {
 	w.requests++
+	r.pauses = false
 	r.try = retry.Try{Vote: events.Up, Elapsed: replyTime, Advice: retry.Harmless}
 	if r.node.blocked || w.fails() {
 		r.try.Vote = events.Down
@@ -145,11 +154,15 @@ func (w *world) beginTry(r *run, pause time.Duration) {
 			r.try.Elapsed = w.def.Timeout.Duration() // Included plugins give up a little earlier, which leaves more time for a retry.
 		}
 	}
-	r.ends = w.now + pause + r.try.Elapsed
+	r.ends = w.now + r.try.Elapsed
 	if r.Failed() > 0 && epoch.Add(r.ends).After(r.Deadline()) {
 		r.ends = r.Deadline().Sub(epoch)
 		r.try.Vote = events.None
 	}
+	w.await(r)
+}
+
+func (w *world) await(r *run) {
 	i := len(w.running)
 	for i > 0 && w.running[i-1].ends > r.ends {
 		i--
@@ -162,9 +175,12 @@ func (w *world) endTriesUntil(end time.Duration) {
 		r := w.running[0]
 		w.running = slices.Delete(w.running, 0, 1)
 		w.now = r.ends
-		if r.node.history.Tried(&r.Run, r.try, w.clock()) == retry.Again {
-			w.beginTry(&r, r.Pause())
-		} else {
+		switch {
+		case r.pauses:
+			w.beginTry(&r)
+		case r.node.history.Tried(&r.Run, r.try, w.clock()) == retry.Again:
+			w.pause(&r)
+		default:
 			w.publish(&r)
 		}
 	}

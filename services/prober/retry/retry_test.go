@@ -49,11 +49,18 @@ func TestRuns(t *testing.T) {
 		"every second request fails":              {Harmless, nil, "xo xo x o x o x o"},
 		"every third request fails":               {Harmless, nil, "xo o xo o x o o x o"},
 		"every fourth request fails":              {Harmless, nil, "xo o o xo o o xo o o xo"},
-		"the eighth try still counts":             {Harmless, nil, "xxo o o o o x o"},
+		"the eighth try still counts":             {Harmless, nil, "xo xo o o o x o"},
+		"the ninth doesn't":                       {Harmless, nil, "xo xo o o o o xo"},
+		"a second restart is quiet, too":          {Harmless, nil, "xxo xxo"},
+		"two of three requests fail":              {Harmless, nil, "xxo xxo x x o"},
+		"a restart that lasts is down":            {Harmless, nil, "xxo xxx x o xxo"},
+		"a short hang uses no retries up":         {Harmless, nil, "TT o xxo xxo"},
+		"nor does one after a lost request":       {Harmless, nil, "xo TT o xxo"},
+		"nor one whose retry is cut short":        {Harmless, nil, "T?< o T?< o xxo"},
 		"a timeout is repeated once":              {Harmless, nil, "TT T T o To"},
 		"and so is a ping without a reply":        {Harmless, nil, "SS S o So"},
 		"a storm has none, and uses none up":      {Harmless, nil, "M x o xxo"},
-		"an abstention hides no failure":          {Harmless, nil, "? x?< xx ? x o"},
+		"an abstention hides no failure":          {Harmless, nil, "? x?< x ? x o"},
 		"a plugin of one's own has none":          {IfAsked, nil, "x o x x"},
 		"unless its check asks":                   {IfAsked, new(1), "xx x o xo o o x o"},
 		"none can be asked for":                   {Harmless, new(0), "x o x x"},
@@ -98,17 +105,38 @@ func TestTimeForRetries(t *testing.T) {
 		failed, pause, deadline time.Duration
 		want                    Verdict
 	}{
-		"a job has ten seconds":          {Job(shop(48*s, nil), start, time.Minute), 47 * s, 0, 57 * s, Again},
-		"until the next one is due":      {Job(shop(2*s, nil), start, 4*s), s, s / 10, 4 * s, Again},
-		"which may leave no time":        {Job(shop(10*s, nil), start, 5*s), 9 * s, 0, 5 * s, Counts},
-		"a confirmation has one timeout": {Confirmation(shop(4*s, nil), start), s, s / 5, 4 * s, Again},
-		"and ten seconds at most":        {Confirmation(shop(48*s, nil), start), 7 * s, s / 2, 10 * s, Again},
-		"which a hanging host uses up":   {Confirmation(shop(10*s, nil), start), 10 * s, 0, 10 * s, Counts},
-		"unless the plugin leaves some":  {Confirmation(shop(10*s, nil), start), 10*s - s/2, 0, 10 * s, Again},
+		"a job has ten seconds":              {Job(shop(48*s, nil), start, time.Minute), 47 * s, 0, 57 * s, Again},
+		"until the next one is due":          {Job(shop(2*s, nil), start, 4*s), s, s / 3, 4 * s, Again},
+		"it pauses a quarter of the timeout": {Job(shop(4*s, nil), start, time.Minute), 0, s, 10 * s, Again},
+		"and 2.5 s at most":                  {Job(shop(48*s, nil), start, time.Minute), 0, 5 * s / 2, 10 * s, Again},
+		"which may leave no time":            {Job(shop(10*s, nil), start, 5*s), 9 * s, 0, 5 * s, Counts},
+		"a confirmation has one timeout":     {Confirmation(shop(4*s, nil), start), s, s / 5, 4 * s, Again},
+		"and ten seconds at most":            {Confirmation(shop(48*s, nil), start), 7 * s, s / 2, 10 * s, Again},
+		"which a hanging host uses up":       {Confirmation(shop(10*s, nil), start), 10 * s, 0, 10 * s, Counts},
+		"unless the plugin leaves some":      {Confirmation(shop(10*s, nil), start), 10*s - s/2, 0, 10 * s, Again},
 	} {
 		got := new(History).Tried(&c.run, Try{Vote: events.Down, Elapsed: c.failed, Advice: Harmless}, start.Add(c.failed))
 		if deadline := c.run.Deadline().Sub(start); got != c.want || c.run.Pause() != c.pause || deadline != c.deadline {
 			t.Errorf("%s: verdict %d, with a pause of %v and a deadline after %v", name, got, c.run.Pause(), deadline)
+		}
+	}
+}
+
+// A job's pauses shrink, so that its last retry ends before the deadline.
+func TestAllRetriesFit(t *testing.T) {
+	for retries := 1; retries <= events.MaxRetries; retries++ {
+		for _, interval := range []time.Duration{10 * time.Second, time.Minute} {
+			for _, elapsed := range []time.Duration{0, 100 * time.Millisecond, 1500 * time.Millisecond} {
+				var h History
+				run := Job(shop(10*time.Second, &retries), start, interval)
+				now := start.Add(elapsed)
+				for h.Tried(&run, Try{Vote: events.Down, Elapsed: elapsed}, now) == Again {
+					now = now.Add(run.Pause() + elapsed)
+				}
+				if run.Failed() != retries+1 || !now.Before(run.Deadline()) {
+					t.Errorf("%d retries of %v, every %v: %d tries have ended after %v", retries, elapsed, interval, run.Failed(), now.Sub(start))
+				}
+			}
 		}
 	}
 }
