@@ -162,3 +162,15 @@ func TestRetriesEndWhenTooManyRunsFailAtOnce(t *testing.T) {
 		}
 	}
 }
+
+// A web server with 1,000 sites restarts. Their checks fail one after the other, and all pause at the same time.
+func TestRunsInALongPauseLeaveRoomForRetries(t *testing.T) {
+	q := smallNode(1 << 19).Queue
+	for i, r := range (batch{n: 2 * mostRetrying}).run(q) {
+		now := noon.Add(time.Duration(i) * time.Minute / 1000)
+		q.Tried(r, Outcome{Status: events.Fail}, now)
+		if !q.HasRoomForRetries(now) {
+			t.Fatalf("no room after %d failures", i+1)
+		}
+	}
+}

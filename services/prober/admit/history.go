@@ -73,7 +73,7 @@ func (q *Queue) Tried(r *Request, o Outcome, now time.Time) (starved bool) {
 	if r.need.included { // It leaves the window.
 		r.awake = false
 		q.countComputing(r, false)
-		q.throttle.setRetrying(r, o.Status.Vote() == events.Down && o.Elapsed < quickRun)
+		q.throttle.setRetrying(r, o.Status.Vote() == events.Down && o.Elapsed < quickRun, now)
 	}
 	if o.Status == "" || o.Status == events.Unknown && o.CPU == 0 { // A plugin that couldn't start isn't cheap.
 		return false

@@ -316,7 +316,7 @@ func (q *Queue) start(r *Request, now time.Time) *Request {
 // End frees what a run holds. All of its tries together have taken this much processor time.
 func (q *Queue) End(r *Request, cpu time.Duration) {
 	q.countComputing(r, false)
-	q.throttle.setRetrying(r, false)
+	q.throttle.forgetRetry(r)
 	i := slices.Index(q.running, r)
 	q.running = slices.Delete(q.running, i, i+1)
 	for _, s := range q.shares(r.line) {
@@ -340,7 +340,7 @@ func (q *Queue) Stopped(r *Request, cpu time.Duration) {
 // LookEvery is how often time alone may change what Next returns.
 const LookEvery = 25 * time.Millisecond
 
-// age brings the runs up to date: whether they count as computing, and whether they take longer than expected.
+// age brings the runs up to date: whether they count as computing or as retrying, and whether they take longer than expected.
 func (q *Queue) age(now time.Time) {
 	if now.Sub(q.aged) < LookEvery/2 {
 		return
@@ -348,6 +348,9 @@ func (q *Queue) age(now time.Time) {
 	q.aged = now
 	for _, r := range q.running {
 		q.countComputing(r, q.computes(r, now))
+		if r.retrying && now.Sub(r.failedAt) > retryCounts {
+			q.throttle.forgetRetry(r)
+		}
 		if old := r.line; old.pace.expectsEnd() && !r.retrying && now.Sub(r.started) >= max(quickRun, 2*r.history.elapsed) {
 			counted := r.counted
 			q.countComputing(r, false)

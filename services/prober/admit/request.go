@@ -28,9 +28,10 @@ type Request struct {
 	awake    bool // its plugin computes, or hasn't been seen to sleep yet
 	counted  bool // it counts as computing
 	stopped  bool
-	retrying bool // see throttle
-	fails    int  // of its check, when its latest try started
-	wide     bool // the window could have been narrower then
+	retrying bool      // its latest try has failed at once
+	failedAt time.Time // when; zero if the throttle doesn't count it
+	fails    int       // of its check, when its latest try started
+	wide     bool      // the window could have been narrower then
 }
 
 // Program returns the plugin that a run starts in the end.

@@ -10,8 +10,10 @@ const lateRound = 1500 * time.Millisecond
 const stillLate = 5 * time.Second
 
 const (
-	// mostRetrying is how many runs may retry quick failures at once. That takes a run about a second.
+	// mostRetrying is how many runs may retry quick failures at once. With two retries, that is as many checks a second.
 	mostRetrying = 80
+	// retryCounts is for how long a run counts among them after each try. The rest of a longer pause takes no CPU.
+	retryCounts = 500 * time.Millisecond
 	// manyRounds is more rounds than a node starts in a second if its slots wait for dark hosts.
 	manyRounds = 40
 )
@@ -22,7 +24,7 @@ type throttle struct {
 	runs     int       // because of the arbiters; 0: no limit
 	fitting  int       // how many runs there were when the worker became too large; 0: it is not
 	late     time.Time // the latest late round that counted
-	retrying int       // runs whose latest try has failed at once
+	retrying int       // runs whose latest try has failed at once, within retryCounts
 
 	rounds, roundsBefore int // that this node's votes have started, in this second and the one before
 }
@@ -52,6 +54,7 @@ func (q *Queue) RoundBegan(after time.Duration, now time.Time) {
 // HasRoomForRetries reports whether a run that has failed may be tried again. If hundreds of checks fail in a second, that is no chance, and
 // their retries would take the CPU that their rounds need.
 func (q *Queue) HasRoomForRetries(now time.Time) bool {
+	q.age(now)
 	t := &q.throttle
 	behind := t.runs > 0 && now.Sub(t.late) < stillLate
 	return !behind && t.retrying <= mostRetrying
@@ -79,13 +82,20 @@ func (t *throttle) relax() {
 }
 
 // setRetrying records whether a run's latest try has failed at once.
-func (t *throttle) setRetrying(r *Request, retrying bool) {
-	if r.retrying {
-		t.retrying--
-	}
+func (t *throttle) setRetrying(r *Request, retrying bool, now time.Time) {
+	t.forgetRetry(r)
 	r.retrying = retrying
 	if r.retrying {
+		r.failedAt = now
 		t.retrying++
+	}
+}
+
+// forgetRetry stops counting a run among those that retry.
+func (t *throttle) forgetRetry(r *Request) {
+	if !r.failedAt.IsZero() {
+		r.failedAt = time.Time{}
+		t.retrying--
 	}
 }
 
