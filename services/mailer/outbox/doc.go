@@ -66,7 +66,8 @@
 //   - double without the leaders: they didn't answer one of two senders, whose messages were under way at the same time.
 //   - double across a split: the second sender could hear neither the first one nor the logs.
 //   - double of a silent turn: the server of a turn didn't reply for 15 s, and another mailer sent the same.
-//   - double under another id: two arbiters decided the same outage, and the sender couldn't read the log that says so.
+//   - double under another id: two arbiters decided the same outage, or one did so before and after its restart, and the sender couldn't
+//     read the log that says so.
 //
 // An older message may arrive after a newer one (promise 1):
 //

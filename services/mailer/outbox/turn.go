@@ -220,7 +220,13 @@ func (s *State) isOldNews(x *story, key string) bool {
 			return l.story != x && l.role().opens() && l.arrived() && !slices.ContainsFunc(line, followed)
 		})
 	}
-	return r != nil && r.role().opens() && !r.story.over() && (r.story == last || s.now.Sub(r.at) < told.SameFor)
+	believesOpen := r != nil && r.role().opens() && !r.story.over()
+	if !believesOpen || r.story == last {
+		return believesOpen
+	}
+	// Suppose this mailer has started without a majority. Its journal has the beginning, but an end that went through the queue is only in the logs.
+	mayHaveEnded := s.readTo.IsZero() && r.at.Before(s.started)
+	return !mayHaveEnded && s.now.Sub(r.at) < told.SameFor
 }
 
 // endedAsAnother reports whether a story isn't in the log, and one that is has ended since it began. That end may not be committed yet.

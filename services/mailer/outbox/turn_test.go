@@ -87,6 +87,26 @@ func TestSecondTimeWithoutMajority(t *testing.T) {
 	w.want(ann, "31s DOWN www/ssh", "UP www/ssh", "12m31s DOWN www/ssh", "UP www/ssh")
 }
 
+// Nor does it after a power cut, when the only node that starts can't read that the first one has ended.
+func TestSecondTimeAfterARestartWithoutTheLogs(t *testing.T) {
+	w := newWorld(t, 1)
+	first := w.uncommitted(www, events.Opened)
+	w.wait(minute)
+	w.majorityIsBack(first)
+	w.up(www)
+	w.wait(minute)
+	w.fail(every[ReadEvents])
+	w.fail(every[Find])
+	w.a.restart()
+	w.uncommitted(www, events.Opened)
+	w.wait(2 * minute)
+	w.want(ann, "31s DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
+
+	w.uncommitted(www, events.Opened) // Another arbiter decides the same.
+	w.wait(15 * minute)
+	w.want(ann, "31s DOWN www/ssh", "UP www/ssh", "DOWN www/ssh")
+}
+
 // A silence also counts without a majority, and an end goes only to those who got the beginning.
 func TestSilencedWithoutMajority(t *testing.T) {
 	w := newWorld(t, 2, to(ann))
