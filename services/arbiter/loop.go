@@ -22,6 +22,7 @@ func (a *Arbiter) loop(ctx context.Context) {
 		select {
 		case in := <-a.inputs:
 			a.handleInput(ctx, in)
+			a.tickTroubles(ctx) // Otherwise a long queue would look like a pause.
 			continue
 		default:
 		}
@@ -52,6 +53,10 @@ func (a *Arbiter) wake() time.Time {
 
 func (a *Arbiter) tick(ctx context.Context) {
 	a.apply(ctx, round.Tick{}, time.Now())
+	a.tickTroubles(ctx)
+}
+
+func (a *Arbiter) tickTroubles(ctx context.Context) {
 	if !a.troubleWake.IsZero() && !a.troubleWake.After(a.now) {
 		a.applyTrouble(ctx, trouble.Tick{})
 	}

@@ -16,6 +16,7 @@
 //     about the other nodes in the meantime is not written.
 //   - The absence of a majority is written to the log when there is one again, and ended, if it was published without a
 //     majority; also by an arbiter that restarted in between (Remembered).
+//   - The time in which this process stood still doesn't count as time without a majority. So the caller must pass each Tick on time.
 //   - A trouble stays open until an arbiter knows better. Checks in an open trouble are presumed blind until enough nodes can run
 //     them (see Presumed). A node in an open trouble is down until it reports, or until it was removed: no member lists its
 //     address any more, or the log says so (Trouble.Retired).

@@ -4,8 +4,16 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Suppose a machine swaps, and its node runs only for a moment now and then. Its questions time out, although the others have a majority.
+// So while it waits to publish an absence, it asks for a Tick every lookEvery. A longer gap than stoodStill doesn't count for the grace.
+const (
+	lookEvery  = 200 * time.Millisecond
+	stoodStill = 500 * time.Millisecond
 )
 
 // majority is the state of the majority: whether decisions can be committed.
@@ -15,6 +23,8 @@ type majority struct {
 	why       string
 	changed   time.Time       // when that last changed
 	late      time.Duration   // how long before that it was lost
+	paused    time.Duration   // how long this process has stood still since then
+	looked    time.Time       // when the latest input came
 	published *events.Trouble // the event that was published about its absence and is not in the log yet
 	publishAt time.Time       // when to publish that again
 	attempts  int
@@ -32,7 +42,23 @@ func (s *State) setMajority(in Majority, now time.Time) {
 	if in.There && now.Sub(m.changed) >= s.rules.Back {
 		s.graceFrom = now
 	}
-	m.there, m.changed, m.late = in.There, now, min(in.Late, s.rules.Majority/5)
+	m.there = in.There
+	m.change(min(in.Late, s.rules.Majority/5), now)
+}
+
+// change begins to count anew.
+func (m *majority) change(late time.Duration, now time.Time) {
+	m.changed = now
+	m.late = late
+	m.paused = 0
+}
+
+// look notes that the process runs now, and for how long it has stood still.
+func (m *majority) look(now time.Time) {
+	if gap := now.Sub(m.looked); gap > stoodStill && !m.looked.IsZero() {
+		m.paused += gap
+	}
+	m.looked = now
 }
 
 // lost returns since when there is no majority.
@@ -47,7 +73,16 @@ func (s *State) majorityDue() (time.Time, bool) {
 	if m.published != nil {
 		return m.publishAt, true
 	}
-	return m.lost().Add(s.rules.Majority), true
+	return m.lost().Add(m.paused + s.rules.Majority), true
+}
+
+// majorityWake returns when the absence of a majority needs a Tick.
+func (s *State) majorityWake() (time.Time, bool) {
+	at, ok := s.majorityDue()
+	if ok && s.majority.published == nil {
+		at = moment.Sooner(at, s.majority.looked.Add(lookEvery))
+	}
+	return at, ok
 }
 
 // publishMajority publishes to the mailers that there is no majority. Each time only the reason changes, with the nodes that are
@@ -123,7 +158,7 @@ func (s *State) sameTime(t, published *events.Trouble) bool {
 // begin at once what another one has just ended.
 func (s *State) dropPublished(t *events.Trouble, now time.Time) {
 	if t.Event == events.Ended && !s.majority.there && !s.majority.changed.IsZero() {
-		s.majority.changed, s.majority.late = now, 0
+		s.majority.change(0, now)
 	}
 	if published := s.majority.published; published != nil && s.sameTime(t, published) {
 		s.majority.published = nil

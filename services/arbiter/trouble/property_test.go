@@ -82,6 +82,12 @@ func (w *world) chaos() map[string]func(*rapid.T) {
 		},
 		"flow": func(*rapid.T) { w.flow() },
 		"advance": func(t *rapid.T) {
+			for range rapid.IntRange(1, 180).Draw(t, "half seconds") {
+				w.now = w.now.Add(time.Second / 2)
+				w.all(trouble.Tick{})
+			}
+		},
+		"stand still": func(t *rapid.T) {
 			w.now = w.now.Add(time.Duration(rapid.IntRange(1, 90_000).Draw(t, "ms")) * time.Millisecond)
 			w.all(trouble.Tick{})
 		},

@@ -306,6 +306,30 @@ func TestMajorityNotifiedInTime(t *testing.T) {
 	}
 }
 
+// TestStarvedArbiterReportsNoMajority: only the time in which the arbiter runs counts as time without a majority.
+func TestStarvedArbiterReportsNoMajority(t *testing.T) {
+	for _, pause := range []time.Duration{time.Second, 10 * time.Minute} {
+		w := newWorld(t, 1)
+		a := w.arbiters[0]
+		there(w)
+		w.pass(time.Minute)
+		w.all(trouble.Majority{})
+		lost := w.now
+		for w.now.Sub(lost) < 10*time.Minute {
+			w.now = w.now.Add(pause)
+			w.all(trouble.Tick{})
+		}
+		w.pass(44 * time.Second)
+		if len(a.said) > 0 {
+			t.Fatalf("with pauses of %v, it says %q", pause, a.said[0].Reason)
+		}
+		w.pass(time.Second)
+		if len(a.said) != 1 || !a.said[0].Began.Equal(lost) {
+			t.Errorf("after pauses of %v, it has run for 45 s and says %+v", pause, a.said)
+		}
+	}
+}
+
 // TestMajorityNoticedLate: if an arbiter notices the return of the majority later than another one, it accepts the other's
 // event, and writes none of its own.
 func TestMajorityNoticedLate(t *testing.T) {
@@ -369,8 +393,10 @@ func TestMajorityOnRecord(t *testing.T) {
 	w.now = w.now.Add(time.Hour)
 	a.state = trouble.New("a0", trouble.DefaultRules()) // It has not read the log.
 	a.give(trouble.Tick{})
-	w.now = w.now.Add(time.Minute)
-	a.give(trouble.Tick{})
+	for range 600 {
+		w.now = w.now.Add(100 * time.Millisecond)
+		a.give(trouble.Tick{})
+	}
 	there(w)
 	w.pass(time.Minute)
 	w.wantLog("began majority", "ended majority", "began majority", "ended majority")

@@ -110,6 +110,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 	if s.graceFrom.IsZero() {
 		s.graceFrom, s.majority.changed = now, now
 	}
+	s.majority.look(now)
 	switch in := in.(type) {
 	case Blind:
 		s.checks.add(in.Check, in.Code, now)
@@ -163,7 +164,7 @@ func Next(s *State) (time.Time, bool) {
 			next = at
 		}
 	}
-	sooner(s.majorityDue())
+	sooner(s.majorityWake())
 	for _, m := range s.keys {
 		at, _, ok := s.due(m)
 		sooner(at, ok)
