@@ -540,6 +540,17 @@ components:
         recipients: {type: array, maxItems: 256, items: {type: string, maxLength: 254}, description: 'For the kind reach: who can''t be notified. An entry mail stands for everybody with a mail address.'}
         urgent: {type: boolean, description: 'For the kind disk: the node stores nothing, so it doesn''t count in the majority.'}
         prober: {type: boolean, description: 'For the kind node: it is a remote prober, which is no member of the bus.'}
+        not_monitored:
+          type: array
+          maxItems: 200
+          description: 'For the beginning of the kind node: the checks that no node can run without it. Old messages lack it.'
+          items:
+            type: object
+            required: [host, test]
+            properties:
+              host: {$ref: '../asyncapi.yaml#/components/schemas/Host'}
+              test: {$ref: '../asyncapi.yaml#/components/schemas/Test'}
+        not_monitored_total: {type: integer, minimum: 0, description: 'How many such checks there are, including those that aren''t listed.'}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
         code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, mistake, covered, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}

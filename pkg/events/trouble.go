@@ -125,7 +125,12 @@ type Trouble struct {
 	// Urgent: the node stores nothing, so it doesn't count in the majority. Only for TroubleDisk.
 	Urgent bool `json:"urgent,omitempty"`
 	// Prober: the node is a remote prober, which connects to the members and is not in nodes.txt. Only for TroubleNode.
-	Prober bool   `json:"prober,omitempty"`
+	Prober bool `json:"prober,omitempty"`
+	// NotMonitored are the checks that no node can run without this one, sorted, at most MaxBlindListed. NotMonitoredTotal also counts
+	// those that aren't listed. Only for the beginning of TroubleNode; older arbiters leave both out.
+	NotMonitored      []Check `json:"not_monitored,omitempty"`
+	NotMonitoredTotal int     `json:"not_monitored_total,omitempty"`
+
 	Reason string `json:"reason"` // one sentence for people
 	By     string `json:"by"`     // the arbiter whose proposal was committed
 
@@ -182,7 +187,7 @@ func (t *Trouble) Validate() error {
 	if t.Time.IsZero() || t.Began.IsZero() {
 		return fmt.Errorf("time or began is missing")
 	}
-	if err := t.validateChecks(); err != nil {
+	if err := cmp.Or(t.validateChecks(), t.validateNotMonitored()); err != nil {
 		return err
 	}
 	if len(t.Recipients) > MaxList || (t.Kind == TroubleReach && t.Event != Ended) != (len(t.Recipients) > 0) {
@@ -226,10 +231,23 @@ func (t *Trouble) validateChecks() error {
 	return nil
 }
 
+func (t *Trouble) validateNotMonitored() error {
+	if listed := len(t.NotMonitored); listed > min(t.NotMonitoredTotal, MaxBlindListed) {
+		return fmt.Errorf("not_monitored: %d listed, total %d: want at most %d listed, and not more than the total", listed, t.NotMonitoredTotal, MaxBlindListed)
+	}
+	for _, c := range t.NotMonitored {
+		if err := c.Validate(); err != nil {
+			return fmt.Errorf("not_monitored: %w", err)
+		}
+	}
+	return nil
+}
+
 func (t *Trouble) tidy() {
 	t.Time, t.Began = stamp(t.Time), stamp(t.Began)
 	t.Reason, t.By = CleanText(t.Reason, MaxReason), CleanText(t.By, maxShortText)
 	t.Total = max(t.Total, len(t.Checks))
+	t.NotMonitored = omitEmpty(t.NotMonitored)
 	t.Checks = omitEmpty(slices.Clone(t.Checks))
 	slices.SortFunc(t.Checks, func(a, b BlindCheck) int {
 		return a.Check.Compare(b.Check)

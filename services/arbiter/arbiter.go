@@ -144,6 +144,7 @@ func New(o Options) (*Arbiter, error) {
 	a.alerts = alerts.New(alerts.Options{
 		Bus: o.Bus, Node: o.Node, Data: o.Data, Clock: o.Clock, Problems: o.Problems, Log: o.Log, Metrics: o.Metrics, Formats: a.formats,
 	})
+	trouble.AskNotMonitored(a.troubles, func(node string) []events.Check { return notMonitored(a.state, node) })
 	a.findings.book, a.causes = findings.New(o.Node), causes.New(a.state)
 	return a, nil
 }

@@ -131,6 +131,16 @@ func (a *Arbiter) reportCovered(ctx context.Context) {
 	a.applyTrouble(ctx, trouble.Covered{Is: func(c events.Check) bool { return plan.covers(c, now) }})
 }
 
+// notMonitored returns the checks that a node may run, and that no node can run now, sorted.
+func notMonitored(s *round.State, node string) (all []events.Check) {
+	for _, v := range round.Overview(s) {
+		if len(v.Able) == 0 && round.Runs(s, v.Check, node) {
+			all = append(all, v.Check)
+		}
+	}
+	return all
+}
+
 // blindness gives a decision of package round about a blind check to package trouble.
 func (a *Arbiter) blindness(ctx context.Context, d round.Decision) {
 	if d.Kind == round.NotBlind {

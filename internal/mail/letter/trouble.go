@@ -158,19 +158,35 @@ func describeNode(t events.Trouble, ended bool) sheet {
 		Title:     fmt.Sprintf("NODE %s is gone (dmonitor)", node),
 		Sentences: []string{fmt.Sprintf("%s has been down or unreachable since %s.", name, stamp(t.Began))},
 	}
+	means := "the other nodes keep running the checks"
+	if n := t.NotMonitoredTotal; n > 0 {
+		means = fmt.Sprintf("%s %s not monitored, because no other node can run %s", events.Count(n, "check"), isAre(n), itThem(n))
+		s.listNotMonitored(t)
+	}
 	if t.Prober {
 		s.Facts = []fact{
-			{"Means", "the other nodes keep running the checks; an outage that only this prober could confirm may go unnoticed"},
+			{"Means", means + "; an outage that only this prober could confirm may go unnoticed"},
 			{"Do", events.TroubleKey{Kind: events.TroubleNode, Node: node}.Remedy(events.RoleProber)},
 		}
 		return s
 	}
 	s.Facts = []fact{
-		{"Means", "the other nodes keep running the checks; there is one node less to confirm an outage, and one less for the majority"},
+		{"Means", means + "; there is one node less to confirm an outage, and one less for the majority"},
 		{"Do", fmt.Sprintf("check that %s is running, that dmonitor runs on it, and that the other nodes reach its port 2929; "+
 			"if it is gone for good, remove it from nodes.txt on all nodes", node)},
 	}
 	return s
+}
+
+// listNotMonitored adds the checks that only the lost node could run.
+func (s *sheet) listNotMonitored(t events.Trouble) {
+	s.Heading = "Not monitored:"
+	for _, c := range t.NotMonitored {
+		s.Rows = append(s.Rows, []string{cleanName(c.Host), cleanName(c.Test)})
+	}
+	if more := t.NotMonitoredTotal - len(s.Rows); more > 0 {
+		s.More = fmt.Sprintf("and %d more", more)
+	}
 }
 
 // describeLoneDisk is describeMajority for a single node. Its end doesn't say that the disk is OK, because it may still be almost full.

@@ -65,6 +65,9 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 	urgent.Urgent = true
 	prober := troubleOf(fra, events.Began, 1, "fra has been silent for 5 s")
 	prober.Prober = true
+	office := prober
+	office.NotMonitored = []events.Check{{Host: "10.7.0.1", Test: "ping"}, {Host: "nas", Test: "ssh"}}
+	office.NotMonitoredTotal = 5
 	removed := troubleOf(fra, events.Ended, 2, "node fra was taken away: no list of nodes has it any more")
 	removed.Retired = true
 	reach := events.TroubleKey{Kind: events.TroubleReach}
@@ -104,6 +107,7 @@ func goldenTroubles() map[string]func() (events.Notice, Options) {
 		"trouble-upgrade":         plain(troubleOf(upgrade, events.Began, 1, "node fra runs a release before 1.1"), nil),
 		"trouble-upgrade-ended":   plain(troubleOf(upgrade, events.Ended, 2, "no node that is up is too old, after 12 min"), nil),
 		"trouble-prober":          plain(prober, nil),
+		"trouble-prober-only":     plain(office, nil),
 		"trouble-node-removed":    plain(removed, nil),
 		"trouble-prober-removed":  plain(removedProber, nil),
 		"trouble-node-ended":      plain(troubleOf(fra, events.Ended, 2, "fra says that it is there"), nil),

@@ -93,6 +93,19 @@ func (s *State) dueNode(m *keyState) (time.Time, events.TroubleEvent, bool) {
 	return time.Time{}, "", false
 }
 
+// AskNotMonitored sets whom to ask when a node is lost. The function returns the checks that the node may run, and that no other node can
+// run now, sorted. They become blind only after two intervals, which is too late for the notification about the node.
+func AskNotMonitored(s *State, without func(node string) []events.Check) { s.notMonitored = without }
+
+func (s *State) listNotMonitored(t *events.Trouble) {
+	if s.notMonitored == nil {
+		return
+	}
+	all := s.notMonitored(t.Node)
+	t.NotMonitored = slices.Clone(all[:min(len(all), events.MaxBlindListed)])
+	t.NotMonitoredTotal = len(all)
+}
+
 // describeNode writes the reason. People may read it a year later, so it says since when a node is down, and not for how long.
 func (s *State) describeNode(t *events.Trouble) {
 	n := s.nodes[t.Node]
@@ -100,6 +113,7 @@ func (s *State) describeNode(t *events.Trouble) {
 	t.Prober = n.prober && !n.member && n.addr == ""
 	if t.Event == events.Began {
 		t.Began = lastSeen
+		s.listNotMonitored(t)
 	}
 	switch {
 	case t.Event == events.Ended && n.renamed:

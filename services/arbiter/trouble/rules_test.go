@@ -330,6 +330,27 @@ func TestStarvedArbiterReportsNoMajority(t *testing.T) {
 	}
 }
 
+// TestLostNodeListsItsChecks: the event names the checks that nobody runs now, as many as fit.
+func TestLostNodeListsItsChecks(t *testing.T) {
+	w := newWorld(t, 1)
+	trouble.AskNotMonitored(w.arbiters[0].state, func(node string) []events.Check {
+		return slices.Repeat([]events.Check{{Host: node, Test: "ssh"}}, events.MaxBlindListed+1)
+	})
+	there(w)
+	w.pass(time.Minute, nodesUp(w, "fra", "office"))
+	w.all(trouble.NodeGone{Node: "office"})
+	w.pass(2*time.Minute, nodesUp(w, "fra"))
+	w.pass(time.Minute, nodesUp(w, "fra", "office"))
+	w.wantLog("began node office", "ended node office")
+	began, ended := w.log[0], w.log[1]
+	if len(began.NotMonitored) != events.MaxBlindListed || began.NotMonitoredTotal != events.MaxBlindListed+1 || began.NotMonitored[0].Host != "office" {
+		t.Errorf("it lists %d of %d checks", len(began.NotMonitored), began.NotMonitoredTotal)
+	}
+	if ended.NotMonitoredTotal > 0 {
+		t.Error("the end lists checks")
+	}
+}
+
 // TestMajorityNoticedLate: if an arbiter notices the return of the majority later than another one, it accepts the other's
 // event, and writes none of its own.
 func TestMajorityNoticedLate(t *testing.T) {

@@ -42,6 +42,8 @@ type State struct {
 	out       []Decision
 	clock     moment.Correction // see Correct
 
+	notMonitored func(node string) []events.Check // see AskNotMonitored; nil: none are known
+
 	nodes    map[string]*node
 	disks    map[string]*disk     // of members that have had a problem
 	crashes  map[string]*crashes  // of nodes that have kept dying
