@@ -544,17 +544,18 @@ components:
           type: array
           maxItems: 200
           description: 'For the beginning of the kind node: the checks that no node can run without it. Old messages lack it.'
-          items:
-            type: object
-            required: [host, test]
-            properties:
-              host: {$ref: '../asyncapi.yaml#/components/schemas/Host'}
-              test: {$ref: '../asyncapi.yaml#/components/schemas/Test'}
+          items: {$ref: '#/components/schemas/Check'}
         not_monitored_total: {type: integer, minimum: 0, description: 'How many such checks there are, including those that aren''t listed.'}
         reason: {type: string, maxLength: 1024, description: One sentence for people.}
         by: {type: string, maxLength: 256, description: The arbiter whose proposal was committed.}
         code: {type: string, maxLength: 256, description: 'What reason says, for programs: plain, overload, abstains, mistake, covered, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
         quotes: {type: string, maxLength: 256, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
+    Check:
+      type: object
+      required: [host, test]
+      properties:
+        host: {$ref: '../asyncapi.yaml#/components/schemas/Host'}
+        test: {$ref: '../asyncapi.yaml#/components/schemas/Test'}
     BlindCheck:
       type: object
       required: [host, test, able, agree, reason]
