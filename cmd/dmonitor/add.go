@@ -28,7 +28,7 @@ type addCmd struct {
 	Host     string   `arg:"" help:"The host, such as www.example.com, or with a port: www.example.com:8443. Or the URL of a web check: https://shop.example.com/health."`
 	Tests    []string `arg:"" optional:"" name:"test" help:"What to check, such as https or ping: the name of a plugin without check_. After a URL: the name of its check (default: its path)."`
 	Interval string   `placeholder:"TIME" help:"How often every node runs them, such as 5m (default: DMONITOR_INTERVAL)."`
-	Retries  string   `placeholder:"N" help:"How often a node tries again at once before it reports DOWN, 0 to 5 (default: 2 for most included tests, 0 for others)."`
+	Retries  string   `placeholder:"N" help:"How often a node tries again before it reports DOWN, 0 to 5 (default: 2 for most included tests, 0 for others)."`
 	Note     string   `placeholder:"TEXT" help:"What to do if they are down, shown in each notification."`
 
 	Beat beatFlags `embed:""`
