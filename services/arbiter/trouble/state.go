@@ -42,6 +42,8 @@ type State struct {
 	out       []Decision
 	clock     moment.Correction // see Correct
 
+	notMonitored func(node string) []events.Check // see AskNotMonitored; nil: none are known
+
 	nodes    map[string]*node
 	disks    map[string]*disk     // of members that have had a problem
 	crashes  map[string]*crashes  // of nodes that have kept dying
@@ -113,6 +115,7 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 	if s.graceFrom.IsZero() {
 		s.graceFrom, s.majority.changed = now, now
 	}
+	s.majority.look(now)
 	switch in := in.(type) {
 	case Blind:
 		s.checks.add(in.Check, in.Code, now)
@@ -168,7 +171,7 @@ func Next(s *State) (time.Time, bool) {
 			next = at
 		}
 	}
-	sooner(s.majorityDue())
+	sooner(s.majorityWake())
 	for _, m := range s.keys {
 		at, _, ok := s.due(m)
 		sooner(at, ok)
