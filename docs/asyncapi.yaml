@@ -164,6 +164,7 @@ components:
         opened: {type: string, format: date-time, description: When the outage was opened.}
         agree: {type: integer, minimum: 1, maximum: 64, description: How many distinct sites had to agree.}
         able: {type: integer, minimum: 0, description: How many sites could run the check at that moment.}
+        alone: {type: boolean, description: "One site has decided, because no remote prober voted."}
         votes:
           type: array
           maxItems: 256

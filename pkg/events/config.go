@@ -51,6 +51,10 @@ type Definition struct {
 	// Alone has the nodes of that one site, unless Nodes has exactly them; set by Merge. A new node would be a second site, so it must not run the
 	// check before Agree has followed.
 	Alone []string `json:"alone,omitempty"`
+
+	// Fallback has the nodes of one site, if Agree is from auto and all other sites are remote probers; set by Merge. That site decides alone
+	// while no prober votes.
+	Fallback []string `json:"fallback,omitempty"`
 }
 
 var errNoneAndSome = errors.New("recipients and no_recipients: want only one of the two")
@@ -112,6 +116,7 @@ func (d *Definition) tidy() {
 	d.Interval, d.Remind, d.Edited = d.Interval.round(), d.Remind.round(), stamp(d.Edited)
 	d.For = d.For.round()
 	d.Alone = omitEmpty(d.Alone)
+	d.Fallback = omitEmpty(d.Fallback)
 }
 
 // Joined returns the definition with all its recipients in one list, as a catalog has it.

@@ -31,6 +31,9 @@ type Outage struct {
 	Gap    *Gap       `json:"gap,omitempty"`   // in a closed event: when the check may have recovered unseen
 	Where  *Where     `json:"where,omitempty"` // in an opened event: where the check breaks, as far as it was known then
 
+	// Alone is set if one site has decided, because no remote prober voted any more.
+	Alone bool `json:"alone,omitempty"`
+
 	// Paused is set in a removed event if somebody has only paused the check.
 	Paused bool `json:"paused,omitempty"`
 

@@ -48,7 +48,7 @@ func (d *Definition) Equal(o *Definition) bool {
 	return d.sameValues(o, true) && slices.Equal(d.Nodes, o.Nodes) && slices.Equal(d.Recipients, o.Recipients) &&
 		slices.Equal(d.Channels, o.Channels) && slices.Equal(d.OnCall, o.OnCall) && d.Group == o.Group && d.Edited.Equal(o.Edited) &&
 		d.From == o.From && d.Editor == o.Editor && d.OwnAgree == o.OwnAgree && d.AutoAgree == o.AutoAgree && d.CheckFrom == o.CheckFrom &&
-		slices.Equal(d.Alone, o.Alone)
+		slices.Equal(d.Alone, o.Alone) && slices.Equal(d.Fallback, o.Fallback)
 }
 
 // sameValues compares the fields that Equal and sameAs treat alike. A new field needs no line here: it is among laterFields. Unless the
@@ -63,7 +63,7 @@ func (d *Definition) sameValues(o *Definition, exact bool) bool {
 // laterFields are the fields of a definition that no comparison names. Reflection is quick enough for a few fields, but not for all.
 var laterFields = fieldsBut[Definition](
 	"Host Test Plugin Args Timeout Interval Agree Sites Remind Target Note Nodes Recipients NoRecipients For Channels OnCall Group Edited From Editor " +
-		"OwnAgree AutoAgree CheckFrom Alone")
+		"OwnAgree AutoAgree CheckFrom Alone Fallback")
 
 func fieldsBut[T any](names string) []reflect.StructField {
 	return slices.DeleteFunc(reflect.VisibleFields(reflect.TypeFor[T]()), func(f reflect.StructField) bool {

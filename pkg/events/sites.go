@@ -56,6 +56,9 @@ func (c *Catalog) Resolved(d Definition) Definition {
 		return d
 	}
 	nodes, sites := c.Voters(&d)
+	if sites > 1 && d.AutoAgree && d.Agree > 1 {
+		d.Fallback = c.onlySiteOfNodes(nodes)
+	}
 	if sites != 1 { // If no node is known yet, there may be any number.
 		return d
 	}
@@ -64,6 +67,34 @@ func (c *Catalog) Resolved(d Definition) Definition {
 		d.Alone = nodes
 	}
 	return d
+}
+
+// onlySiteOfNodes returns the voters at the one site that has more than remote probers; nil if there is no such site, or several.
+func (c *Catalog) onlySiteOfNodes(voters []string) (nodes []string) {
+	site := ""
+	for _, n := range c.Known {
+		if n.Prober || !slices.Contains(voters, n.Node) {
+			continue
+		}
+		if site != "" && site != n.Site {
+			return nil
+		}
+		site = n.Site
+	}
+	for _, n := range c.Known {
+		if n.Site == site && slices.Contains(voters, n.Node) {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return nodes
+}
+
+// Needs returns how many sites must be able to run a check, or it is blind. That is Agree, unless a node of Fallback can run it.
+func (d *Definition) Needs(canRun func(node string) bool) int {
+	if slices.ContainsFunc(d.Fallback, canRun) {
+		return 1
+	}
+	return d.Agree
 }
 
 // Voters returns the known nodes that may run a check, and the number of their sites. If no node is known yet, each that the check

@@ -68,6 +68,35 @@ func TestResolved(t *testing.T) {
 	}
 }
 
+// A site decides alone without its probers, but never without other nodes, and never against a number that somebody has set.
+func TestFallback(t *testing.T) {
+	t.Parallel()
+	home := KnownNode{Node: "home", Site: "home"}
+	fra := KnownNode{Node: "fra", Site: "fra"}
+	far := KnownNode{Node: "far", Site: "far", Prober: true}
+	near := KnownNode{Node: "near", Site: "near", Prober: true}
+	pi := KnownNode{Node: "pi", Site: "home", Prober: true}
+	auto := Definition{Agree: 2, AutoAgree: true}
+	for rule, c := range map[string]struct {
+		known []KnownNode
+		def   Definition
+		want  string
+	}{
+		"a node with probers":            {[]KnownNode{far, home, near}, auto, "[home]"},
+		"a prober at its site is a part": {[]KnownNode{far, home, pi}, auto, "[home pi]"},
+		"one site needs none":            {[]KnownNode{home, pi}, auto, "[]"},
+		"two nodes have none":            {[]KnownNode{far, fra, home}, auto, "[]"},
+		"unless only one runs the check": {[]KnownNode{far, fra, home}, Definition{Agree: 2, AutoAgree: true, Nodes: []string{"far", "home"}}, "[home]"},
+		"probers alone have none":        {[]KnownNode{far, home, near}, Definition{Agree: 2, AutoAgree: true, Nodes: []string{"far", "near"}}, "[]"},
+		"a number stays":                 {[]KnownNode{far, home}, Definition{Agree: 2}, "[]"},
+	} {
+		cat := Catalog{Known: c.known}
+		if got := fmt.Sprint(cat.Resolved(c.def).Fallback); got != c.want {
+			t.Errorf("%s: %s, want %s", rule, got, c.want)
+		}
+	}
+}
+
 // A source may have only check_from. Neither half of cluster.yaml displaces the other, whichever is newer.
 func TestCheckFromIsMergedByItself(t *testing.T) {
 	t.Parallel()

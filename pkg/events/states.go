@@ -9,7 +9,7 @@ import (
 type StatesRequest struct {
 	Pattern string `json:"pattern,omitempty"` // describe the checks that match it (Groups.Match)
 	Unusual bool   `json:"unusual,omitempty"` // describe those that are DOWN, blind or suspected, and those with a warning
-	Blind   int    `json:"blind,omitempty"`   // of the blind ones, only so many, the first by name; 0: all
+	Blind   int    `json:"blind,omitempty"`   // of the blind ones, only so many, those with a DOWN vote first; 0: all
 	List    bool   `json:"list,omitempty"`    // name the others, instead of only counting them
 	Wrong   bool   `json:"wrong,omitempty"`   // name none that is OK
 }
@@ -48,6 +48,9 @@ type States struct {
 
 	Extents  []Extent  `json:"extents,omitempty"`  // if the unusual checks are described
 	Outliers []Outlier `json:"outliers,omitempty"` // likewise
+
+	// Suggested are entries for check_from, if the unusual checks are described: only these nodes have ever reached these private hosts.
+	Suggested []CheckFrom `json:"suggested,omitempty"`
 }
 
 // Outlier is a node or a remote prober that fails most of its checks, or abstains from them, while other nodes pass them.
@@ -77,6 +80,9 @@ type DescribedCheck struct {
 	Outage *Outage    `json:"outage,omitempty"` // the event that opened it; nil: the check isn't DOWN
 	Since  time.Time  `json:"since,omitzero"`   // since when some sites report DOWN, too few for an outage; zero: unknown
 	Flaky  string     `json:"flaky,omitempty"`  // the output of its FindingFlaky; empty: it has none
+
+	// Insiders are the nodes that have reached its private host, if another site never has.
+	Insiders []string `json:"insiders,omitempty"`
 }
 
 // ListedChecks are checks of a host that are alike.
@@ -122,6 +128,7 @@ func (s *States) Add(part *States) {
 	s.Empty = append(s.Empty, part.Empty...)
 	s.Extents = append(s.Extents, part.Extents...)
 	s.Outliers = append(s.Outliers, part.Outliers...)
+	s.Suggested = append(s.Suggested, part.Suggested...)
 	for state, n := range part.Others {
 		if s.Others == nil {
 			s.Others = map[CheckState]int{}

@@ -74,9 +74,9 @@ func TestExamples(t *testing.T) {
 	}
 	d := checks["www.example.com/ssh-backup"]
 	v := reflect.ValueOf(d)
-	elsewhere := []string{"From", "Channels", "OnCall", "Group", "Editor"} // only messages, groups and stored checks have these
-	elsewhere = append(elsewhere, "NoRecipients")                          // It is another value of the key recipients.
-	elsewhere = append(elsewhere, "AutoAgree", "CheckFrom", "Alone")       // They stand in for missing keys.
+	elsewhere := []string{"From", "Channels", "OnCall", "Group", "Editor"}       // only messages, groups and stored checks have these
+	elsewhere = append(elsewhere, "NoRecipients")                                // It is another value of the key recipients.
+	elsewhere = append(elsewhere, "AutoAgree", "CheckFrom", "Alone", "Fallback") // They stand in for missing keys.
 	for i := range v.NumField() {
 		if name := v.Type().Field(i).Name; v.Field(i).IsZero() && !slices.Contains(elsewhere, name) {
 			t.Errorf("the example with everything leaves out %s", name)

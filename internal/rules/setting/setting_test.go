@@ -11,7 +11,7 @@ import (
 
 // noSettings are the fields that have no key of their own: the check's name, what it runs and where, the parts of Recipients in a message, where
 // it comes from, and where its agree and its nodes come from.
-const noSettings = "Host Test Plugin Args Address Channels OnCall Group Edited From Editor OwnAgree AutoAgree CheckFrom Alone"
+const noSettings = "Host Test Plugin Args Address Channels OnCall Group Edited From Editor OwnAgree AutoAgree CheckFrom Alone Fallback"
 
 // Each field of a definition has exactly one row, and each row has a field and a key of its own.
 func TestTableHasEveryField(t *testing.T) {

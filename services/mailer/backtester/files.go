@@ -26,6 +26,7 @@ func timeless(c events.Catalog, begins, ends time.Time) events.Catalog {
 		def.Agree = 1
 		def.Nodes = nil
 		def.Alone = nil
+		def.Fallback = nil
 		c.Checks[check] = def
 	}
 	for name, sender := range c.Inbound {
