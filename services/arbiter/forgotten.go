@@ -15,7 +15,7 @@ import (
 // votersEvery is how often the arbiter looks for votes of nodes that are gone for good.
 const votersEvery = 10 * time.Second
 
-// watchVoters takes the votes from nodes that were forgotten, removed or renamed. It reads nothing while all who voted DOWN are up.
+// watchVoters takes the votes from nodes that were forgotten, removed or renamed. It reads nothing while all whose votes matter are up.
 func (a *Arbiter) watchVoters(ctx context.Context) {
 	for sleep.For(ctx, ticker.Until(votersEvery)) {
 		var absent []string

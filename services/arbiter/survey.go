@@ -96,6 +96,7 @@ type survey struct {
 	alerts    []*events.Outage // those of alerts that are described
 	described []events.Check
 	blind     []events.Check // if no node can run them, these may be all
+	failing   []events.Check // blind ones that a node reports DOWN; they aren't in blind
 	pending   bool           // there is no result of one of the checks
 
 	tally   outlier.Tally
@@ -145,6 +146,7 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 	var open []fold.Outage
 	for c := range round.Standings(state, now) {
 		s.count(c)
+		s.suggest(c)
 		if o := c.Outage(); o != nil && s.request.Unusual {
 			open = append(open, fold.Of(o))
 		}
@@ -157,7 +159,7 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		switch {
 		case s.request.Unusual && unusual || s.matched[c.Check]:
 			if is == events.StateBlind && !s.matched[c.Check] {
-				s.blind = append(s.blind, c.Check)
+				s.addBlind(c)
 				continue
 			}
 			s.described = append(s.described, c.Check)
@@ -181,9 +183,21 @@ func (s *survey) measure(state *round.State, open []fold.Outage) {
 	s.Extents = fold.Measure(s.catalog, open, latest, s.now)
 }
 
-// chooseBlind adds as many blind checks to those that are described as the request wants, and counts the others.
+func (s *survey) addBlind(c round.Standing) {
+	for r := range c.Runs() {
+		if r.Status.Vote() == events.Down {
+			s.failing = append(s.failing, c.Check)
+			return
+		}
+	}
+	s.blind = append(s.blind, c.Check)
+}
+
+// chooseBlind adds as many blind checks to those that are described as the request wants, the failing ones first, and counts the others.
 func (s *survey) chooseBlind() {
 	slices.SortFunc(s.blind, events.Check.Compare)
+	slices.SortFunc(s.failing, events.Check.Compare)
+	s.blind = append(s.failing, s.blind...)
 	if most := s.request.Blind; most > 0 && len(s.blind) > most {
 		s.Others[events.StateBlind] += len(s.blind) - most
 		s.blind = s.blind[:most]
@@ -197,6 +211,7 @@ func (s *survey) describe(state *round.State, checks []events.Check) (all []even
 			s.pending = s.pending || c.State() == events.StatePending
 			all = append(all, events.DescribedCheck{
 				Definition: *c.Definition(), Votes: c.Votes(), Outage: c.Outage(), Since: s.partial[check], Flaky: s.book.Flaky(check),
+				Insiders: c.Insiders(),
 			})
 		}
 	}
@@ -257,6 +272,20 @@ func (s *survey) count(c round.Standing) {
 	if s.request.Unusual && c.Outage() == nil {
 		s.tally.Add(c.Definition(), s.results)
 	}
+}
+
+// suggest adds a check's host to the entries for check_from, if some sites have never reached it. A check with nodes takes none from there.
+func (s *survey) suggest(c round.Standing) {
+	nodes := c.Insiders()
+	if len(nodes) == 0 || len(c.Definition().Nodes) > 0 || !s.request.Unusual {
+		return
+	}
+	i := slices.IndexFunc(s.Suggested, func(e events.CheckFrom) bool { return slices.Equal(e.Nodes, nodes) })
+	if i < 0 {
+		i = len(s.Suggested)
+		s.Suggested = append(s.Suggested, events.CheckFrom{Nodes: nodes})
+	}
+	s.Suggested[i].Hosts = append(s.Suggested[i].Hosts, c.Host)
 }
 
 // finish returns the answer.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -126,5 +127,44 @@ func TestSurveyCountsBlindChecks(t *testing.T) {
 	described := s.describe(state, s.described)
 	if len(described) != 2 || described[0].Test != "http0" || described[1].Test != "http1" || s.Others[events.StateBlind] != 3 || s.Others[events.StateOK] != 5 {
 		t.Errorf("%+v, and others: %v", described, s.Others)
+	}
+}
+
+// A private host that one node has never reached counts as OK, and is suggested for check_from. Its warnings need no second node.
+func TestSurveySuggestsCheckFrom(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1e9, 0)
+	nas := events.Check{Host: "10.0.0.7", Test: "http"}
+	state, _ := surveyed(0, now)
+	catalog := &events.Catalog{Checks: map[events.Check]events.Definition{nas: {Check: nas, Plugin: "http", Interval: events.Millis(time.Minute), Agree: 2}}}
+	round.Apply(state, round.CatalogChanged{Checks: catalog.Sorted()}, now)
+	report(state, nas, "fra", events.OK, now)
+	report(state, nas, "nyc", events.Timeout, now)
+
+	s := newSurvey("fra", catalog, events.StatesRequest{Unusual: true})
+	s.run(state, findings.New("fra"), now)
+	if got := fmt.Sprint(s.Suggested, s.Others); got != "[{[10.0.0.7] [fra]}] map[ok:1]" {
+		t.Errorf("suggested, and counted: %s", got)
+	}
+	reports := slices.Collect(round.Unusual(state, func(events.Check) bool { return true }))
+	if len(reports) != 1 || reports[0].Agree != 1 || len(reports[0].Results) != 1 {
+		t.Errorf("the findings get %+v", reports)
+	}
+}
+
+// If many checks are blind, status still gets the one that a node reports DOWN.
+func TestSurveyPrefersBlindChecksThatFail(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1e9, 0)
+	state, catalog := surveyed(10, now)
+	last := catalog.Definitions()[9].Check
+	round.Apply(state, round.NodeGone{Node: "nyc"}, now)
+	report(state, last, "fra", events.Fail, now.Add(time.Second))
+
+	s := newSurvey("fra", catalog, events.StatesRequest{Unusual: true, Blind: 1})
+	s.run(state, findings.New("fra"), now)
+	s.chooseBlind()
+	if !slices.Equal(s.described, []events.Check{last}) || s.Others[events.StateBlind] != 9 {
+		t.Errorf("described %v, counted %v", s.described, s.Others)
 	}
 }

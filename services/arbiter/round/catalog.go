@@ -20,6 +20,9 @@ func (s *State) catalog(checks []events.Definition, now time.Time) {
 	for i := range checks {
 		c := s.entry(checks[i].Check)
 		c.forgetAddressesIfEdited(&checks[i].Run)
+		if c.def == nil || len(c.def.Fallback) == 0 {
+			c.proberVoted = now
+		}
 		c.def = &checks[i]
 		s.restore(c)
 		if c.recording() {

@@ -265,8 +265,8 @@ func (c *checker) proposed(in round.Input, d round.Decision, event events.Event)
 	c.flying, c.agreed = d.Outage.ID, d.Outage.ID
 }
 
-// uncommitted checks that the event is the agreed one and has waited long enough, that at least two nodes have voted, and that
-// their votes have arrived.
+// uncommitted checks that the event is the agreed one and has waited long enough, that at least two nodes have voted unless
+// one site is enough, and that their votes have arrived.
 func (c *checker) uncommitted(d round.Decision) {
 	if d.Outage.ID != c.agreed || !d.Since.Equal(c.since) || c.def == nil {
 		c.fatal(d, "said of %s since %v, agreed is %q since %v", d.Outage.ID, d.Since, c.agreed, c.since)
@@ -288,7 +288,7 @@ func (c *checker) uncommitted(d round.Decision) {
 			voters++
 		}
 	}
-	if voters < 2 {
+	if voters < min(2, d.Outage.Agree) {
 		c.fatal(d, "only %d nodes have voted", voters)
 	}
 }

@@ -15,14 +15,11 @@ const ForgetAfter = 24 * time.Hour
 // possiblyDown returns the sites that may still see the check down while its outage is open. These are the sites whose latest
 // vote was DOWN, in the round that opened the outage or since. With a round r, they also include sites that have not answered in
 // it, unless their latest vote was UP. An UP vote in the round outweighs DOWN votes from other nodes of the same site.
-func (c *check) possiblyDown(r *round, now time.Time) []string {
-	def := c.def
-	if r != nil {
-		def = r.def
-	}
+// Outsiders keep no outage open.
+func (c *check) possiblyDown(def *events.Definition, r *round, now time.Time) []string {
 	var votes []events.NodeVote
 	for _, w := range c.results {
-		if def.LooksFrom(w.node) {
+		if def.LooksFrom(w.node) && !c.isOverruled(w) {
 			votes = append(votes, events.NodeVote{Site: w.site, Vote: c.stance(r, w, now)})
 		}
 	}

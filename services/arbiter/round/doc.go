@@ -13,10 +13,15 @@
 //     whose last vote was DOWN counts as possibly down until it has not voted for ForgetAfter, or is gone for good (Forgotten).
 //   - A node whose vote turns DOWN starts a round. If that is dismissed, its regular runs start no more while all other sites
 //     pass theirs. Otherwise it backs off. It always starts one if the latest votes of Agree sites are DOWN.
+//   - A site that hears nothing from a private address, and has never reached the host, is an outsider (outsiders.go). Its DOWN vote counts
+//     only if no site has reached the host, or if one that has votes DOWN and none votes UP. It keeps no outage open. While no site that has
+//     reached the host can run the check, the check is blind.
+//   - If the other sites are remote probers, and their votes are a minute overdue, the site in the definition's Fallback decides alone
+//     (fallback.go). The check isn't blind while that site can run it.
 //   - Opened and closed events alternate. While a proposal is being written, there is no second one for the same check.
 //   - If a decision can't be committed for events.UncommittedAfter and at least two nodes have voted, it is published as
 //     uncommitted (Uncommitted). That is repeated every 5 s until an event of the check is committed or the check is removed.
-//     A node that is alone decides nothing then, because it probably has a problem itself.
+//     One vote is enough only if Agree is 1: a node that hears no other one probably has a problem itself.
 //     A decision that only waits behind others which the log accepts isn't published (Backlog).
 //   - An event that was published as uncommitted before a restart (Remembered) is proposed unchanged, unless the log has a
 //     newer event of the check. So the opposite event can follow once there is a majority.

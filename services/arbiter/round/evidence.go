@@ -1,6 +1,7 @@
 package round
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -34,15 +35,26 @@ func (t Standing) Evidence(since time.Time) cause.Evidence {
 		}
 	}
 	slices.SortFunc(e.Votes, func(a, b events.NodeVote) int { return compareNames(a.Node, b.Node) })
-	at, _ := slices.BinarySearchFunc(s.defs, c.Check, func(d events.Definition, c events.Check) int { return d.Check.Compare(c) })
-	for i := max(at-maxSiblings, 0); i < min(at+maxSiblings+1, len(s.defs)); i++ {
-		if d := &s.defs[i]; d.Check == c.Check { // Its earlier results say which address a pending node uses.
+	for d := range s.ofHost(c) {
+		if d.Check == c.Check { // Its earlier results say which address a pending node uses.
 			e.Results = c.appendResults(e.Results, time.Time{})
-		} else if d.Host == c.Host {
+		} else {
 			e.Results = s.checks[d.Check].appendResults(e.Results, since)
 		}
 	}
 	return e
+}
+
+// ofHost returns the configured checks of a check's host: itself, and up to maxSiblings on each side.
+func (s *State) ofHost(c *check) iter.Seq[*events.Definition] {
+	return func(yield func(*events.Definition) bool) {
+		at, _ := slices.BinarySearchFunc(s.defs, c.Check, func(d events.Definition, c events.Check) int { return d.Check.Compare(c) })
+		for i := max(at-maxSiblings, 0); i < min(at+maxSiblings+1, len(s.defs)); i++ {
+			if d := &s.defs[i]; d.Host == c.Host && !yield(d) {
+				return
+			}
+		}
+	}
 }
 
 func (c *check) appendResults(all []cause.Result, since time.Time) []cause.Result {

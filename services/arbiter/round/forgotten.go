@@ -17,15 +17,16 @@ type Forgotten struct {
 
 func (Forgotten) input() {}
 
-// AbsentVoters returns the nodes that are down, and whose DOWN votes may keep an outage open. They are sorted.
+// AbsentVoters returns the nodes that are down, and whose DOWN votes may keep an outage open, or who are insiders that outsiders wait for.
+// They are sorted.
 func AbsentVoters(s *State) []string {
 	absent := map[string]bool{}
 	for _, c := range s.checks {
-		if c.outage == nil {
-			continue
-		}
+		hasSilence := c.hasSilence()
 		for _, w := range c.results {
-			if w.vote == events.Down && s.nodes[w.node] == nil {
+			keepsOpen := c.outage != nil && w.vote == events.Down
+			overrules := hasSilence && w.reach.Reached
+			if (keepsOpen || overrules) && s.nodes[w.node] == nil {
 				absent[w.node] = true
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,6 +33,7 @@ type lastResult struct {
 	vote        events.Vote // the last that was up or down; empty: none so far
 	voted       time.Time   // when that arrived
 	sinceOpened bool        // the vote is from the round that opened the outage, or later
+	reach       reach.Record
 
 	misses     int       // rounds in a row that this node started with this vote and that were dismissed
 	quietUntil time.Time // until then the vote alone starts no round
@@ -50,8 +52,11 @@ func (s *State) result(c *check, node, site string, now time.Time) *lastResult {
 	if ok {
 		return c.results[i]
 	}
+	hasSilence := c.hasSilence()
 	c.results = slices.DeleteFunc(c.results, func(w *lastResult) bool {
-		return s.nodes[w.node] == nil && now.Sub(w.arrived) > ForgetAfter && c.forgotten(w, now)
+		longGone := s.nodes[w.node] == nil && now.Sub(w.arrived) > ForgetAfter && c.forgotten(w, now)
+		overrules := hasSilence && w.reach.Reached
+		return longGone && !overrules
 	})
 	i, _ = c.find(node)
 	w := &lastResult{node: node, site: site}
@@ -141,7 +146,7 @@ func (w *lastResult) overtaken(id string, now time.Time) (before, itself bool) {
 
 // adoptVote stores a vote from the round that opened an outage. If this arbiter got that result itself, it does nothing, because
 // the node may have sent a newer one since.
-func (w *lastResult) adoptVote(v events.NodeVote) {
+func (s *State) adoptVote(c *check, w *lastResult, v events.NodeVote) {
 	if w.knows(v.Result) {
 		return
 	}
@@ -152,6 +157,7 @@ func (w *lastResult) adoptVote(v events.NodeVote) {
 	w.site, w.id, w.status, w.output, w.elapsed, w.arrived = v.Site, v.Result, v.Status, shortOutput(v.Output), v.Elapsed, v.Time
 	w.measured.set(v.Vote, v.Response, v.Probe, v.Time)
 	w.vote, w.voted, w.sinceOpened = v.Vote, v.Time, true
+	s.noteReach(c, w, v.Status, v.Probe)
 }
 
 func (w *lastResult) set(r *events.Result, at time.Time) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -50,13 +51,14 @@ func (s *State) updateBlindOf(name string, now time.Time) {
 // updateBlind decides whether a check is blind: too few sites can run it. It is called after each change of that.
 func (s *State) updateBlind(c *check, now time.Time) {
 	able := s.able(c)
-	switch enough := len(able) >= c.def.Agree; {
+	needs := s.needs(c)
+	switch enough := len(able) >= needs; {
 	case enough && c.blind:
 		c.blind, c.shortSince = false, time.Time{}
 		s.change(c)
 		s.emit(Decision{
-			Kind: NotBlind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: c.def.Agree,
-			Reason: fmt.Sprintf("%s can run this check again; %s", phrase.List(able), needed(c.def.Agree, s.voter())),
+			Kind: NotBlind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: needs,
+			Reason: fmt.Sprintf("%s can run this check again; %s", phrase.List(able), needed(needs, s.voter())),
 		})
 	case enough:
 		c.shortSince = time.Time{}
@@ -66,7 +68,7 @@ func (s *State) updateBlind(c *check, now time.Time) {
 		c.blind = true
 		s.change(c)
 		s.emit(Decision{
-			Kind: Blind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: c.def.Agree,
+			Kind: Blind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: needs,
 			Code: s.blindCode(c), Reason: events.CleanText(s.whyBlind(c, able), events.MaxReason),
 		})
 	}
@@ -74,10 +76,10 @@ func (s *State) updateBlind(c *check, now time.Time) {
 }
 
 // askable returns the nodes that can run the check, sorted by name, but not more than an event can list.
-func (s *State) askable(c *check, except string) []*node {
+func (s *State) askable(c *check, def *events.Definition, except string) []*node {
 	var out []*node
 	for _, n := range s.nodes {
-		if n.name != except && s.obstacle(c, n.name) == "" {
+		if n.name != except && def.LooksFrom(n.name) && s.obstacle(c, n.name) == "" {
 			out = append(out, n)
 		}
 	}
@@ -116,14 +118,26 @@ func (s *State) obstacles(c *check) []Obstacle {
 			continue
 		}
 		reason := s.obstacle(c, name)
-		if i, ok := c.find(name); reason == "" && ok && c.results[i].undecided() {
-			reason = "reports " + alike.Reported(c.results[i].status, firstLine(c.results[i].output))
+		if i, ok := c.find(name); reason == "" && ok {
+			reason = s.whyNoVote(c, c.results[i])
 		}
 		if reason != "" {
 			out = append(out, Obstacle{Node: name, Reason: reason})
 		}
 	}
 	return out
+}
+
+// whyNoVote returns why a node's latest result says nothing about the check; empty if it does.
+func (s *State) whyNoVote(c *check, w *lastResult) string {
+	switch {
+	case w.undecided():
+		return "reports " + alike.Reported(w.status, firstLine(w.output))
+	case s.lacksInsider(c, w):
+		return reach.Never
+	default:
+		return ""
+	}
 }
 
 // blindCode returns what the latest results say about why a check is blind.
@@ -154,8 +168,11 @@ func (s *State) able(c *check) []string {
 }
 
 func (s *State) canRun(c *check, name string) bool {
+	if s.obstacle(c, name) != "" {
+		return false
+	}
 	i, ok := c.find(name)
-	return s.obstacle(c, name) == "" && (!ok || !c.results[i].undecided())
+	return !ok || !c.results[i].undecided() && !s.lacksInsider(c, c.results[i])
 }
 
 // isWatched reports whether one of the nodes that run the check regularly can do so.

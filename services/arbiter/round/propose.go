@@ -61,6 +61,13 @@ func (s *State) decide(c *check, o *events.Outage, now time.Time) {
 	o.ID, o.Check, o.Round = events.EventID(o.Outage, o.Event), c.Check, r.id
 	o.Agree, o.Able, o.Votes = r.def.Agree, s.countAble(c, r), r.allVotes()
 	o.By, o.Note = s.by, r.def.Note
+	o.Alone = leavesOutProbers(r.def)
+	if o.Alone {
+		o.Reason += "; " + whyAlone
+	}
+	if o.Event == events.Closed {
+		o.Votes = c.withoutOutsiders(o.Votes)
+	}
 	o.Reason = events.CleanText(o.Reason, events.MaxReason)
 	if o.Event == events.Opened && s.locate != nil {
 		o.Where = s.locate(o)
@@ -72,6 +79,9 @@ func (s *State) decide(c *check, o *events.Outage, now time.Time) {
 
 // countAble counts the sites that can run the check. Those that voted in the round could, even if they seem to be down.
 func (s *State) countAble(c *check, r *round) int {
+	if leavesOutProbers(r.def) {
+		return 1
+	}
 	sites := map[string]bool{}
 	for _, site := range s.able(c) {
 		sites[site] = true
@@ -126,7 +136,8 @@ func (s *State) proposeAgain() {
 	}
 }
 
-// publishUncommitted has the pending event published as uncommitted, if at least two nodes voted or there is no other member.
+// publishUncommitted has the pending event published as uncommitted, if at least two nodes voted, one site may decide alone, or there
+// is no other member.
 func (s *State) publishUncommitted(c *check, now time.Time) {
 	p := c.pending
 	if until := s.slowUntil(p); now.Before(until) {
@@ -139,7 +150,7 @@ func (s *State) publishUncommitted(c *check, now time.Time) {
 	if voters(o.Votes) < 2 { // Otherwise the votes are complete. Later ones would make an outage of votes from different moments.
 		o = c.withLaterVotes(s.clock)
 	}
-	if voters(o.Votes) < 2 && !s.alone {
+	if voters(o.Votes) < min(2, o.Agree) && !s.alone {
 		return
 	}
 	p.published++
@@ -258,7 +269,9 @@ func (s *State) adoptClosed(c *check, o *events.Outage, now time.Time) {
 	}
 	for _, v := range o.Votes {
 		if v.Vote != events.None && !s.own(c, o) {
-			s.result(c, v.Node, v.Site, now).await(v, now)
+			w := s.result(c, v.Node, v.Site, now)
+			w.await(v, now)
+			w.reach.Reached = w.reach.Reached || v.Vote == events.Up
 		}
 	}
 }
@@ -283,7 +296,7 @@ func (s *State) adoptOpened(c *check, o *events.Outage, now time.Time) {
 		w.sinceOpened = true
 		if !s.own(c, o) {
 			w.await(v, now)
-			w.adoptVote(v)
+			s.adoptVote(c, w, v)
 		}
 	}
 	if c.def != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -82,7 +83,7 @@ func whyOpened(r *round) string {
 
 func whyClosed(s *State, c *check, now time.Time) string {
 	up := report(events.Sites(c.round.votes, events.Up), "UP")
-	if doubts := c.possiblyDown(c.round, now); len(doubts) > 0 {
+	if doubts := c.possiblyDown(c.round.def, c.round, now); len(doubts) > 0 {
 		return fmt.Sprintf("%s; only %s could still report DOWN, and an outage needs %d %ss", up,
 			phrase.List(s.mark(doubts, " (not running)")), c.round.def.Agree, roundVoter(c.round))
 	}
@@ -95,6 +96,8 @@ func whyDelayed(g *events.Gap) string {
 		g.From.UTC().Format(clockLayout), g.To.UTC().Format(clockLayout))
 }
 
+const whyAlone = "it decides alone, because no remote prober has voted on this check lately"
+
 const whyUnconfigured = "the check was removed from the configuration"
 
 func whyDismissed(s *State, c *check, r *round, now time.Time) string {
@@ -103,7 +106,17 @@ func whyDismissed(s *State, c *check, r *round, now time.Time) string {
 	}
 	down, sites := r.nodes(events.Down), events.Sites(r.votes, events.Down)
 	why := "only " + report(down, "DOWN")
+	var outsiders []string
+	for _, v := range r.votes {
+		if c.isOutsidersVote(v) && c.hasInsider() {
+			outsiders = append(outsiders, v.Node)
+		}
+	}
 	switch {
+	case len(outsiders) == 1:
+		why += ", but " + outsiders[0] + " " + reach.Never
+	case len(outsiders) > 1:
+		why += ", but " + phrase.List(outsiders) + " " + reach.NeverMany
 	case len(down) == 0:
 		why = "no node reports DOWN any more"
 	case len(down) > len(sites):
@@ -122,7 +135,7 @@ func whyNotClosed(s *State, c *check, r *round, now time.Time) string {
 			enough = "1 " + roundVoter(r) + " is"
 		}
 		why = fmt.Sprintf("only %s; %s could still report DOWN, and %s enough for an outage", report(up, "UP"),
-			cmp.Or(phrase.List(s.mark(c.possiblyDown(r, now), " (not running)")), "no "+roundVoter(r)), enough)
+			cmp.Or(phrase.List(s.mark(c.possiblyDown(r.def, r, now), " (not running)")), "no "+roundVoter(r)), enough)
 	}
 	return strings.Join(append([]string{why}, otherVotes(r, events.Down, "DOWN")...), "; ")
 }
@@ -186,7 +199,7 @@ func (s *State) whyBlind(c *check, able []string) string {
 	case c.def.Sites > 0:
 		can = fmt.Sprintf("none of the %s that should run this check can", events.Count(c.def.Sites, s.voter()))
 	}
-	parts := []string{can, needed(c.def.Agree, s.voter())}
+	parts := []string{can, needed(s.needs(c), s.voter())}
 	for _, o := range s.obstacles(c) {
 		parts = append(parts, o.Node+" "+o.Reason)
 	}

@@ -43,7 +43,7 @@ func (s *State) recallVotes(c *check, o *events.Outage, now time.Time) {
 		}
 		switch w := s.result(c, v.Node, v.Site, now); {
 		case w.arrived.Before(v.Time):
-			w.adoptVote(v)
+			s.adoptVote(c, w, v)
 		case w.voted.Before(v.Time): // The node has only abstained since.
 			w.vote, w.voted = v.Vote, v.Time
 		}

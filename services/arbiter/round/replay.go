@@ -31,6 +31,7 @@ func Replay(r events.Round, agree int) (Outcome, error) {
 	}
 	if agree > 0 {
 		t.Def.Agree = agree
+		t.Def.Fallback = nil
 	}
 	s := t.restore(r.By)
 	def := t.Def
@@ -67,6 +68,7 @@ func (s *State) commit(d Decision, now time.Time) *events.Round {
 // restore returns the state of the arbiter when the round started, as far as it concerns the check.
 func (t *tape) restore(by string) *State {
 	s := New(by)
+	s.older = !t.Outsiders
 	for _, n := range t.Nodes {
 		s.nodes[n.Node] = n.node(t.Def)
 	}
@@ -78,7 +80,7 @@ func (t *tape) restore(by string) *State {
 	for _, w := range t.Words {
 		c.results = append(c.results, &lastResult{
 			node: w.Node, site: w.Site, status: w.Status, arrived: w.Arrived, live: w.Live, vote: w.Vote, voted: w.Voted,
-			sinceOpened: w.Since, awaited: w.Awaited,
+			sinceOpened: w.Since, awaited: w.Awaited, reach: w.Reach,
 		})
 	}
 	if o := t.Outage; o != nil {

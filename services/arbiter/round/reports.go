@@ -2,6 +2,7 @@ package round
 
 import (
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -13,7 +14,7 @@ type Reports struct {
 	Interval time.Duration
 	Agree    int
 	Open     bool              // its outage is committed
-	Results  []events.NodeVote // the latest of each node, sorted by node
+	Results  []events.NodeVote // the latest of each node, sorted by node; without outsiders
 }
 
 // Unusual returns the configured checks of which a node's latest result is not OK, and those for which also returns true.
@@ -23,12 +24,15 @@ func Unusual(s *State, also func(events.Check) bool) iter.Seq[Reports] {
 			if c.def == nil || !c.unusual() && !also(name) {
 				continue
 			}
-			r := Reports{Check: name, Interval: c.def.Interval.Duration(), Agree: c.def.Agree, Open: c.outage != nil}
+			r := Reports{Check: name, Interval: c.def.Interval.Duration(), Agree: s.inForce(c).Agree, Open: c.outage != nil}
 			r.Results = make([]events.NodeVote, 0, len(c.results))
 			for _, w := range c.results {
-				if c.def.LooksFrom(w.node) {
+				if c.def.LooksFrom(w.node) && !c.isOverruled(w) {
 					r.Results = append(r.Results, w.asVote())
 				}
+			}
+			if len(r.Results) == 1 && slices.ContainsFunc(c.results, c.isOverruled) { // No second node will ever see a warning.
+				r.Agree = 1
 			}
 			if !yield(r) {
 				return

@@ -46,11 +46,14 @@ func (r *round) now(now time.Time) time.Time {
 // one lately, or it is blocked. Other nodes' DOWN votes start rounds at once, in which this node's votes count. If the latest results
 // of enough sites are DOWN, this node's vote starts a round, too.
 func (s *State) startOpeningRound(c *check, w *lastResult, r *events.Result, now time.Time) {
+	if c.isOverruled(w) && c.def.Sites == 0 {
+		return // The insiders run the check regularly, and start a round when it fails.
+	}
 	// If a mailer has all nodes run a parent's check, a blocked node may answer first. Without a round, its vote would be lost.
 	unasked := r.Confirms == ""
 	blocked := unasked && s.isBlocked(c, w, now)
 	quiet := blocked || now.Before(w.quietUntil)
-	if quiet && len(s.downSites(c)) < c.def.Agree {
+	if quiet && len(s.downSites(c)) < s.inForce(c).Agree {
 		return
 	}
 	if slices.Contains(c.ended, events.OutageID(c.Check, r.ID)) {
@@ -98,7 +101,8 @@ func (s *State) startClosingRound(c *check, w *lastResult, r *events.Result, now
 	if r.Confirms != "" && r.Confirms == c.outage.Round {
 		return
 	}
-	if now.Before(w.quietUntil) && len(c.possiblyDown(nil, now)) >= c.def.Agree {
+	def := s.inForce(c)
+	if now.Before(w.quietUntil) && len(c.possiblyDown(def, nil, now)) >= def.Agree {
 		return
 	}
 	s.startRound(c, r, true, now)
@@ -107,9 +111,10 @@ func (s *State) startClosingRound(c *check, w *lastResult, r *events.Result, now
 // startRound starts a round with the result that caused it. If that result doesn't decide it alone, every other node that can run
 // the check is asked.
 func (s *State) startRound(c *check, r *events.Result, closing bool, now time.Time) {
+	def := s.inForce(c)
 	rd := &round{
-		id: r.ID, closing: closing, starter: r.Node, def: c.def, started: now,
-		deadline: now.Add(c.def.Timeout.Duration() + Grace), asked: s.askable(c, r.Node), tape: s.record(c, r, now),
+		id: r.ID, closing: closing, starter: r.Node, def: def, started: now,
+		deadline: now.Add(c.def.Timeout.Duration() + Grace), asked: s.askable(c, def, r.Node), tape: s.record(c, def, r, now),
 	}
 	c.round = rd
 	s.rounds.Started++
@@ -156,11 +161,20 @@ func (s *State) judge(c *check, now time.Time) {
 		return
 	}
 	switch {
-	case !r.closing && len(events.Sites(r.votes, events.Down)) >= r.def.Agree:
+	case !r.closing && c.agreesOnDown(false):
 		s.open(c, now)
-	case r.closing && len(events.Sites(r.votes, events.Up)) > 0 && len(c.possiblyDown(r, now)) < r.def.Agree:
+	case r.closing && len(events.Sites(r.votes, events.Up)) > 0 && len(c.possiblyDown(r.def, r, now)) < r.def.Agree:
 		s.close(c, now)
 	case len(r.unanswered()) == 0:
+		s.conclude(c, now)
+	}
+}
+
+// conclude ends a round that gets no more answers.
+func (s *State) conclude(c *check, now time.Time) {
+	if !c.round.closing && c.agreesOnDown(true) {
+		s.open(c, now)
+	} else {
 		s.dismiss(c, now)
 	}
 }

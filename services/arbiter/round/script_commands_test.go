@@ -3,6 +3,7 @@ package round_test
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"strconv"
 	"strings"
 	"time"
@@ -35,6 +36,7 @@ var commands = map[string]func(*script, []string){
 	"restart":  (*script).restart,
 	"off":      (*script).switchOff,
 	"show":     (*script).show,
+	"older":    func(s *script, w []string) { round.HasOlderNodes(s.state, w[0] == "yes") },
 	"wait":     func(*script, []string) {},
 }
 
@@ -46,7 +48,7 @@ func (s *script) name(word string) events.Check {
 
 func (s *script) defineCheck(w []string) {
 	c := s.name(w[0])
-	o := s.options(w[1:], "interval", "timeout", "agree", "nodes", "sites", "plugin", "group")
+	o := s.options(w[1:], "interval", "timeout", "agree", "nodes", "sites", "plugin", "group", "fallback")
 	d := events.Definition{
 		Check: c, Plugin: c.Test, Timeout: events.Millis(events.DefaultTimeout),
 		Interval: events.Millis(events.DefaultInterval), Agree: events.DefaultAgree,
@@ -68,6 +70,8 @@ func (s *script) defineCheck(w []string) {
 			d.Sites, err = strconv.Atoi(value)
 		case "nodes":
 			d.Nodes = strings.Split(value, ",")
+		case "fallback":
+			d.Fallback = strings.Split(value, ",")
 		case "group":
 			d.Group = value
 		case "plugin":
@@ -104,6 +108,15 @@ func (s *script) nodeCommand(w []string) {
 	s.apply(round.NodePresent{Presence: &p})
 }
 
+var nas = netip.MustParseAddr("192.168.7.20")
+
+// privateRuns are runs of an included plugin whose host has a private address.
+var privateRuns = map[string]events.Result{
+	"reached": {Status: events.OK, Probe: &events.Probe{Address: nas}},
+	"refused": {Status: events.Fail, Probe: &events.Probe{Address: nas, Failed: events.PhaseConnect, Fault: events.FaultRefused}},
+	"silent":  {Status: events.Timeout, Probe: &events.Probe{Address: nas, Failed: events.PhaseConnect, Fault: events.FaultTimeout}},
+}
+
 // result: NODE[@SITE] CHECK STATUS ["OUTPUT"]. The id consists of node and time.
 func (s *script) result(w []string, confirms string) {
 	node, site, _ := strings.Cut(w[0], "@")
@@ -113,6 +126,10 @@ func (s *script) result(w []string, confirms string) {
 	r := &events.Result{ID: node + "@" + s.clock(), Node: node, Site: site, Check: s.name(w[1]), Status: events.Status(w[2]), Confirms: confirms}
 	if confirms != "" {
 		r.ID = events.ConfirmedID(confirms, node)
+	}
+	if run, ok := privateRuns[w[2]]; ok {
+		r.Status = run.Status
+		r.Probe = run.Probe
 	}
 	if len(w) > 3 {
 		r.Output = w[3]
@@ -308,6 +325,9 @@ func (s *script) show(w []string) {
 	text := fmt.Sprintf("    %s, able %v, last words %s", v.Condition, v.Able, votes(v.Words))
 	for _, o := range v.Obstacles {
 		text += fmt.Sprintf(", %s %s", o.Node, o.Reason)
+	}
+	if t, ok := round.StandingOf(s.state, v.Check, s.now); ok && len(t.Insiders()) > 0 {
+		text += fmt.Sprintf(", insiders %v, shown as %s", t.Insiders(), t.State())
 	}
 	if v.Blind {
 		text += ", blind"

@@ -86,6 +86,7 @@ func (Unwatched) input() {}
 func (s *State) unwatched(now time.Time) {
 	for _, c := range s.sorted() {
 		c.results, c.lastDown = nil, time.Time{}
+		c.proberVoted = now
 		c.blind, c.shortSince = false, time.Time{}
 		if c.outage != nil {
 			s.adoptOpened(c, c.outage, now)

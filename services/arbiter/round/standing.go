@@ -53,7 +53,9 @@ func (t Standing) State() events.CheckState {
 		if w.status == "" || len(up) > 0 && (up[w.node] == nil || !c.def.LooksFrom(w.node) || c.def.Stale(t.now.Sub(w.arrived))) {
 			continue
 		}
-		latest = append(latest, w.status)
+		if !c.isOverruled(w) {
+			latest = append(latest, w.status)
+		}
 	}
 	return events.StateOf(c.outage != nil, len(up) > 0 && !t.state.enough(c), latest)
 }
@@ -63,10 +65,11 @@ func (s *State) enough(c *check) bool {
 	if c.def.Sites > 0 && !s.isWatched(c) {
 		return false
 	}
+	needs := s.needs(c)
 	sites := make([]string, 0, 8)
 	for _, n := range s.nodes {
 		if !slices.Contains(sites, n.site) && s.canRun(c, n.name) {
-			if sites = append(sites, n.site); len(sites) >= c.def.Agree {
+			if sites = append(sites, n.site); len(sites) >= needs {
 				return true
 			}
 		}

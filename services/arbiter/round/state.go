@@ -13,6 +13,8 @@ import (
 type State struct {
 	by         string            // this arbiter's name
 	alone      bool              // see Alone
+	older      bool              // see HasOlderNodes
+	now        time.Time         // of the latest input
 	configured bool              // the configuration has been read
 	nodes      map[string]*node  // that are up
 	up         []events.Presence // the same, sorted by name; nil: not computed yet
@@ -55,6 +57,8 @@ type check struct {
 	closed     time.Time          // when the last outage was closed, according to the log; zero: no known one
 	shortSince time.Time          // since when too few sites can run it; zero: enough can
 	blind      bool
+	// when a remote prober last voted, or else when this arbiter began to wait for one; only with def.Fallback
+	proberVoted time.Time
 	// when a node that runs the check last voted DOWN
 	lastDown time.Time
 	wake     time.Time // when the check needs a tick; zero: never
@@ -73,6 +77,7 @@ func Alone(s *State, alone bool) { s.alone = alone }
 // Apply handles one input and returns the decisions, in the order in which the caller must carry them out. now must never go
 // backwards. The caller must not change afterwards what in points to.
 func Apply(s *State, in Input, now time.Time) []Decision {
+	s.now = now
 	s.handleTimers(now)
 	switch in.(type) {
 	case CatalogChanged, Committed, Rewound, ProposalFailed, Remembered, Unwatched:
@@ -130,6 +135,7 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 	if vote == c.startingVote() {
 		s.previous = *w
 	}
+	c.noteProber(r, now)
 	before, itself := w.overtaken(r.ID, now)
 	if before || !w.isNew(r.ID) {
 		return
@@ -138,13 +144,19 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 		c.round.tape.add(tapeInput{Arrived: r}, now)
 	}
 	undecided := w.undecided()
+	hadSilence := w.reach.Silent
 	isFirstBeat := w.awaitsBeat != r.AwaitsBeat
 	if w.vote != events.Up || c.outage != nil || isFirstBeat {
 		s.change(c)
 	}
 	s.noteResult(w, r)
 	w.update(r, now, c.outage != nil)
-	if undecided != w.undecided() {
+	s.noteReach(c, w, r.Status, r.Probe)
+	if w.reach.Silent && c.round == nil {
+		s.learnFromSiblings(c)
+		s.previous.reach.Reached = w.reach.Reached // for the tape
+	}
+	if undecided != w.undecided() || hadSilence || c.hasSilence() {
 		s.updateBlind(c, now)
 	}
 	if vote == events.Down {
@@ -173,10 +185,12 @@ func (s *State) history(r *events.Result, at, now time.Time) {
 		now = c.round.now(now)
 		c.round.tape.add(tapeInput{History: r, Came: c.round.tape.inRound(at)}, now)
 	}
+	c.noteProber(r, at)
 	if w := s.result(c, r.Node, r.Site, now); w.arrived.Before(at) && !w.live {
 		s.change(c)
 		s.noteResult(w, r)
 		w.updateFromHistory(r, at, c.outage)
+		s.noteReach(c, w, r.Status, r.Probe)
 		if r.Status.Vote() == events.Down && at.After(c.lastDown) {
 			c.lastDown = at
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -23,6 +24,8 @@ type tape struct {
 	LastDown time.Time         `json:"last_down,omitzero"`
 	Slept    *tapeSlept        `json:"slept,omitempty"`
 	Inputs   []tapeInput       `json:"inputs"`
+
+	Outsiders bool `json:"outsiders,omitempty"` // no node ran 1.3, so the rule for outsiders held
 
 	size int // estimated, in bytes
 }
@@ -46,6 +49,7 @@ type tapeResult struct {
 	Voted   time.Time     `json:"voted,omitzero"`
 	Since   bool          `json:"since,omitempty"`
 	Awaited uint64        `json:"awaited,omitempty"`
+	Reach   reach.Record  `json:"reach,omitzero"`
 }
 
 // tapeOutage has those parts of an open outage that matter in a round that may close it.
@@ -78,16 +82,21 @@ type tapeInput struct {
 
 // record starts a tape. The result that starts the round has already been stored; s.previous is the result of its node before
 // that one.
-func (s *State) record(c *check, r *events.Result, now time.Time) *tape {
-	t := &tape{Start: now, Def: lean(*c.def), Nodes: s.tapeNodes(c), LastDown: c.lastDown.Round(0), Slept: s.slept.of(c.Check)}
+func (s *State) record(c *check, def *events.Definition, r *events.Result, now time.Time) *tape {
+	t := &tape{Start: now, Def: lean(*def), Nodes: s.tapeNodes(c), LastDown: c.lastDown.Round(0), Slept: s.slept.of(c.Check)}
+	t.Outsiders = !s.older
 	for _, w := range c.results {
 		if w.node == r.Node {
 			w = &s.previous
 		}
-		t.Words = append(t.Words, tapeResult{
+		word := tapeResult{
 			Node: w.node, Site: w.site, Status: w.status, Arrived: t.inRound(w.arrived), Live: w.live, Vote: w.vote,
 			Voted: t.inRound(w.voted), Since: w.sinceOpened, Awaited: w.awaited,
-		})
+		}
+		if t.Outsiders || c.hasSilence() { // A node of 1.3 replays no tape with a field that it doesn't know.
+			word.Reach = w.reach
+		}
+		t.Words = append(t.Words, word)
 	}
 	if c.outage != nil {
 		t.Outage = &tapeOutage{Outage: c.outage.Outage, Opened: c.outage.Opened, Round: c.outage.Round}
@@ -175,6 +184,9 @@ func (s Slept) of(c events.Check) *tapeSlept {
 // lean returns a definition without what can't affect a decision.
 func lean(d events.Definition) events.Definition {
 	d.Args, d.Recipients, d.Edited, d.From, d.Remind = nil, nil, time.Time{}, "", 0
+	if !leavesOutProbers(&d) {
+		d.Fallback = nil
+	}
 	return d
 }
 

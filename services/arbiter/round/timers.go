@@ -19,7 +19,7 @@ func (s *State) handleTimers(now time.Time) {
 		c := s.timers[0]
 		if r := c.round; r != nil && !r.decided && !r.deadline.After(now) {
 			r.tape.add(tapeInput{}, r.now(now))
-			s.dismiss(c, r.now(now))
+			s.conclude(c, r.now(now))
 		}
 		if p := c.pending; p != nil && !p.writing && !p.retry.After(now) {
 			s.propose(c)

@@ -57,7 +57,7 @@ func Judges(s *State, name events.Check) (able, agree int, configured bool) {
 	}
 	for _, w := range c.results {
 		if w.status != "" && !w.undecided() {
-			return len(s.able(c)), c.def.Agree, true
+			return len(s.able(c)), s.needs(c), true
 		}
 	}
 	return 0, c.def.Agree, true
@@ -136,7 +136,7 @@ func (s *State) view(c *check) View {
 		Seq: c.seq, Outage: c.outage,
 	}
 	if c.def != nil {
-		v.Able, v.Agree, v.Obstacles = s.able(c), c.def.Agree, s.obstacles(c)
+		v.Able, v.Agree, v.Obstacles = s.able(c), s.needs(c), s.obstacles(c)
 	}
 	if c.round != nil {
 		v.Round, v.Votes = c.round.id, slices.Clone(c.round.allVotes())
