@@ -38,3 +38,22 @@ func TestASingleNodeBlamesItsDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeSaysThatItHasDecidedWithoutItsProber(t *testing.T) {
+	for _, items := range [][]Item{storm(1), storm(3)} {
+		for i := range items {
+			o := opened(osakaDown)
+			o.Check = items[i].Outage.Check
+			o.Agree = 1
+			o.Able = 1
+			o.Alone = true
+			items[i].Notice = noticeOf(o)
+		}
+		o := Options{From: "a@example.com", Now: decided, Lone: true, HasProber: true}
+		for _, text := range []string{WriteGroup(items, o).Text, Notify(items, o, nil).Text} {
+			if !strings.Contains(strings.Join(strings.Fields(text), " "), "alone, as no prober votes") {
+				t.Errorf("%d outages:\n%s", len(items), text)
+			}
+		}
+	}
+}

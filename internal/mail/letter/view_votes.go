@@ -19,6 +19,9 @@ func (v *view) share(ev events.Outage, vote events.Vote) string {
 		return "reported by " + sender(&ev)
 	}
 	n := len(ev.Witnesses(vote))
+	if ev.Alone {
+		return events.Count(n, events.Voter(v.ShowSite)) + " alone, as no prober votes"
+	}
 	able := max(ev.Able, n)
 	return fmt.Sprintf("%d of %d %s", n, able, events.Plural(able, events.Voter(v.ShowSite)))
 }
@@ -42,7 +45,7 @@ func (v *view) reportedBy(ev events.Outage, vote events.Vote) string {
 // isAlone reports whether the only node has decided an event with its own vote. The letter then shows no votes.
 func (o Options) isAlone(ev *events.Outage) bool {
 	ownVote := ev.Alert == nil && len(ev.Votes) == 1 && ev.Votes[0].Node == ev.By
-	return o.Lone && !o.HasProber && ownVote && ev.Able <= 1
+	return o.Lone && !o.HasProber && ownVote && ev.Able <= 1 && !ev.Alone
 }
 
 // evidence lists the votes and the reason of the arbiter that decided.

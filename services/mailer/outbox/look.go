@@ -80,7 +80,11 @@ func (s *State) run(t *topic, within time.Duration) {
 			sites[node] = p.site
 		}
 	}
-	*l = look{asked: s.now, votes: quiet.NewParentCheck(def.Agree, sites), contrary: l.contrary}
+	agree := def.Agree
+	if len(sites) == 1 { // If the probers are away, that node may decide alone.
+		agree = def.Needs(func(node string) bool { return sites[node] != "" })
+	}
+	*l = look{asked: s.now, votes: quiet.NewParentCheck(agree, sites), contrary: l.contrary}
 	if len(sites) == 0 || !configured || len(s.looks) >= mostLooks {
 		l.at = s.now
 		return

@@ -295,6 +295,24 @@ func TestParentAndChild(t *testing.T) {
 	w.want(ann, "0s DOWN db/ssh", "10s DOWN gw/ping", "10m0s UP gw/ping", "11m10s STILL DOWN www/ssh")
 }
 
+// The prober is away, so the node may declare the parent down alone. The child waits for that.
+func TestChildWaitsForItsParentWithoutTheProber(t *testing.T) {
+	w := newWorld(t, 1)
+	w.behindGateway()
+	w.edit(func(c *events.Contribution) {
+		for i := range c.Checks {
+			c.Checks[i].Agree = 2
+			c.Checks[i].Fallback = []string{"a"}
+		}
+	})
+	w.broken[check("gw/ping")] = true
+	w.down(www)
+	w.wait(10 * second)
+	w.down("gw/ping")
+	w.wait(minute)
+	w.want(ann, "10s DOWN gw/ping")
+}
+
 // Somebody whose hours begin while the parent is down isn't notified of the hosts behind it when it recovers.
 func TestStepsAfterTheParentRecovers(t *testing.T) {
 	w := newWorld(t, 1, to(ann), events.Recipient{Address: bob, When: []events.Window{between(5*minute, 9*hour)}})
