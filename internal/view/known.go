@@ -35,6 +35,9 @@ type Known struct {
 	outliers []events.Outlier
 	extents  []events.Extent
 	flaky    []events.Finding // only with their outputs
+
+	insiders  map[events.Check][]string
+	suggested []events.CheckFrom
 }
 
 // Learn asks the nodes, or else reads the logs. The answer has a part of the checks, as the request says.
@@ -68,12 +71,14 @@ func KnownFrom(s *events.States) Known {
 	k := Known{
 		Catalog: s.Catalog(), Nodes: s.Present, Last: map[events.Check]bus.Committed{}, Overload: s.Dropped, Several: len(s.Present) > 1,
 		Others: s.Others, listed: s.Listed, outliers: s.Outliers, extents: s.Extents, since: map[events.Check]time.Time{},
+		insiders: map[events.Check][]string{}, suggested: s.Suggested,
 	}
 	several := func(from string) { k.Several = k.Several || from != s.Node } // The other node may be down.
 	for i := range s.Described {
 		d := &s.Described[i]
 		several(d.From)
 		k.since[d.Check] = d.Since
+		k.insiders[d.Check] = d.Insiders
 		if d.Flaky != "" {
 			k.flaky = append(k.flaky, events.Finding{Kind: events.FindingFlaky, Check: d.Check, Output: d.Flaky})
 		}
@@ -84,6 +89,7 @@ func KnownFrom(s *events.States) Known {
 			k.Results = append(k.Results, bus.Arrived{
 				Time: v.Time,
 				ID:   v.Result, Node: v.Node, Site: v.Site, Check: d.Check, Status: v.Status, Output: v.Output, Elapsed: v.Elapsed, Response: v.Response,
+				Probe: v.Probe,
 			})
 		}
 	}
@@ -136,6 +142,9 @@ func (k *Known) Board(now time.Time) *board.Board {
 	b.Catalog(k.Catalog)
 	for i := range k.Results {
 		b.Result(&k.Results[i].Result, k.Results[i].Time)
+	}
+	for c, nodes := range k.insiders {
+		b.Insiders(c, nodes)
 	}
 	for _, o := range k.Last {
 		b.Outage(&o.Outage)

@@ -98,6 +98,9 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: emptyGroups(&f.Catalog), Behind: map[events.Check]events.Check{},
 		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members), Failing: map[events.Check][]events.NodeVote{},
 	}
+	if len(f.suggested) > 0 {
+		s.Notes = append(s.Notes, suggestCheckFrom(f.suggested))
+	}
 	s.NodesUp = o.NodesUp
 	s.AllNodes = o.Nodes
 	s.catalog = f.Catalog

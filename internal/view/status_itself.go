@@ -201,7 +201,7 @@ func (s *Status) findBlind(time.Time) (found []Finding) {
 
 func (s *Status) blindFinding(b board.BlindCheck) Finding {
 	needed := events.Count(b.Agree, events.Voter(events.NodesHaveSites(s.Nodes)))
-	f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, b.Because())}
+	f := Finding{What: "BLIND", Text: fmt.Sprintf("%s  too few nodes can run this check: %d of %s%s", b.Check, b.Able, needed, b.Because()+b.Fails())}
 	switch {
 	case s.lacksOthers():
 		f.Remedy = board.JoinFirst

@@ -59,3 +59,17 @@ func TestBlindChecksAreCurrent(t *testing.T) {
 		}
 	})
 }
+
+func TestBlindCheckShowsItsDownVote(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, Options{})
+		shop := events.Check{Host: "shop", Test: "ssh"}
+		s.configure(shop)
+		s.d.watch.withBoard(t.Context(), func(b *board.Board) {
+			b.Presence(board.LastPresence{Node: "fra", Site: "fra", Plugins: []string{"ssh"}, Time: time.Now()})
+			b.Result(&events.Result{Node: "fra", Site: "fra", Check: shop, Status: events.Fail, Output: "FAIL no greeting"}, time.Now())
+		})
+		s.until("/", "Blind, and down for fra: no greeting")
+		s.until("/check/shop/ssh", "Blind:", "no greeting")
+	})
+}

@@ -20,9 +20,10 @@ func (b *Board) open() map[events.Check]bool {
 
 // ableSites returns a function that counts the sites that can judge a check now. As for the arbiter, a site needs a node that is up,
 // runs the check, has its plugin, and whose latest result was not "unknown". If no node is up, the page shows the last known state, so
-// the function assumes that enough sites can judge the check.
+// the function assumes that enough sites can judge the check. So it does if a node can that decides alone without its probers.
 func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 	up := b.Present(now)
+	isUp := b.up(now)
 	sites := make([]string, 0, len(up)) // reused for each check
 	return func(def *events.Definition) int {
 		if len(up) == 0 {
@@ -30,13 +31,16 @@ func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 		}
 		sites = sites[:0]
 		can := func(i int) bool {
-			return def.Lacks(up[i].Plugins) == "" && def.LooksFrom(up[i].Node) && b.couldJudge(def.Check, up[i].Node)
+			return def.Lacks(up[i].Plugins) == "" && def.LooksFrom(up[i].Node) && b.couldJudge(def, up[i].Node, isUp)
 		}
 		if def.Sites > 0 && !slices.ContainsFunc(def.Chosen(up, nil), can) {
 			return 0 // Nobody would notice that it is down.
 		}
 		for i := range up {
 			n := &up[i]
+			if slices.Contains(def.Fallback, n.Node) && can(i) {
+				return def.Agree
+			}
 			if !slices.Contains(sites, n.Site) && can(i) {
 				sites = append(sites, n.Site)
 			}
@@ -45,12 +49,12 @@ func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 	}
 }
 
-// couldJudge reports whether a node's latest result for a check, if there is one, was up or down.
-func (b *Board) couldJudge(c events.Check, node string) bool {
-	results := b.results[c]
+// couldJudge reports whether a node's latest result for a check, if there is one, was up or down, and counts.
+func (b *Board) couldJudge(def *events.Definition, node string, up map[string]bool) bool {
+	results := b.results[def.Check]
 	for i := range results {
 		if results[i].node == node {
-			return !events.Undecided(results[i].status, results[i].output)
+			return !events.Undecided(results[i].status, results[i].output) && !b.lacksInsider(def, &results[i], up)
 		}
 	}
 	return true

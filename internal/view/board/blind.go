@@ -1,6 +1,7 @@
 package board
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -18,6 +20,9 @@ type BlindCheck struct {
 	Able  int      `json:"able"`
 	Agree int      `json:"agree"`
 	Why   []string `json:"why"` // why the other nodes can't judge it; each sentence begins with a node
+
+	Down   []string `json:"down,omitempty"`   // the nodes that report DOWN all the same
+	Output string   `json:"output,omitempty"` // of one of them
 
 	obstacles []Obstacle // from which Why is made
 }
@@ -59,7 +64,8 @@ func (b BlindCheck) With(obstacles ...Obstacle) BlindCheck {
 	return b
 }
 
-// BlindChecks lists the checks that too few sites can judge, by name. It includes those that are down, and all of them if no node is up.
+// BlindChecks lists the checks that too few sites can judge: first those that nodes report DOWN, then by name. It includes those with an
+// outage, and all of them if no node is up.
 func (b *Board) BlindChecks(now time.Time) []BlindCheck {
 	return b.blindChecks(now, len(b.catalog.Checks))
 }
@@ -73,15 +79,28 @@ func (b *Board) blindChecks(now time.Time, explained int) []BlindCheck {
 			n = able(&def)
 		}
 		if n < def.Agree {
-			all = append(all, BlindCheck{Check: c, Able: n, Agree: def.Agree})
+			all = append(all, b.withFailure(BlindCheck{Check: c, Able: n, Agree: def.Agree}, &def, up))
 		}
 	}
-	slices.SortFunc(all, func(a, b BlindCheck) int { return a.Compare(b.Check) })
+	slices.SortFunc(all, func(a, b BlindCheck) int { return cmp.Or(len(b.Down)-len(a.Down), a.Compare(b.Check)) })
 	for i := range min(explained, len(all)) {
 		def := b.catalog.Checks[all[i].Check]
 		all[i] = all[i].With(b.obstacles(&def, up)...)
 	}
 	return all
+}
+
+// withFailure adds what the nodes that are up report DOWN.
+func (b *Board) withFailure(c BlindCheck, def *events.Definition, up map[string]bool) BlindCheck {
+	for _, r := range b.results[c.Check] {
+		counts := up[r.node] && def.LooksFrom(r.node)
+		if counts && r.status.Vote() == events.Down {
+			c.Down = append(c.Down, r.node)
+			c.Output, _, _ = strings.Cut(r.output, "\n")
+		}
+	}
+	slices.Sort(c.Down)
+	return c
 }
 
 // obstacles says of each node that should run a check why it can't judge it, sorted by node.
@@ -103,6 +122,8 @@ func (b *Board) obstacles(def *events.Definition, up map[string]bool) (why []Obs
 			why = append(why, NoPlugin(name, lacks))
 		case events.Undecided(r.status, r.output):
 			why = append(why, NoVote(name, r.status, r.output))
+		case b.lacksInsider(def, &r, up):
+			why = append(why, Obstacle{name, reach.Never, reach.NeverMany, troublecode.Plain})
 		}
 	}
 	return why

@@ -45,9 +45,17 @@ func (b BlindCheck) Remedy() string {
 	return Remedy(events.Trouble{Kind: events.TroubleBlind, Code: string(code)}, events.RoleUnknown)
 }
 
-// Cause returns a key that checks share if they are blind for the same reason.
+// Cause returns a key that checks share if they are blind for the same reason, and fail alike.
 func (b BlindCheck) Cause() string {
-	return fmt.Sprint(b.Able, b.Agree, problem.Gist(strings.Join(b.Why, "\n"), b.String(), b.Host))
+	return fmt.Sprint(b.Able, b.Agree, problem.Gist(strings.Join(b.Why, "\n")+b.Fails(), b.String(), b.Host))
+}
+
+// Fails returns the end of a sentence about a check that some nodes report DOWN: "; DOWN for fra: status 503". Otherwise it is empty.
+func (b BlindCheck) Fails() string {
+	if len(b.Down) == 0 {
+		return ""
+	}
+	return strings.TrimSuffix("; DOWN for "+strings.Join(b.Down, ", ")+": "+b.Output, ": ")
 }
 
 // refreshBlind finds out what people read in place of an open trouble about blind checks, which has the count and an example from the time
@@ -101,7 +109,7 @@ func blindCauses(all []BlindCheck) (lines []BlindCause) {
 		}
 		first := group[0]
 		why := cmp.Or(first.Because(), fmt.Sprintf(": only %d of the %d needed votes can be cast", first.Able, first.Agree))
-		line := BlindCause{Text: alike.List(names) + why, Remedy: first.Remedy()}
+		line := BlindCause{Text: alike.List(names) + why + first.Fails(), Remedy: first.Remedy()}
 		if i+1 < len(groups) && groups[i+1][0].Remedy() == line.Remedy {
 			line.Remedy = ""
 		}

@@ -1,10 +1,12 @@
 package board
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -56,6 +58,7 @@ type lastResult struct {
 	turns    turns
 
 	awaitsBeat bool // see events.Result
+	reach      reach.Record
 }
 
 // LastPresence is the latest message that a node sent about itself, with the time of its arrival.
@@ -128,6 +131,10 @@ func (b *Board) Result(r *events.Result, at time.Time) (turned bool) {
 	now.awaitsBeat = r.AwaitsBeat
 	all := b.results[r.Check]
 	i := slices.IndexFunc(all, func(s lastResult) bool { return s.node == r.Node })
+	if i >= 0 {
+		now.reach = all[i].reach
+	}
+	now.reach.Note(cmp.Or(def.Address, def.Host), r.Status, r.Probe)
 	if i < 0 {
 		now.turns.add(turnOf(&def, at), now.status)
 		b.results[def.Check] = append(all, now)

@@ -154,6 +154,9 @@ func (b *Board) states(now time.Time) func(events.Check) events.CheckState {
 		latest = latest[:0]
 		for i := range results {
 			s := &results[i]
+			if b.isOverruled(&def, s) {
+				continue
+			}
 			if len(up) == 0 || up[s.node] && def.LooksFrom(s.node) && !def.Stale(now.Sub(s.at)) { // if no node is up, the last known state is shown
 				latest = append(latest, s.status)
 			}

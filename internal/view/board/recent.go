@@ -111,6 +111,7 @@ func (b *Board) stateAt(c events.Check, def *events.Definition, turn int64, down
 	var latest []events.Status
 	var able []string // sites
 	whole := true
+	needs := def.Agree
 	for i := range b.results[c] {
 		s := &b.results[c][i]
 		status, since := s.turns.at(turn)
@@ -118,12 +119,17 @@ func (b *Board) stateAt(c events.Check, def *events.Definition, turn int64, down
 		if status == "" {
 			continue
 		}
-		latest = append(latest, status)
+		if status.Vote() != events.Down || !b.isOverruled(def, s) {
+			latest = append(latest, status)
+		}
+		if status.Vote() != events.None && slices.Contains(def.Fallback, s.node) {
+			needs = 1
+		}
 		if site := cmp.Or(b.nodes[s.node].Site, s.node); status.Vote() != events.None && !slices.Contains(able, site) {
 			able = append(able, site)
 		}
 	}
-	blind := len(latest) > 0 && len(able) < def.Agree && (whole || len(able) == 0)
+	blind := len(latest) > 0 && len(able) < needs && (whole || len(able) == 0)
 	return events.StateOf(down, blind, latest)
 }
 

@@ -27,6 +27,9 @@ func (m *incident) ability() (able, agree int, who []string) {
 	agree = m.Definition.Agree
 	if m.now() {
 		who = m.ableSites()
+		if len(who) < agree {
+			agree = m.Definition.Needs(m.canVote)
+		}
 		return len(who), agree, who
 	}
 	if b := m.blindAt(m.began); b != nil {
@@ -40,13 +43,18 @@ func (m *incident) ability() (able, agree int, who []string) {
 
 // ableSites lists the sites that can run the check now, and whose latest result was a vote.
 func (m *incident) ableSites() (who []string) {
-	can, _ := m.ableNodes()
 	for _, p := range m.Nodes {
-		if slices.Contains(can, p.Node) && !slices.Contains(m.of(events.None), p.Node) && !slices.Contains(who, p.Site) {
+		if m.canVote(p.Node) && !slices.Contains(who, p.Site) {
 			who = append(who, p.Site)
 		}
 	}
 	return who
+}
+
+// canVote reports whether a node can run the check now, and its latest result was a vote.
+func (m *incident) canVote(node string) bool {
+	can, _ := m.ableNodes()
+	return slices.Contains(can, node) && !slices.Contains(m.of(events.None), node)
 }
 
 // blindAt returns the entry for the check in the log of troubles at a given time; nil: it wasn't blind.

@@ -46,6 +46,7 @@ schemas:
             votes: {type: array, items: {$ref: "#/components/schemas/Vote"}}
             agree: {type: integer, description: How many sites had to agree.}
             able: {type: integer, description: How many sites could run the check.}
+            alone: {type: boolean, description: "One site has decided, because no remote prober voted."}
             reason: {type: string, description: One sentence for people.}
             note: {type: string, description: The check's note.}
             reported_by: {type: string, description: "Only of an alert: the file in inbound.d, or the person."}
@@ -93,6 +94,8 @@ schemas:
             able: {type: integer}
             agree: {type: integer}
             why: {type: array, items: {type: string}}
+            down: {type: array, description: The nodes that report DOWN all the same., items: {type: string}}
+            output: {type: string, description: Of one of those nodes.}
       paused:
         type: array
         items:

@@ -1,0 +1,51 @@
+package board_test
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/view/board"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The web page agrees with the arbiter: a private host is OK although an outsider hears nothing, and blind while the insider is away.
+func TestOutsidersRaiseNoSuspicion(t *testing.T) {
+	t.Parallel()
+	b := known(ssh)
+	b.Presence(board.LastPresence{Node: "home", Site: "home", Plugins: []string{"ssh"}, Time: noon})
+	silence := &events.Probe{Address: netip.MustParseAddr("192.168.7.20"), Failed: events.PhaseConnect, Fault: events.FaultTimeout}
+	for _, node := range []string{"fra", "nyc"} {
+		b.Result(&events.Result{Node: node, Check: ssh, Status: events.Timeout, Output: "no answer", Probe: silence}, noon)
+	}
+	if got := b.Detail(ssh, noon).State; got != board.Suspected {
+		t.Errorf("while nobody has reached the host: %s", got)
+	}
+	saw(b, ssh, "home", events.OK, noon)
+	if got := b.Detail(ssh, noon).State; got != board.OK {
+		t.Errorf("when home has reached it: %s", got)
+	}
+	b.Presence(board.LastPresence{Node: "home", Site: "home", Leaving: true, Time: noon})
+	const want = ": fra, nyc have never reached this private host; home is down; DOWN for fra, nyc: no answer"
+	if blind := b.BlindChecks(noon); len(blind) != 1 || blind[0].Because()+blind[0].Fails() != want {
+		t.Errorf("while home is away: %+v", blind)
+	}
+}
+
+// A check whose node may decide alone isn't blind without its prober. Another one is, and shows its DOWN vote.
+func TestProberIsAway(t *testing.T) {
+	t.Parallel()
+	c := catalog(ssh, http)
+	def := c.Checks[ssh]
+	def.Fallback = []string{"fra"}
+	c.Checks[ssh] = def
+	b := known()
+	b.Catalog(c)
+	b.Presence(board.LastPresence{Node: "nyc", Site: "nyc", Time: noon.Add(-time.Minute)})
+	saw(b, ssh, "fra", events.OK, noon)
+	saw(b, http, "fra", events.Fail, noon)
+	blind := b.BlindChecks(noon)
+	if len(blind) != 1 || blind[0].Check != http || blind[0].Fails() != "; DOWN for fra: said fail" {
+		t.Errorf("blind: %+v", blind)
+	}
+}
