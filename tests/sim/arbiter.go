@@ -27,6 +27,10 @@ type arbiter struct {
 	lastSweep    time.Time
 	wake         time.Time
 	standby      round.Standby
+
+	// What the arbiter must know, by the results that it got; see checkOddVotes.
+	heardInsider map[events.Check]bool
+	heardProber  map[events.Check]time.Time
 }
 
 // arbitersEnd is when the real arbiters have shown everything. They are most of the cost of a story.
@@ -36,6 +40,7 @@ func (n *node) startArbiter() {
 	n.arbiter = arbiter{
 		ran: map[string]bool{}, cursor: plan.NewCursor(n.clock()), own: plan.NewOwn(n.name, n.clock()),
 		state: round.New(n.name), door: round.NewDoor(n.w.now), lastPresence: map[string]time.Time{},
+		heardInsider: map[events.Check]bool{}, heardProber: map[events.Check]time.Time{},
 	}
 	n.replan()
 	n.configure()
@@ -101,6 +106,7 @@ func (n *node) shareWork() {
 		return
 	}
 	n.apply(round.Unwatched{})
+	clear(n.heardInsider)
 	if n.standby.Idle() {
 		n.w.count("standbys")
 	} else {
@@ -114,6 +120,8 @@ func (n *node) configure() {
 	for _, h := range n.w.hosts {
 		if h.removed.IsZero() {
 			checks[h.check] = h.def
+		} else {
+			delete(n.heardInsider, h.check)
 		}
 	}
 	n.apply(round.CatalogChanged{Checks: events.Catalog{Checks: checks}.Sorted()})
@@ -172,11 +180,12 @@ func (n *node) run(id, confirms string, c events.Check) {
 			status = events.Timeout
 		}
 		n.w.count("runs")
-		n.w.runs[id] = run{n.name, c, status, n.w.now}
-		n.w.saw[seen{n.name, c}] = append(n.w.saw[seen{n.name, c}], n.w.runs[id])
 		r := events.Result{
 			ID: id, Confirms: confirms, Node: n.name, Site: n.site, Check: c, Status: status, Started: n.clock(), Elapsed: events.Millis(took),
 		}
+		n.w.hostOf(c).asSeen(&r, n.w.now)
+		n.w.runs[id] = run{n.name, c, r.Status, n.w.now}
+		n.w.saw[seen{n.name, c}] = append(n.w.saw[seen{n.name, c}], n.w.runs[id])
 		n.w.net.publish(n, func(to *node) { to.receiveResult(r) })
 	})
 }
@@ -199,6 +208,9 @@ func (n *node) receiveResult(r events.Result) {
 	}
 	if vote, at := n.door.Votes(n.w.now, n.w.now); vote {
 		n.apply(round.Arrived{Result: &r})
+		if round.Runs(n.state, r.Check, r.Node) {
+			n.hear(&r)
+		}
 	} else {
 		n.apply(round.History{Result: &r, Time: at})
 	}
@@ -232,6 +244,9 @@ func (n *node) apply(in round.Input) {
 		}
 		if d.Ended != nil {
 			n.w.checkReplay(d)
+		}
+		if _, remembered := in.(round.Remembered); !remembered && d.Try == 1 && d.Kind != round.Uncommitted {
+			n.checkOddVotes(d.Outage)
 		}
 		n.do(d)
 	}

@@ -27,6 +27,8 @@
 //     Some have a parent that blips, edits of `for`, or a majority that is lost after a hand-over (waits_plots.go, waits_plots_judge.go).
 //   - From seed 110,000,001 on, the mailers take such a storm for a backlog, and every third one loses its majority. For every twenty other
 //     stories, one of these is played, too.
+//   - From seed 120,000,001 on, only one site reaches a private host, or a check's remote prober stops voting (votes.go). For every twenty
+//     other stories, one of these is played, too.
 //
 // Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
 // purpose, or be UNHEARD (hearing_judge.go).
@@ -35,6 +37,8 @@
 //
 //   - No outage is opened unless Agree sites really saw the host down at that moment. Each of its votes is a run that took place
 //     and failed, and the runs are no further apart than a round and the delays of messages allow.
+//   - Sites that have never reached a private host open no outage without the one that has. A node decides without its prober only when
+//     that one's vote is a minute overdue.
 //   - Opened and closed alternate for each check. After the faults, each check that is down has an open outage, and no other has one.
 //   - A stored round leads to the same decision in a replay.
 //   - Each message that is written is valid.

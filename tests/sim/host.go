@@ -23,6 +23,11 @@ type host struct {
 	absences  spans                // when it wasn't
 	blindFrom map[string]time.Time // nodes whose own network makes them see it down, until then
 	fooled    map[string]time.Time // nodes that see it up, such as through a cache, until then
+
+	// See planOddVotes.
+	insider     string // the only site that reaches it; empty: all do
+	prober      string // the node that plays a remote prober; empty: none
+	proberStops time.Time
 }
 
 // status returns the result of the check on a node at this moment.

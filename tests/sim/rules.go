@@ -52,7 +52,11 @@ func (w *World) checkCommitted(o events.Outage, before *events.Outage) {
 			last = r.at
 		}
 	}
-	if o.Event == events.Opened && len(sites) < w.agree {
+	needed := w.agree
+	if o.Alone { // The arbiter was right to decide so: see checkOddVotes.
+		needed = 1
+	}
+	if o.Event == events.Opened && len(sites) < needed {
 		w.wrong("opened %s on the word of %d sites", o.Check, len(sites))
 	}
 	if o.Event == events.Closed && before != nil {
@@ -83,7 +87,7 @@ func (w *World) checkRemoved(o events.Outage) {
 func (w *World) checkClosed(o, opened events.Outage) {
 	down := map[string]bool{}
 	for _, v := range opened.Votes {
-		if v.Vote == events.Down && w.onlyDown(v.Node, o.Check, opened.Time, o.Time) {
+		if v.Vote == events.Down && w.hostOf(o.Check).counts(v, &o) && w.onlyDown(v.Node, o.Check, opened.Time, o.Time) {
 			down[v.Site] = true
 		}
 	}

@@ -117,6 +117,7 @@ func New(seed uint64) *World {
 		w.storm, w.real = true, false
 		w.backlog = hasBacklog(seed)
 	}
+	w.real = w.real || hasOddVotes(seed)
 	if w.chance(0.12) {
 		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(steadyAfter)
 	}
@@ -133,6 +134,9 @@ func New(seed uint64) *World {
 	w.bus.open(w)
 	w.log = outageLog{stream: w.bus.outages, last: map[events.Check]uint64{}}
 	w.planHosts(seed%3 == 0)
+	if hasOddVotes(seed) {
+		w.planOddVotes()
+	}
 	if hasWaits(seed) {
 		w.planWaits()
 		w.planWaitPlot(seed)
