@@ -1084,6 +1084,7 @@ components:
         nodes: {type: array, maxItems: 256, items: {$ref: '../asyncapi.yaml#/components/schemas/Node'}, description: Only these nodes run the check.}
         check_from: {type: boolean, description: 'nodes is from check_from in cluster.yaml; in no contribution.'}
         alone: {type: array, items: {$ref: '../asyncapi.yaml#/components/schemas/Node'}, description: 'The nodes of the only site that may run the check; in no contribution.'}
+        fallback: {type: array, items: {$ref: '../asyncapi.yaml#/components/schemas/Node'}, description: 'The nodes of the site that decides alone while no remote prober votes; in no contribution.'}
         sites: {type: integer, minimum: 1, maximum: 256, description: 'Only so many sites run the check regularly. Missing: all.'}
         recipients: {type: array, maxItems: 256, items: {type: string}, description: 'Mail addresses. Only these and the next field are notified.'}
         channels: {type: array, maxItems: 256, items: {type: string}, description: 'Recipients of other channels, as CHANNEL/NAME.'}
