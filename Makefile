@@ -178,13 +178,20 @@ test-plugins: ## the included plugins against real servers (downloaded, not inst
 .PHONY: test-netns
 test-netns: ## three nodes on a network that loses, delays and cuts; needs root (6 minutes)
 	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux
-	$(GO) test -tags netns -count=1 -v -parallel 12 -timeout 14m -skip '^TestLatency$$' $(TESTFLAGS) ./tests/netns
+	$(GO) test -tags netns -count=1 -v -parallel 12 -timeout 14m -skip '^TestLatency$$|^TestUplink' $(TESTFLAGS) ./tests/netns
 
 # A link with a round trip of one second breaks if a node waits another second for the processor. So nothing may run beside this test.
 .PHONY: test-latency
 test-latency: ## three nodes whose answers take a second; needs root and an idle machine (2 minutes)
 	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux
 	$(GO) test -tags netns -count=1 -v -timeout 9m -run '^TestLatency$$' $(TESTFLAGS) ./tests/netns
+
+# Each scenario has a node of its own, and they all run at once.
+.PHONY: test-uplink
+test-uplink: ## a node behind a router loses its uplink, and must blame no host; takes PROGRAM or COMMIT; needs root (6 minutes)
+	@.ci/need ip=iproute2 nft=nftables nsenter=util-linux curl=curl git=git
+	@rm -rf .cache/uplink
+	$(GO) test -tags netns -count=1 -v -parallel 32 -timeout 19m -run '^TestUplink' $(TESTFLAGS) ./tests/netns -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)"
 
 # PROGRAM=path/to/dmonitor or COMMIT=13e2ff08 runs that instead of this tree's program.
 FAR = ./tests/far -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)"

@@ -13,6 +13,14 @@
 // faults are rules of the routers and the hosts, or are played by the servers. Many come in pairs: two causes that the nodes can't tell
 // apart, so one sentence must be true for both.
 //
+// An office is a single node behind a router, with 50 checks of included and own plugins on the Internet. Its uplink fails, and the node
+// must blame no host for that, yet hide no real outage. These tests begin with TestUplink, need curl, and have a target of their own. If
+// one fails, the node's log is in .cache/uplink.
+//
+//	make test-uplink
+//	make test-uplink COMMIT=d9764724   # or PROGRAM=path/to/dmonitor
+//	make test-uplink TESTFLAGS="-run TestUplinkFailsBriefly/silent-resolver_outside"
+//
 // The tests have the build tag "netns", so that they run only on request: make test-netns. They need root, ip, nft and
 // nsenter, and fail if one is missing.
 package netns
