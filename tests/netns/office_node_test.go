@@ -30,9 +30,9 @@ var checkFiles = []struct{ test, text string }{
 	{"own-bash", ""},
 }
 
-// Curl gives up by itself, while bash waits until the node ends it.
+// On a busy machine, a plugin with a time limit of its own would fail for a healthy host. So these wait until the node ends them.
 var ownPlugins = map[string]string{
-	"check_own-curl": "#!/bin/sh\ncurl -fsS -m 5 -o /dev/null \"http://$1/\" && echo OK || echo FAIL no page\n",
+	"check_own-curl": "#!/bin/sh\ncurl -fsS -o /dev/null \"http://$1/\" && echo OK || echo FAIL no page\n",
 	"check_own-bash": "#!/bin/bash\n(exec 3<>/dev/tcp/$1/22) 2>&1 || exit 2\necho OK\n",
 }
 

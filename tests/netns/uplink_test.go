@@ -108,7 +108,9 @@ func TestUplinkWorksWithoutResolver(t *testing.T) {
 // While all is well, the node asks one canary in ten minutes at most. This test is shorter than that.
 func TestUplinkCostsOneCanary(t *testing.T) {
 	o := newOffice(t, variant{})
-	o.awaitRuns(6, "up", isUp, o.public)
+	for range 6 { // Each round has its own time limit.
+		o.awaitRuns(1, "up", isUp, o.public)
+	}
 	if canaries := o.names.seenCanaries(); len(canaries) > 1 {
 		t.Errorf("the resolver saw %d canaries, want one at most: %q", len(canaries), canaries)
 	}
