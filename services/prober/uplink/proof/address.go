@@ -4,14 +4,12 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // maxPeers is how many addresses a look tries at most.
 const maxPeers = 3
-
-// carrierNAT is used by providers and VPNs (RFC 6598). The way there may need the uplink, but a reply doesn't prove it.
-var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")
 
 // SetOwn sets the networks of the node's interfaces. With IPv6, even a home network has public addresses.
 func (s *State) SetOwn(networks []netip.Prefix) { s.own = networks }
@@ -25,7 +23,7 @@ func (s *State) isPublic(a netip.Addr) bool {
 
 // addPeer remembers the public address that has answered a try.
 func (s *State) addPeer(p *events.Probe) {
-	if carrierNAT.Contains(p.Address.Unmap()) {
+	if reach.IsPrivate(p.Address) { // The way to a VPN's 100.64.0.0/10 may need the uplink, but a reply doesn't prove it.
 		return
 	}
 	port := p.Port
