@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
@@ -111,8 +112,12 @@ func TestUplinkCostsOneCanary(t *testing.T) {
 	for range 6 { // Each round has its own time limit.
 		o.awaitRuns(1, "up", isUp, o.public)
 	}
-	if canaries := o.names.seenCanaries(); len(canaries) > 1 {
-		t.Errorf("the resolver saw %d canaries, want one at most: %q", len(canaries), canaries)
+	// On a busy machine, a lookup may take over a second. Then the node rightly asks whether its resolver works.
+	slowRuns := slices.DeleteFunc(slices.Clone(o.results.since(0)), func(r events.Result) bool { return r.Elapsed.Duration() < time.Second })
+	canaries := o.names.seenCanaries()
+	t.Logf("%d runs were slow, and the resolver saw the canaries %q", len(slowRuns), canaries)
+	if limit := 1 + len(slowRuns); len(canaries) > limit {
+		t.Errorf("the node asked %d canaries, want %d at most", len(canaries), limit)
 	}
 	o.wantMailsAtMost(0)
 }
