@@ -1,6 +1,7 @@
 package prober
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ var homeAddresses = map[string]netip.Addr{
 	"nas":     netip.MustParseAddr("192.168.1.5"),
 	"printer": netip.MustParseAddr("2001:db8:1::5"), // in the node's own network
 	"office":  netip.MustParseAddr("10.8.0.5"),      // behind the shop, as behind a VPN
+	"dyndns":  netip.MustParseAddr("203.0.113.9"),   // the router's own, which answers without the uplink
 	"tunnel":  netip.MustParseAddr("100.64.0.5"),
 }
 
@@ -41,11 +43,13 @@ type home struct {
 	stop     func()
 
 	offline, resolverDead       atomic.Bool
+	losesNext                   atomic.Bool // canary
 	canaries, lookups, connects atomic.Int64
 	resolverTakes               atomic.Int64
 	fates                       sync.Map // by host: "dark" or "refuses"
 	results                     sync.Map // by id
 	jobs                        int
+	interval                    time.Duration // a minute if it is 0
 }
 
 // inHome runs a test in fake time, with a node that has run these checks once while all was well.
@@ -91,7 +95,7 @@ func (h *home) run(checks string) (results []events.Result) {
 	for name := range strings.FieldsSeq(checks) {
 		c, _ := events.ParseCheck(name)
 		run := events.Run{Check: c, Plugin: c.Test, Timeout: events.Millis(10 * time.Second)}
-		h.prober.handleJob(h.t.Context(), events.Job{ID: fmt.Sprint(h.jobs), Run: run, Interval: events.Millis(time.Minute)})
+		h.prober.handleJob(h.t.Context(), events.Job{ID: fmt.Sprint(h.jobs), Run: run, Interval: events.Millis(cmp.Or(h.interval, time.Minute))})
 		h.jobs++
 	}
 	h.prober.runs.Wait()
@@ -115,13 +119,17 @@ func (h *home) want(checks string, status events.Status) {
 
 func (h *home) isSilent(host string) bool {
 	fate, _ := h.fates.Load(host)
-	isNear := host == "nas" || host == "printer"
+	isNear := host == "nas" || host == "printer" || host == "dyndns"
 	return fate == "dark" || h.offline.Load() && !isNear
 }
 
 func (h *home) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) plugin.Answer {
 	a := plugin.Answer{Path: "check", Started: time.Now(), Status: events.OK}
+	run.Host, _, _ = strings.Cut(run.Host, ":")
 	probe := events.Probe{Address: homeAddresses[run.Host], Port: 80}
+	if run.Host != "dyndns" {
+		probe.Connect = events.Millis(20 * time.Millisecond)
+	}
 	switch fate, _ := h.fates.Load(run.Host); {
 	case fate == "refuses":
 		a.Status = events.Fail
@@ -155,6 +163,10 @@ func (h *home) resolves(ctx context.Context) bool {
 
 func (h *home) AnswersCanary(ctx context.Context) bool {
 	h.canaries.Add(1)
+	if h.losesNext.Swap(false) {
+		<-ctx.Done()
+		return false
+	}
 	return h.resolves(ctx)
 }
 
@@ -180,7 +192,7 @@ func (h *home) Replies(ctx context.Context, peer netip.AddrPort) bool {
 func (h *home) Own() []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix("2001:db8:1::2/64")} }
 
 const (
-	outsideChecks = "shop/http shop/own blog/http office/http office/own tunnel/http"
+	outsideChecks = "shop/http shop/own shop:8443/own blog/http office/http office/own tunnel/http"
 	insideChecks  = "nas/http nas/own printer/http printer/own disk/own"
 	homeChecks    = outsideChecks + " " + insideChecks
 )
@@ -214,7 +226,7 @@ func TestDarkHostsAreDownWhileTheUplinkWorks(t *testing.T) {
 			}
 			before := h.canaries.Load()
 			h.want(outsideChecks, events.Fail)
-			if asked := h.canaries.Load() - before; asked > 4 {
+			if asked := h.canaries.Load() - before; asked > 4*(1+int64(takes/(2*time.Second))) { // A slow one is repeated.
 				t.Errorf("%d canaries for two tries of six checks: they don't share them", asked)
 			}
 		})
@@ -269,7 +281,7 @@ func TestNetworkWithoutTheInternetCountsEveryFailure(t *testing.T) {
 		for end := time.Now().Add(25 * time.Minute); time.Now().Before(end); time.Sleep(time.Minute) {
 			h.want("shop/http shop/own", events.Fail)
 		}
-		if h.canaries.Load() != 3 || h.lookups.Load()+h.connects.Load() > 0 {
+		if h.canaries.Load() != 3*2 || h.lookups.Load()+h.connects.Load() > 0 { // A silent canary is repeated once.
 			t.Errorf("%d canaries, %d lookups and %d connections in 25 minutes", h.canaries.Load(), h.lookups.Load(), h.connects.Load())
 		}
 	})
@@ -281,8 +293,8 @@ func TestHealthyChecksSendNothingMore(t *testing.T) {
 			h.want(homeChecks, events.OK)
 			time.Sleep(time.Minute)
 		}
-		if h.canaries.Load() != 1 || h.lookups.Load() != 5 || h.connects.Load() > 0 {
-			t.Errorf("%d canaries, %d lookups for 5 own plugins, and %d connections", h.canaries.Load(), h.lookups.Load(), h.connects.Load())
+		if h.canaries.Load() != 1 || h.lookups.Load() != 6 || h.connects.Load() > 0 {
+			t.Errorf("%d canaries, %d lookups for 6 own plugins, and %d connections", h.canaries.Load(), h.lookups.Load(), h.connects.Load())
 		}
 	})
 	inHome(t, "nas/http", func(h *home) {
@@ -334,5 +346,46 @@ func TestNodeWithoutChecksOutsideIsNotOffline(t *testing.T) {
 			t.Errorf("the node still misses the Internet, and has sent %d more canaries", h.canaries.Load()-before)
 		}
 		h.want("shop/http", events.Unknown)
+	})
+}
+
+func TestOneLostCanaryDelaysNoAlarm(t *testing.T) {
+	inHome(t, "shop/http shop/own", func(h *home) {
+		h.fates.Store("shop", "dark")
+		for _, check := range []string{"shop/http", "shop/own"} {
+			h.losesNext.Store(true)
+			h.want(check, events.Fail)
+		}
+	})
+}
+
+func TestOwnPluginAbstainsIfTheUplinkReturnsJustAfterIt(t *testing.T) {
+	inHome(t, "shop/own", func(h *home) {
+		h.resolverDead.Store(true)
+		time.AfterFunc(100*time.Millisecond, func() { h.resolverDead.Store(false) })
+		h.want("shop/own", events.Unknown)
+	})
+}
+
+func TestRoutersOwnAddressProvesNothing(t *testing.T) {
+	inHome(t, "shop/http blog/http", func(h *home) {
+		h.want("dyndns/http", events.OK)
+		h.offline.Store(true)
+		h.want("shop/http blog/http", events.Unknown)
+	})
+}
+
+func TestRestartedNodeStaysOfflineUntilItsNextCheck(t *testing.T) {
+	inHome(t, "shop/http", func(h *home) {
+		h.interval = time.Hour
+		h.want("shop/http", events.OK)
+		h.offline.Store(true)
+		h.want("shop/http", events.Unknown)
+		h.stop()
+		h.start()
+		time.Sleep(time.Hour)
+		if !h.prober.uplink.IsOffline() {
+			t.Error("the node says that it is online")
+		}
 	})
 }

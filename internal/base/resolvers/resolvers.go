@@ -72,6 +72,20 @@ func inResolvConf() (servers []string) {
 	return servers[:min(len(servers), mostNamed)]
 }
 
+// Each returns one resolver for each name server in resolv.conf, which asks only that one. Without any, it returns the default resolver.
+func Each() (all []*net.Resolver) {
+	for _, server := range inResolvConf() {
+		dial := func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, network, server)
+		}
+		all = append(all, &net.Resolver{PreferGo: true, Dial: dial})
+	}
+	if len(all) == 0 {
+		return []*net.Resolver{net.DefaultResolver}
+	}
+	return all
+}
+
 // Look finds out which resolvers are silent, up to the first one that answers, and returns them. If none answers, none counts as dead. It sends
 // nothing if there is only one. It takes up to a second for each.
 func (w *Watch) Look() (dead []string) {

@@ -149,9 +149,9 @@ func (r *Run) fail(t Try, retries int, now time.Time) {
 // jobPause returns a quarter of the timeout, or less if the remaining retries wouldn't end before the deadline. It assumes that each takes
 // as long as the latest try, and leaves one more pause to spare.
 func (r *Run) jobPause(retries int, elapsed time.Duration, now time.Time) time.Duration {
-	left := time.Duration(max(retries+1-r.failed, 0))
-	spare := max(r.deadline.Sub(now)-left*elapsed, 0)
-	return min(r.check.Timeout.Duration()/4, maxJobPause, spare/(left+1))
+	left := max(retries+1-r.failed, 0)
+	spare := max(r.deadline.Sub(now)-time.Duration(left)*elapsed, 0)
+	return min(r.check.Timeout.Duration()/4, maxJobPause, spare/time.Duration(left+1))
 }
 
 // mayRetry reports whether the run has tries and time left. It counts its own tries, because another run may begin the history anew.

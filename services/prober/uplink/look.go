@@ -11,10 +11,12 @@ import (
 )
 
 const (
-	// lookLimit is how long a look, or the lookup of a host, waits for a reply.
+	// lookLimit is how long a look waits for a reply.
 	lookLimit = 3 * time.Second
 	// headStart is how long the canary, and then each address, may be silent before the next address is tried.
 	headStart = 250 * time.Millisecond
+	// repeatAfter is how long the canary may be silent before a second one is sent. A single lost packet must not delay an alarm.
+	repeatAfter = 500 * time.Millisecond
 )
 
 // start begins a look, if one is needed. The caller holds the lock.
@@ -47,11 +49,12 @@ func (w *Watch) look(ctx context.Context, l proof.Look) {
 			}
 		})
 	}
-	answered := w.o.Network.AnswersCanary(limited)
+	answer := w.askCanary(limited)
+	answered := answer != proof.NoAnswer
 	if answered {
 		stopConnecting()
 		w.record(func(s *proof.State) {
-			s.Answered(l.Begins, true)
+			s.Answered(l.Begins, answer)
 			s.Reached(l.Begins, true)
 		})
 	}
@@ -67,7 +70,28 @@ func (w *Watch) look(ctx context.Context, l proof.Look) {
 	own := w.o.Network.Own() // A provider may have given the home network another prefix.
 	w.record(func(s *proof.State) {
 		s.SetOwn(own)
-		s.Answered(l.Begins, false)
+		s.Answered(l.Begins, answer)
 		s.Reached(l.Begins, connected.Load())
 	})
+}
+
+func (w *Watch) askCanary(ctx context.Context) proof.Answer {
+	ctx, cancel := context.WithCancel(ctx)
+	second := make(chan bool, 1)
+	go func() {
+		answered := sleep.For(ctx, repeatAfter) && w.o.Network.AnswersCanary(ctx)
+		if answered {
+			cancel()
+		}
+		second <- answered
+	}()
+	first := w.o.Network.AnswersCanary(ctx)
+	cancel()
+	switch repeated := <-second; {
+	case first:
+		return proof.AtOnce
+	case repeated:
+		return proof.WhenRepeated
+	}
+	return proof.NoAnswer
 }

@@ -22,6 +22,8 @@ const (
 	saveEvery = 5 * time.Second
 	// lookupsAtOnce is how many hosts are looked up in a second at most.
 	lookupsAtOnce = 50
+	// lookupLimit is enough to get past two silent resolvers.
+	lookupLimit = 15 * time.Second
 )
 
 // startChores looks up hosts and writes the file, if that is due. The caller holds the lock.
@@ -36,10 +38,10 @@ func (w *Watch) startChores(ctx context.Context, now time.Time) {
 	}
 	w.busy = true
 	w.tasks.Go(func() {
-		w.lookUp(ctx, names)
 		if saves {
 			w.save()
 		}
+		w.lookUp(ctx, names)
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.busy = false
@@ -47,7 +49,7 @@ func (w *Watch) startChores(ctx context.Context, now time.Time) {
 }
 
 func (w *Watch) lookUp(ctx context.Context, names map[events.Check]string) {
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	ctx, cancel := context.WithTimeout(ctx, lookupLimit)
 	defer cancel()
 	var lookups sync.WaitGroup
 	defer lookups.Wait()

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/netip"
 	"syscall"
+
+	"github.com/dmonitor/dmonitor/internal/base/resolvers"
 )
 
 // Network is what a Watch sends. Each method ends with its context.
@@ -28,10 +30,26 @@ type System struct {
 	Ping func(context.Context, netip.Addr) bool
 }
 
-// AnswersCanary implements Network. The name is in .com, because a resolver can't derive that zone's denials from its cache.
+// AnswersCanary implements Network. The name is in .com, because a resolver can't derive that zone's denials from its cache. All
+// resolvers are asked at once, because package net would wait five seconds for a silent one.
 func (System) AnswersCanary(ctx context.Context) bool {
-	_, err := net.DefaultResolver.LookupNetIP(ctx, "ip4", fmt.Sprintf("dmonitor-%016x.com.", rand.Uint64()))
-	return err == nil || isNotFound(err)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	name := fmt.Sprintf("dmonitor-%016x.com.", rand.Uint64())
+	all := resolvers.Each()
+	answered := make(chan bool, len(all))
+	for _, r := range all {
+		go func() {
+			_, err := r.LookupNetIP(ctx, "ip4", name)
+			answered <- err == nil || isNotFound(err)
+		}()
+	}
+	for range all {
+		if <-answered {
+			return true
+		}
+	}
+	return false
 }
 
 // Replies implements Network.

@@ -15,5 +15,5 @@
 //   - The node is offline only while it runs checks that are outside.
 //
 // What may go wrong: a loss of the uplink that is over before a look begins goes unnoticed. Only retries make up for that. And a router may
-// answer for its own public address without an uplink. If a check has that address, it counts as proof.
+// answer for its own public address without an uplink. That counts as proof if a check has that address, and at most one is farther away.
 package proof

@@ -3,6 +3,7 @@ package proof
 import (
 	"cmp"
 	"maps"
+	"net"
 	"net/netip"
 	"slices"
 	"time"
@@ -22,7 +23,7 @@ func (s *State) Learn(t Try) {
 	if t.Probe != nil && t.Probe.Address.IsValid() {
 		s.Resolved(t.Check, t.Probe.Address)
 		if t.Vote == events.Up && s.public[t.Check] {
-			s.addPeer(t.Probe)
+			s.peers.add(t.Probe)
 		}
 	} else {
 		s.learnHost(t)
@@ -30,6 +31,7 @@ func (s *State) Learn(t Try) {
 	_, isAsked := s.names[t.Check]
 	if until := t.Ended.Add(t.Interval + neededSlack); until.After(s.neededUntil) && (isAsked && !s.answered || s.IsOutside(t.Check)) {
 		s.neededUntil = until
+		s.neededFor = until.Sub(t.Ended)
 	}
 }
 
@@ -37,6 +39,9 @@ func (s *State) Learn(t Try) {
 func (s *State) learnHost(t Try) {
 	_, isKnown := s.public[t.Check]
 	host := cmp.Or(t.Address, t.Host)
+	if withoutPort, _, err := net.SplitHostPort(host); err == nil {
+		host = withoutPort
+	}
 	if a, err := netip.ParseAddr(host); err == nil {
 		s.Resolved(t.Check, a)
 	} else if !isKnown || t.Vote == events.Down {
@@ -93,6 +98,8 @@ type Memory struct {
 	Answered bool           `json:"answered"`
 	Offline  bool           `json:"offline,omitempty"`
 	Public   []events.Check `json:"public,omitempty"`
+
+	NeededFor time.Duration `json:"needed_for_ns"` // within this time, one of these checks runs again
 }
 
 // Changes returns a higher number whenever Memory has changed.
@@ -101,5 +108,5 @@ func (s *State) Changes() int { return s.changes }
 // Memory returns what to pass to New after a restart.
 func (s *State) Memory() Memory {
 	public := slices.DeleteFunc(slices.Collect(maps.Keys(s.public)), func(c events.Check) bool { return !s.public[c] })
-	return Memory{Answered: s.answered, Offline: s.internet.isLost(), Public: public}
+	return Memory{Answered: s.answered, Offline: s.internet.isLost(), Public: public, NeededFor: s.neededFor}
 }

@@ -2,7 +2,6 @@ package proof
 
 import (
 	"net/netip"
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -25,15 +24,17 @@ const (
 type State struct {
 	parents func(host string) []events.Check
 	own     []netip.Prefix
-	peers   []netip.AddrPort // the latest first
+	peers   peers
 
 	public      map[events.Check]bool   // whether its last address was public; missing: unknown
 	names       map[events.Check]string // hosts to look up
 	neededUntil time.Time               // a check that is outside, or may be, runs again before that
+	neededFor   time.Duration           // how far that was away when it was set
 	changes     int
 
 	answered bool      // a resolver has once answered the canary
 	sought   time.Time // when the latest look begins
+	repeated time.Time // when the latest look began whose first canary was lost
 	internet history
 	resolver history
 }
@@ -46,7 +47,8 @@ func New(m Memory, parents func(host string) []events.Check, now time.Time) *Sta
 	}
 	if m.Offline {
 		s.internet.failed = now
-		s.neededUntil = now.Add(neededSlack)
+		s.neededUntil = now.Add(m.NeededFor)
+		s.neededFor = m.NeededFor
 	}
 	return s
 }
@@ -91,7 +93,7 @@ func (s *State) Judge(t Try, now time.Time) (Verdict, Look) {
 	if t.Vote == events.None {
 		return Counts, s.seek(now.Add(-whileUnknown), now)
 	}
-	needsResolver := t.Probe == nil && t.Plugin != events.BeatPlugin
+	needsResolver := t.Probe == nil && t.Plugin != events.BeatPlugin && s.public[t.Check]
 	fresh := moment.Later(t.Began, t.Ended.Add(-freshFor))
 	switch {
 	case s.internet.proved.Before(fresh):
@@ -100,6 +102,8 @@ func (s *State) Judge(t Try, now time.Time) (Verdict, Look) {
 		return Unresolvable, Look{}
 	case needsResolver && s.resolver.proved.Before(fresh):
 		return Unproven, s.seek(fresh, now)
+	case needsResolver && !s.repeated.Before(fresh): // The uplink may have come back between the two canaries, and such a plugin has no retry.
+		return Unresolvable, Look{}
 	}
 	return Counts, Look{}
 }
@@ -146,7 +150,7 @@ func (s *State) seek(since, now time.Time) Look {
 	if !s.answered {
 		return Look{Begins: s.sought}
 	}
-	return Look{Begins: s.sought, Peers: slices.Clone(s.peers)}
+	return Look{Begins: s.sought, Peers: s.peers.toTry()}
 }
 
 // Reached records whether a look that began at some time has reached the Internet.
@@ -160,8 +164,22 @@ func (s *State) Reached(began time.Time, reached bool) {
 	}
 }
 
-// Answered records whether a resolver has answered the canary of a look.
-func (s *State) Answered(began time.Time, answered bool) {
+// Answer says whether a resolver has answered the canary of a look.
+type Answer int
+
+// The answers.
+const (
+	NoAnswer Answer = iota
+	AtOnce
+	WhenRepeated
+)
+
+// Answered records what has become of the canary of a look.
+func (s *State) Answered(began time.Time, a Answer) {
+	if a == WhenRepeated {
+		s.repeated = moment.Later(s.repeated, began)
+	}
+	answered := a != NoAnswer
 	if answered && !s.answered {
 		s.answered = true
 		s.changes++
