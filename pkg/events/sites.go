@@ -89,9 +89,16 @@ func (c *Catalog) onlySiteOfNodes(voters []string) (nodes []string) {
 	return nodes
 }
 
-// Needs returns how many sites must be able to run a check, or it is blind. That is Agree, unless a node of Fallback can run it.
+// Needs returns how many sites must be able to run a check, or it is blind. That is Agree, unless most nodes of Fallback can run it. One that has
+// lost the other nodes of its site has probably lost its network.
 func (d *Definition) Needs(canRun func(node string) bool) int {
-	if slices.ContainsFunc(d.Fallback, canRun) {
+	able := 0
+	for _, node := range d.Fallback {
+		if canRun(node) {
+			able++
+		}
+	}
+	if 2*able > len(d.Fallback) {
 		return 1
 	}
 	return d.Agree

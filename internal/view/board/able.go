@@ -36,11 +36,15 @@ func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 		if def.Sites > 0 && !slices.ContainsFunc(def.Chosen(up, nil), can) {
 			return 0 // Nobody would notice that it is down.
 		}
+		canRun := func(node string) bool {
+			i := slices.IndexFunc(up, func(p events.Presence) bool { return p.Node == node })
+			return i >= 0 && can(i)
+		}
+		if def.Needs(canRun) < def.Agree {
+			return def.Agree
+		}
 		for i := range up {
 			n := &up[i]
-			if slices.Contains(def.Fallback, n.Node) && can(i) {
-				return def.Agree
-			}
 			if !slices.Contains(sites, n.Site) && can(i) {
 				sites = append(sites, n.Site)
 			}

@@ -13,16 +13,25 @@ import (
 // proberWait is how long a prober's vote may be overdue before the node decides alone. A reboot takes less.
 const proberWait = time.Minute
 
-// noteProber records the vote of a remote prober.
+// noteProber records when a remote prober has voted, and whether it contradicts the node.
 func (c *check) noteProber(r *events.Result, at time.Time) {
-	isProber := len(c.def.Fallback) > 0 && !slices.Contains(c.def.Fallback, r.Node)
-	if isProber && r.Status.Vote() != events.None && at.After(c.proberVoted) {
+	isNode := func(name string) bool { return slices.Contains(c.def.Fallback, name) }
+	switch vote := r.Status.Vote(); {
+	case len(c.def.Fallback) == 0, vote == events.None:
+	case isNode(r.Node):
+		c.disputed = c.disputed && vote == events.Down
+	case at.After(c.proberVoted):
 		c.proberVoted = at
+		c.disputed = vote == events.Up && slices.ContainsFunc(c.results, func(w *lastResult) bool { return isNode(w.node) && w.vote == events.Down })
 	}
 }
 
-// needs returns how many sites must be able to run the check, or it is blind.
+// needs returns how many sites must be able to run the check, or it is blind. Suppose a host lets only the prober in: then the node's
+// failure is no news when the prober goes away, and the check is blind.
 func (s *State) needs(c *check) int {
+	if c.disputed {
+		return c.def.Agree
+	}
 	return c.def.Needs(func(node string) bool { return s.canRun(c, node) })
 }
 

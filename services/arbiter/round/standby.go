@@ -87,6 +87,7 @@ func (s *State) unwatched(now time.Time) {
 	for _, c := range s.sorted() {
 		c.results, c.lastDown = nil, time.Time{}
 		c.proberVoted = now
+		c.disputed = false
 		c.blind, c.shortSince = false, time.Time{}
 		if c.outage != nil {
 			s.adoptOpened(c, c.outage, now)

@@ -59,6 +59,8 @@ type check struct {
 	blind      bool
 	// when a remote prober last voted, or else when this arbiter began to wait for one; only with def.Fallback
 	proberVoted time.Time
+	// the node has voted DOWN since before a prober's last vote, which is UP; only with def.Fallback
+	disputed bool
 	// when a node that runs the check last voted DOWN
 	lastDown time.Time
 	wake     time.Time // when the check needs a tick; zero: never
@@ -135,6 +137,7 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 	if vote == c.startingVote() {
 		s.previous = *w
 	}
+	wasDisputed := c.disputed
 	c.noteProber(r, now)
 	before, itself := w.overtaken(r.ID, now)
 	if before || !w.isNew(r.ID) {
@@ -156,7 +159,7 @@ func (s *State) arrived(r *events.Result, now time.Time) {
 		s.learnFromSiblings(c)
 		s.previous.reach.Reached = w.reach.Reached // for the tape
 	}
-	if undecided != w.undecided() || hadSilence || c.hasSilence() {
+	if undecided != w.undecided() || wasDisputed != c.disputed || hadSilence || c.hasSilence() {
 		s.updateBlind(c, now)
 	}
 	if vote == events.Down {
