@@ -251,7 +251,7 @@ components:
         probe: {$ref: '#/components/schemas/Probe'}
     Probe:
       type: object
-      description: What an included plugin measured. It never decides a vote. Ignore a phase or a fault that you don't know.
+      description: What an included plugin measured. Ignore a phase or a fault that you don't know.
       properties:
         name_ms: {$ref: '#/components/schemas/Millis', description: The lookup of the name.}
         connect_ms: {$ref: '#/components/schemas/Millis', description: 'Until the host accepted the connection; with UDP and ICMP, until its packet.'}

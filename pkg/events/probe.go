@@ -53,7 +53,7 @@ const (
 	TransportICMP Transport = "icmp"
 )
 
-// Probe is what an included plugin measured in one run. It is evidence, and never decides a vote. The time of a phase that didn't begin is 0.
+// Probe is what an included plugin measured in one run. It tells silence from a reply, and explains an outage. The time of a phase that didn't begin is 0.
 type Probe struct {
 	Name    Millis `json:"name_ms,omitempty"`
 	Connect Millis `json:"connect_ms,omitempty"`

@@ -15,7 +15,7 @@ func describeOffline(t events.Trouble, ended bool) sheet {
 	}
 	return sheet{
 		Title:     "OFFLINE: no connection to the Internet (dmonitor)",
-		Sentences: []string{fmt.Sprintf("dmonitor lost its connection to the Internet at %s.", stamp(t.Began))},
+		Sentences: []string{fmt.Sprintf("A node lost its connection to the Internet at %s.", stamp(t.Began))},
 		Facts: []fact{
 			{"Means", "a node that is offline blames no host on the Internet, and excuses missing beats; it goes on checking the local network"},
 			{"Do", t.Remedy(events.RoleUnknown)},
