@@ -54,9 +54,8 @@ func publicTargets() (all []target) {
 		if i >= count/2 {
 			network = publicB
 		}
-		t := target{name: fmt.Sprintf("www%d.example.com", i+1), file: kind.text}
-		t.address = fmt.Sprint(strings.TrimSuffix(network, "0/24"), i+1)
-		t.Check = events.Check{Host: t.name, Test: kind.test}
+		name := fmt.Sprintf("www%d.example.com", i+1)
+		t := target{Host: name, Test: kind.test, name: name, address: fmt.Sprint(strings.TrimSuffix(network, "0/24"), i+1), file: kind.text}
 		if i%2 == 1 {
 			t.Host = t.address
 		}
