@@ -42,12 +42,14 @@ func (s *State) present(name string, now time.Time) {
 	n.lastSeen, n.neverSeen, n.retired, n.forgotten, n.renamed = now, false, time.Time{}, false, false
 }
 
+// isRemote reports whether the node is only a client of the bus.
+func (n *node) isRemote() bool { return !n.member && n.addr == "" }
+
 // hide notes whether a cut explains the silence of a node. A hidden member is up, and any remote prober may be connected to it. The
 // arbiters that reach all members still report a prober that is down.
 func (n *node) hide(name string, members []string, now time.Time) {
 	runs := slices.Contains(members, name)
-	remote := !n.member && n.addr == ""
-	n.hidden = runs || remote && len(members) > 0
+	n.hidden = runs || n.isRemote() && len(members) > 0
 	if n.hidden {
 		n.missed = now
 	}
@@ -111,7 +113,7 @@ func (s *State) listNotMonitored(t *events.Trouble) {
 func (s *State) describeNode(t *events.Trouble) {
 	n := s.nodes[t.Node]
 	lastSeen := s.clock.Of(n.lastSeen)
-	t.Prober = n.prober && !n.member && n.addr == ""
+	t.Prober = n.prober && n.isRemote()
 	if t.Event == events.Began {
 		t.Began = lastSeen
 		s.listNotMonitored(t)

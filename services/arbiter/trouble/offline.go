@@ -20,10 +20,14 @@ const onlineAfter = 2 * events.PresenceInterval
 // restarts meanwhile stays in it.
 func (s *State) setOffline(in NodePresent, now time.Time) {
 	s.nodes[in.Node].offline = in.Offline
+	isCutOff := in.Offline && in.Node == s.by
 	var names []string
 	for name, n := range s.nodes {
 		if n.offline && now.Sub(n.lastSeen) < s.rules.Node {
 			names = append(names, name)
+		}
+		if isCutOff && n.isRemote() { // It can't reach this node, so its grace begins when the uplink is back.
+			n.missed = now
 		}
 	}
 	if len(names) == 0 {

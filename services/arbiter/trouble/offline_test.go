@@ -59,3 +59,18 @@ func TestOfflineHidesNoMissingPlugin(t *testing.T) {
 	w.pass(2*time.Minute, reports(w, true))
 	w.wantLog("began blind 1", "began offline")
 }
+
+func TestOfflineNodeMissesNoRemoteProber(t *testing.T) {
+	w := newWorld(t, 1)
+	there(w)
+	home := func(offline bool) func() {
+		return func() { w.all(trouble.NodePresent{Node: w.arbiters[0].name, Offline: offline}) }
+	}
+	w.all(trouble.NodePresent{Node: "rented"})
+	w.all(trouble.NodeGone{Node: "rented"})
+	w.pass(10*time.Minute, home(true))
+	w.pass(50*time.Second, home(false))
+	w.wantLog("began offline", "ended offline")
+	w.pass(11*time.Second, home(false)) // So the uplink wasn't the cause.
+	w.wantLog("began offline", "ended offline", "began node rented")
+}
