@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -328,15 +329,17 @@ func firstOutput(o events.Outage) string {
 	if o.Alert != nil {
 		return firstLineOf(o.Alert.Description)
 	}
+	silence := "" // A rented node hears nothing from a private address anyway, so another node's reason comes first.
 	for _, v := range o.Votes {
-		if v.Vote != events.Down {
-			continue
-		}
-		if first := firstLineOf(v.Output); first != "" {
+		switch first := firstLineOf(v.Output); {
+		case v.Vote != events.Down, first == "":
+		case v.Probe.Unreached() && reach.IsPrivate(v.Probe.Address):
+			silence = cmp.Or(silence, first)
+		default:
 			return first
 		}
 	}
-	return ""
+	return silence
 }
 
 func firstLineOf(output string) string {

@@ -17,7 +17,7 @@ func describeOffline(t events.Trouble, ended bool) sheet {
 		Title:     "OFFLINE: no connection to the Internet (dmonitor)",
 		Sentences: []string{fmt.Sprintf("A node lost its connection to the Internet at %s.", stamp(t.Began))},
 		Facts: []fact{
-			{"Means", "a node that is offline blames no host on the Internet, and excuses missing beats; it goes on checking the local network"},
+			{"Means", "a node that is offline can't tell whether hosts on the Internet are up, or whether cron jobs have run; it goes on checking the local network"},
 			{"Do", t.Remedy(events.RoleUnknown)},
 		},
 	}

@@ -25,20 +25,24 @@ type Cause struct {
 	Reports []Report
 }
 
-// Causes lists each cause once, the urgent ones first.
+// Causes lists each cause once, the urgent ones first. A node that is offline leads, because that explains others, such as failing mail.
 func Causes(all []Report) (causes []Cause) {
 	for _, group := range Groups(all, Report.group) {
 		causes = append(causes, causeOf(group))
 	}
-	slices.SortStableFunc(causes, func(a, b Cause) int { return urgentFirst(a.Problem, b.Problem) })
+	slices.SortStableFunc(causes, func(a, b Cause) int {
+		return cmp.Or(trueFirst(a.Kind == problem.KindOffline, b.Kind == problem.KindOffline), urgentFirst(a.Problem, b.Problem))
+	})
 	return causes
 }
 
-func urgentFirst(a, b events.Problem) int {
+func urgentFirst(a, b events.Problem) int { return trueFirst(a.Urgent, b.Urgent) }
+
+func trueFirst(a, b bool) int {
 	switch {
-	case a.Urgent == b.Urgent:
+	case a == b:
 		return 0
-	case a.Urgent:
+	case a:
 		return -1
 	default:
 		return 1

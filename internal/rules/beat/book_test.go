@@ -118,7 +118,7 @@ func TestVerdicts(t *testing.T) {
 		{"a long gap is one gap", "every 10m", "1 12:07 ok; 1 12:10 off; 1 15:00 on; 1 15:20", "warning dmonitor wasn't listening from 12:10 to 15:00 UTC; the next run decides, due 15:07 UTC; last"},
 		{"a gap excuses a missing end", daily + ", runtime=10m", "2 03:00 start; 2 03:05 off; 2 03:06 on; 2 05:00", "warning"},
 		{"so does a time without the check's file", daily, ran + "3 02:59 remove; 3 03:10 edit daily 03:00; 3 04:01", "warning dmonitor wasn't listening from 02:59 to 03:10"},
-		{"a node without the file isn't listening", daily, ran + "3 02:59 remove; 3 04:01", "unknown no beat, due 03:00 UTC, but the node a, which usually receives it, isn't listening"},
+		{"a node without the file isn't listening", daily, ran + "3 02:59 remove; 3 04:01", "unknown no beat, due 03:00 UTC, but the node a, which usually receives it, is offline or isn't listening"},
 		{"a gap at another time doesn't", daily, ran + "3 01:00 off; 3 02:57 on; 3 04:01", "fail"},
 		{"nor does a later one", daily, ran + "3 04:01 off; 3 05:00 on; 3 05:01", "fail"},
 		{"the next run decides", daily, ran + "3 02:58 off; 3 03:20 on; 4 04:01", "fail no beat within 1 h, due 03:00 UTC; last run Fri 2026-01-02 03:00"},

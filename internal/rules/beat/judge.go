@@ -157,7 +157,7 @@ func (t *trial) absent() string {
 		if l, ok := t.answers[node]; !ok {
 			return fmt.Sprintf("the node %s, which %s, doesn't answer", node, role)
 		} else if !l.Now {
-			return fmt.Sprintf("the node %s, which %s, isn't listening", node, role)
+			return fmt.Sprintf("the node %s, which %s, is offline or isn't listening", node, role)
 		}
 	}
 	if len(t.usual) == 0 {
