@@ -1056,11 +1056,17 @@ type Status struct {
 
 	// Blind Checks that too few nodes can run. `/checks?state=blind` lists them if they are more than 1,000.
 	Blind []struct {
-		Able  int      `json:"able"`
-		Agree int      `json:"agree"`
-		Host  string   `json:"host"`
-		Test  string   `json:"test"`
-		Why   []string `json:"why"`
+		Able  int `json:"able"`
+		Agree int `json:"agree"`
+
+		// Down The nodes that report DOWN all the same.
+		Down *[]string `json:"down,omitempty"`
+		Host string    `json:"host"`
+
+		// Output Of one of those nodes.
+		Output *string  `json:"output,omitempty"`
+		Test   string   `json:"test"`
+		Why    []string `json:"why"`
 	} `json:"blind"`
 	Checks int `json:"checks"`
 
@@ -1095,6 +1101,9 @@ type Status struct {
 
 		// Alert What another tool or a person has reported.
 		Alert *Alert `json:"alert,omitempty"`
+
+		// Alone One site has decided, because no remote prober voted.
+		Alone *bool `json:"alone,omitempty"`
 
 		// By The node that stored the event.
 		By *string `json:"by,omitempty"`
@@ -1186,6 +1195,9 @@ type Status struct {
 		// Leaving It is stopping.
 		Leaving *bool  `json:"leaving,omitempty"`
 		Node    string `json:"node"`
+
+		// Offline It doesn't reach the Internet.
+		Offline *bool `json:"offline,omitempty"`
 
 		// Own Those of plugins that replace an included plugin.
 		Own *[]string `json:"own,omitempty"`
@@ -1563,6 +1575,15 @@ type Trouble struct {
 
 	// Node The node that it is about.
 	Node *string `json:"node,omitempty"`
+
+	// NotMonitored The first 200 checks that no node can run without the node that is gone.
+	NotMonitored *[]struct {
+		Host string `json:"host"`
+		Test string `json:"test"`
+	} `json:"not_monitored,omitempty"`
+
+	// NotMonitoredTotal How many such checks there are.
+	NotMonitoredTotal *int `json:"not_monitored_total,omitempty"`
 
 	// Prober The node is a remote prober.
 	Prober *bool `json:"prober,omitempty"`

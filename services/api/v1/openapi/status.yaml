@@ -143,6 +143,7 @@ schemas:
             running: {type: integer, description: How many plugins run now.}
             late: {type: integer, description: How many runs it has dropped since its start.}
             leaving: {type: boolean, description: It is stopping.}
+            offline: {type: boolean, description: It doesn't reach the Internet.}
             site_proof: {type: string, description: Shows that the node is at its site.}
             v: {type: integer, description: The version of the message.}
       on_call:
@@ -274,6 +275,16 @@ schemas:
       code: {type: string, description: 'What reason says, for programs: plain, overload, abstains, gone, never_seen or lone. Treat any other value as plain. Old messages lack it.'}
       quotes: {type: string, description: 'A fingerprint of the problem of a node that reason quotes. It is only for comparing.'}
       retired: {type: boolean, description: The node was removed for good.}
+      not_monitored:
+        type: array
+        description: The first 200 checks that no node can run without the node that is gone.
+        items:
+          type: object
+          required: [host, test]
+          properties:
+            host: {type: string}
+            test: {type: string}
+      not_monitored_total: {type: integer, description: How many such checks there are.}
       v: {type: integer, description: The version of the message.}
   Doubt:
     type: object
