@@ -53,7 +53,7 @@ type Definition struct {
 	Alone []string `json:"alone,omitempty"`
 
 	// Fallback has the nodes of one site, if Agree is from auto and all other sites are remote probers; set by Merge. That site decides alone
-	// while no prober votes.
+	// while no prober votes, and most of these nodes can run the check.
 	Fallback []string `json:"fallback,omitempty"`
 }
 

@@ -131,8 +131,8 @@ func (c *Catalog) checkedFrom(host string) []string {
 	if c.Cluster == nil || len(c.Cluster.CheckFrom) == 0 {
 		return nil
 	}
-	name := withoutPort(host)
-	ips := []netip.Addr{ipOf(name), ipOf(withoutPort(c.Hosts[host].Address))}
+	name := WithoutPort(host)
+	ips := []netip.Addr{ipOf(name), ipOf(WithoutPort(c.Hosts[host].Address))}
 	fits := func(pattern string) bool {
 		return c.Groups.Has(GroupOf(pattern), host) || anyHost([]string{pattern}, host) || anyHost([]string{pattern}, name) || inNetwork(pattern, ips)
 	}
@@ -144,7 +144,8 @@ func (c *Catalog) checkedFrom(host string) []string {
 	return nil
 }
 
-func withoutPort(host string) string {
+// WithoutPort returns the name or the address in a host that may end in a port.
+func WithoutPort(host string) string {
 	if strings.Count(host, ":") == 1 {
 		host, _, _ = strings.Cut(host, ":")
 	}

@@ -13,7 +13,7 @@ import (
 // offlineReasons has the outputs of runs that abstain. They are the same for all checks, so that status folds them into one line.
 var offlineReasons = map[proof.Verdict]string{
 	proof.Offline:      "this node can't tell: it doesn't reach the Internet",
-	proof.Unresolvable: "this node can't tell: its resolver fails for all names",
+	proof.Unresolvable: "this node can't tell: its resolver didn't answer for other names either",
 	proof.Unproven:     "this node can't tell: it has stopped before it knew whether it reaches the Internet",
 }
 

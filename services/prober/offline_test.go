@@ -43,6 +43,7 @@ type home struct {
 	stop     func()
 
 	offline, resolverDead       atomic.Bool
+	busyRouter                  atomic.Bool
 	losesNext                   atomic.Bool // canary
 	canaries, lookups, connects atomic.Int64
 	resolverTakes               atomic.Int64
@@ -127,7 +128,7 @@ func (h *home) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) plug
 	a := plugin.Answer{Path: "check", Started: time.Now(), Status: events.OK}
 	run.Host, _, _ = strings.Cut(run.Host, ":")
 	probe := events.Probe{Address: homeAddresses[run.Host], Port: 80}
-	if run.Host != "dyndns" {
+	if run.Host != "dyndns" || h.busyRouter.Load() {
 		probe.Connect = events.Millis(20 * time.Millisecond)
 	}
 	switch fate, _ := h.fates.Load(run.Host); {
@@ -349,7 +350,7 @@ func TestNodeWithoutChecksOutsideIsNotOffline(t *testing.T) {
 	})
 }
 
-func TestOneLostCanaryDelaysNoAlarm(t *testing.T) {
+func TestOneLostCanaryDuringAHangDelaysNoAlarm(t *testing.T) {
 	inHome(t, "shop/http shop/own", func(h *home) {
 		h.fates.Store("shop", "dark")
 		for _, check := range []string{"shop/http", "shop/own"} {
@@ -369,6 +370,8 @@ func TestOwnPluginAbstainsIfTheUplinkReturnsJustAfterIt(t *testing.T) {
 
 func TestRoutersOwnAddressProvesNothing(t *testing.T) {
 	inHome(t, "shop/http blog/http", func(h *home) {
+		h.want("dyndns/http", events.OK)
+		h.busyRouter.Store(true)
 		h.want("dyndns/http", events.OK)
 		h.offline.Store(true)
 		h.want("shop/http blog/http", events.Unknown)

@@ -66,10 +66,7 @@ func IsPrivate(a netip.Addr) bool {
 
 // addressIn returns the IP address that a host is, with or without a port; zero for a name.
 func addressIn(host string) netip.Addr {
-	if withPort, err := netip.ParseAddrPort(host); err == nil {
-		return withPort.Addr()
-	}
-	a, _ := netip.ParseAddr(host)
+	a, _ := netip.ParseAddr(events.WithoutPort(host))
 	return a
 }
 
@@ -77,8 +74,7 @@ var privateDomains = []string{".lan", ".local", ".localdomain", ".home", ".home.
 
 // isPrivateName reports whether no public resolver can know a name.
 func isPrivateName(host string) bool {
-	name, _, _ := strings.Cut(strings.ToLower(host), ":")
-	name = strings.TrimSuffix(name, ".")
+	name := strings.TrimSuffix(strings.ToLower(events.WithoutPort(host)), ".")
 	isIn := func(domain string) bool { return strings.HasSuffix(name, domain) }
 	return !strings.Contains(name, ".") || slices.ContainsFunc(privateDomains, isIn)
 }

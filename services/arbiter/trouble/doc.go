@@ -10,7 +10,7 @@
 //   - A check that doesn't run because its file has a mistake counts as blind, although it isn't configured.
 //   - A check in a silence or maintenance doesn't count as blind, also for the end of that trouble. Its grace begins afterwards.
 //   - While a node is offline, no trouble begins about checks from which nodes abstain, or about recipients who can't be reached.
-//     An arbiter whose own node is offline misses no remote prober.
+//     An arbiter whose own node knows that it is offline misses no remote prober.
 //   - A key has at most one open trouble in the log. An event is proposed as the successor of the last one that this arbiter
 //     knows, and the events in the log are adopted, whichever arbiter wrote them. So a trouble is reported once, even across
 //     restarts.

@@ -15,7 +15,7 @@ const (
 	lookLimit = 3 * time.Second
 	// headStart is how long the canary, and then each address, may be silent before the next address is tried.
 	headStart = 250 * time.Millisecond
-	// repeatAfter is how long the canary may be silent before a second one is sent. A single lost packet must not delay an alarm.
+	// repeatAfter is how long the canary may be silent before a second one is sent. One lost packet must not make the node offline.
 	repeatAfter = 500 * time.Millisecond
 )
 

@@ -2,7 +2,7 @@
 // has the clock, the network and the file.
 //
 // A failure waits for its proof, which usually takes one query to a resolver. With a dead resolver it takes a quarter of a second more for
-// each address that is tried. Only on a slower connection does a vote wait longer than a second, and lookLimit at most.
+// each address that is tried. Only on a slower connection does a vote wait longer than a second, and lookLimit at most. An abstention may take that long, too.
 package uplink
 
 import (

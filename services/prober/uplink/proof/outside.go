@@ -3,7 +3,6 @@ package proof
 import (
 	"cmp"
 	"maps"
-	"net"
 	"net/netip"
 	"slices"
 	"time"
@@ -38,10 +37,7 @@ func (s *State) Learn(t Try) {
 // learnHost is Learn for a plugin that doesn't say which address it has used. The host's name is looked up once, and again after a failure.
 func (s *State) learnHost(t Try) {
 	_, isKnown := s.public[t.Check]
-	host := cmp.Or(t.Address, t.Host)
-	if withoutPort, _, err := net.SplitHostPort(host); err == nil {
-		host = withoutPort
-	}
+	host := events.WithoutPort(cmp.Or(t.Address, t.Host))
 	if a, err := netip.ParseAddr(host); err == nil {
 		s.Resolved(t.Check, a)
 	} else if !isKnown || t.Vote == events.Down {

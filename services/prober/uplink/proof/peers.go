@@ -28,10 +28,11 @@ func (p *peers) add(probe *events.Probe) {
 		port = 0
 	}
 	isSame := func(old netip.AddrPort) bool { return old.Addr() == probe.Address }
+	isNear := probe.Connect.Duration() < nearby || slices.ContainsFunc(p.near, isSame) // One slow reply moves no address away.
 	p.far = slices.DeleteFunc(p.far, isSame)
 	p.near = slices.DeleteFunc(p.near, isSame)
 	list := &p.far
-	if probe.Connect.Duration() < nearby {
+	if isNear {
 		list = &p.near
 	}
 	*list = slices.Insert((*list)[:min(len(*list), maxPeers-1)], 0, netip.AddrPortFrom(probe.Address, port))
