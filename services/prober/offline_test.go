@@ -31,6 +31,9 @@ var homeAddresses = map[string]netip.Addr{
 	"office":  netip.MustParseAddr("10.8.0.5"),      // behind the shop, as behind a VPN
 	"dyndns":  netip.MustParseAddr("203.0.113.9"),   // the router's own, which answers without the uplink
 	"tunnel":  netip.MustParseAddr("100.64.0.5"),
+	"rack1":   netip.MustParseAddr("192.0.2.1"), // near, but behind the uplink
+	"rack2":   netip.MustParseAddr("192.0.2.2"),
+	"rack3":   netip.MustParseAddr("192.0.2.3"),
 }
 
 // home is a node behind a router, with its network and its plugins. The test "http" is an included plugin, and "own" is not.
@@ -128,7 +131,8 @@ func (h *home) Run(ctx context.Context, run events.Run, _ ...plugin.Secret) plug
 	a := plugin.Answer{Path: "check", Started: time.Now(), Status: events.OK}
 	run.Host, _, _ = strings.Cut(run.Host, ":")
 	probe := events.Probe{Address: homeAddresses[run.Host], Port: 80}
-	if run.Host != "dyndns" || h.busyRouter.Load() {
+	isNear := run.Host == "dyndns" || strings.HasPrefix(run.Host, "rack")
+	if !isNear || h.busyRouter.Load() {
 		probe.Connect = events.Millis(20 * time.Millisecond)
 	}
 	switch fate, _ := h.fates.Load(run.Host); {
@@ -369,13 +373,37 @@ func TestOwnPluginAbstainsIfTheUplinkReturnsJustAfterIt(t *testing.T) {
 }
 
 func TestRoutersOwnAddressProvesNothing(t *testing.T) {
-	inHome(t, "shop/http blog/http", func(h *home) {
-		h.want("dyndns/http", events.OK)
-		h.busyRouter.Store(true)
-		h.want("dyndns/http", events.OK)
+	for _, checks := range []string{"shop/http", "shop/http blog/http"} {
+		inHome(t, checks, func(h *home) {
+			h.want("dyndns/http", events.OK)
+			h.busyRouter.Store(true)
+			h.want("dyndns/http", events.OK)
+			h.offline.Store(true)
+			h.want(checks, events.Unknown)
+		})
+	}
+}
+
+// After a power cut, the router is back before its uplink.
+func TestRoutersOwnAddressProvesNothingAfterARestart(t *testing.T) {
+	inHome(t, "shop/http dyndns/http", func(h *home) {
+		h.stop()
 		h.offline.Store(true)
-		h.want("shop/http blog/http", events.Unknown)
+		h.start()
+		h.want("dyndns/http", events.OK)
+		h.want("shop/http", events.Unknown)
 	})
+}
+
+func TestNearHostsProveTheUplinkOfADataCentre(t *testing.T) {
+	for _, checks := range []string{"rack1/http rack2/http", "shop/http rack1/http rack2/http rack3/http"} {
+		inHome(t, checks, func(h *home) {
+			dies := strings.Fields(checks)[0]
+			h.resolverDead.Store(true)
+			h.fates.Store(strings.TrimSuffix(dies, "/http"), "dark")
+			h.want(dies, events.Fail)
+		})
+	}
 }
 
 func TestRestartedNodeStaysOfflineUntilItsNextCheck(t *testing.T) {

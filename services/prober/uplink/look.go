@@ -37,12 +37,16 @@ func (w *Watch) look(ctx context.Context, l proof.Look) {
 	began := time.Now()
 
 	var connected atomic.Bool
+	var replies atomic.Int32
 	var connections sync.WaitGroup
 	needed, stopConnecting := context.WithCancel(limited)
 	defer stopConnecting()
 	for i, peer := range l.Peers {
 		connections.Go(func() {
-			if sleep.For(needed, time.Duration(i+1)*headStart) && w.o.Network.Replies(needed, peer) {
+			if !sleep.For(needed, time.Duration(i+1)*headStart) || !w.o.Network.Replies(needed, peer.AddrPort) {
+				return
+			}
+			if isSecond := replies.Add(1) > 1; isSecond || !peer.MayBeOwn {
 				stopConnecting()
 				connected.Store(true)
 				w.record(func(s *proof.State) { s.Reached(l.Begins, true) })

@@ -16,6 +16,6 @@
 //   - The node is offline only while it runs checks that are outside.
 //
 // What may go wrong: a loss of the uplink that is over before a look begins goes unnoticed. Only retries make up for that. And a router may
-// answer for its own public address without an uplink. If a check has that address, it counts as proof unless it is recognisably near, and two
-// other addresses have answered since the node's start.
+// answer for its own public address without an uplink. That is taken for proof if it has never answered within 2 ms, or if no included plugin
+// has ever reached a host farther away.
 package proof

@@ -22,7 +22,7 @@ func (s *State) Learn(t Try) {
 	if t.Probe != nil && t.Probe.Address.IsValid() {
 		s.Resolved(t.Check, t.Probe.Address)
 		if t.Vote == events.Up && s.public[t.Check] {
-			s.peers.add(t.Probe)
+			s.learnPeer(t.Probe)
 		}
 	} else {
 		s.learnHost(t)
@@ -31,6 +31,14 @@ func (s *State) Learn(t Try) {
 	if until := t.Ended.Add(t.Interval + neededSlack); until.After(s.neededUntil) && (isAsked && !s.answered || s.IsOutside(t.Check)) {
 		s.neededUntil = until
 		s.neededFor = until.Sub(t.Ended)
+	}
+}
+
+func (s *State) learnPeer(p *events.Probe) {
+	knewFar := s.peers.knowFar
+	s.peers.add(p)
+	if s.peers.knowFar != knewFar {
+		s.changes++
 	}
 }
 
@@ -94,6 +102,7 @@ type Memory struct {
 	Answered bool           `json:"answered"`
 	Offline  bool           `json:"offline,omitempty"`
 	Public   []events.Check `json:"public,omitempty"`
+	KnowsFar bool           `json:"knows_far,omitempty"` // an address has answered that is too far away to be the router's own
 
 	NeededFor time.Duration `json:"needed_for_ns"` // within this time, one of these checks runs again
 }
@@ -104,5 +113,5 @@ func (s *State) Changes() int { return s.changes }
 // Memory returns what to pass to New after a restart.
 func (s *State) Memory() Memory {
 	public := slices.DeleteFunc(slices.Collect(maps.Keys(s.public)), func(c events.Check) bool { return !s.public[c] })
-	return Memory{Answered: s.answered, Offline: s.internet.isLost(), Public: public, NeededFor: s.neededFor}
+	return Memory{Answered: s.answered, Offline: s.internet.isLost(), Public: public, KnowsFar: s.peers.knowFar, NeededFor: s.neededFor}
 }

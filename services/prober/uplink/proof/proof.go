@@ -42,6 +42,7 @@ type State struct {
 // New returns the state of a node that starts now. parents returns the checks behind which a host is; they form no circle.
 func New(m Memory, parents func(host string) []events.Check, now time.Time) *State {
 	s := &State{parents: parents, answered: m.Answered, public: map[events.Check]bool{}, names: map[events.Check]string{}}
+	s.peers.knowFar = m.KnowsFar
 	for _, c := range m.Public {
 		s.public[c] = true
 	}
@@ -77,8 +78,8 @@ const (
 
 // Look is an attempt to reach the Internet. Pass its results to Answered and to Reached.
 type Look struct {
-	Begins time.Time        // zero: no look is needed
-	Peers  []netip.AddrPort // to try if the canary fails; port 0 stands for a ping
+	Begins time.Time // zero: no look is needed
+	Peers  []Peer
 }
 
 // Judge decides about a try that has ended.
