@@ -111,6 +111,7 @@ func (a *Arbiter) readFindings(ctx context.Context) {
 		for _, f := range all {
 			if f.Alert == nil {
 				a.findings.book.Know(f.Finding, f.Seq)
+				a.apply(ctx, round.Found{Finding: &f.Finding}, a.now)
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/findings"
@@ -55,4 +56,38 @@ func warningIsStoredOnce(t *testing.T, c *bustest.Cluster) {
 	if len(changes) != 1 || changes[0].Last != f.Seq || changes[0].Ended.IsZero() {
 		t.Errorf("without the check: %+v", changes)
 	}
+}
+
+// A host lets only the remote prober in. The node starts while that prober is away.
+func TestStoredFindingKeepsANodeFromDecidingAlone(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		c := faketime.Member(t)
+		b, l := c.Bus(0), newLab(t, c, 1)
+		guarded, dead := events.Check{Host: "guarded", Test: "ssh"}, events.Check{Host: "dead", Test: "ssh"}
+		config := events.Contribution{Node: "p0", Time: time.Now()}
+		for _, check := range []events.Check{dead, guarded} {
+			config.Checks = append(config.Checks, events.Definition{
+				Check: check, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(events.MinInterval),
+				Agree: 2, Fallback: []string{"p0"}, Edited: time.Now(),
+			})
+		}
+		if err := b.PutContribution(t.Context(), config); err != nil {
+			t.Fatal(err)
+		}
+		votes := []events.NodeVote{
+			{Node: "far", Site: "far", Vote: events.Up, Status: events.OK, Time: time.Now()},
+			{Node: "p0", Site: "p0", Vote: events.Down, Status: events.Fail, Time: time.Now()},
+		}
+		stored := events.Finding{Kind: events.FindingPartial, Check: guarded, Since: time.Now(), Noted: time.Now(), Votes: votes, By: "a"}
+		if _, err := b.PutFinding(t.Context(), stored, 0); err != nil {
+			t.Fatal(err)
+		}
+		startArbiter(t, b, "a")
+		time.Sleep(time.Minute) // The node waits that long for the prober.
+		l.all(guarded, events.Fail)
+		time.Sleep(10 * time.Second)
+		l.all(dead, events.Fail)
+		testkit.Eventually(t, "the node decides alone about the other host", lastIs(b, dead, events.Opened))
+		nothingIn(t, b, guarded)
+	})
 }

@@ -15,16 +15,42 @@ const proberWait = time.Minute
 
 // noteProber records when a remote prober has voted, and whether it contradicts the node.
 func (c *check) noteProber(r *events.Result, at time.Time) {
-	isNode := func(name string) bool { return slices.Contains(c.def.Fallback, name) }
 	switch vote := r.Status.Vote(); {
 	case len(c.def.Fallback) == 0, vote == events.None:
-	case isNode(r.Node):
+	case c.isNode(r.Node):
 		c.disputed = c.disputed && vote == events.Down
 	case at.After(c.proberVoted):
 		c.proberVoted = at
-		c.disputed = vote == events.Up && slices.ContainsFunc(c.results, func(w *lastResult) bool { return isNode(w.node) && w.vote == events.Down })
+		c.disputed = vote == events.Up && slices.ContainsFunc(c.results, func(w *lastResult) bool { return c.isNode(w.node) && w.vote == events.Down })
 	}
 }
+
+// Found is a stored finding. After a restart, only that says that a check has been down for the node while a prober found it up.
+type Found struct{ Finding *events.Finding }
+
+func (Found) input() {}
+
+func (s *State) found(f *events.Finding, now time.Time) {
+	c := s.checks[f.Check]
+	isPartial := f.Kind == events.FindingPartial && f.Ended.IsZero()
+	if !isPartial || c == nil || c.def == nil {
+		return
+	}
+	isNodesFailure := func(v events.NodeVote) bool { return c.isNode(v.Node) && v.Vote == events.Down }
+	endsDispute := func(w *lastResult) bool {
+		if c.isNode(w.node) {
+			return w.vote == events.Up
+		}
+		return w.vote == events.Down
+	}
+	if slices.ContainsFunc(f.Votes, isNodesFailure) && !slices.ContainsFunc(c.results, endsDispute) {
+		c.disputed = true
+		s.updateBlind(c, now)
+	}
+}
+
+// isNode reports whether a name belongs to the site that may decide alone, and not to a remote prober.
+func (c *check) isNode(name string) bool { return slices.Contains(c.def.Fallback, name) }
 
 // needs returns how many sites must be able to run the check, or it is blind. Suppose a host lets only the prober in: then the node's
 // failure is no news when the prober goes away, and the check is blind.

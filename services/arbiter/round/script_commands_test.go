@@ -33,6 +33,7 @@ var commands = map[string]func(*script, []string){
 	"told":     (*script).deliver,
 	"remember": (*script).remember,
 	"slept":    (*script).slept,
+	"partial":  (*script).partial,
 	"restart":  (*script).restart,
 	"off":      (*script).switchOff,
 	"show":     (*script).show,
@@ -314,6 +315,11 @@ func (s *script) slept(w []string) {
 		in.Looked[s.name(w[i])] = moment(w[i+1])
 	}
 	s.apply(in)
+}
+
+func (s *script) partial(w []string) {
+	votes := []events.NodeVote{{Node: w[1], Vote: events.Down}, {Node: w[2], Vote: events.Up}}
+	s.apply(round.Found{Finding: &events.Finding{Kind: events.FindingPartial, Check: s.name(w[0]), Votes: votes}})
 }
 
 func (s *script) show(w []string) {

@@ -114,6 +114,8 @@ func Apply(s *State, in Input, now time.Time) []Decision {
 		s.unwatched(now)
 	case Forgotten:
 		s.forget(in)
+	case Found:
+		s.found(in.Finding, now)
 	case Retry:
 		s.proposeAgain()
 	case Tick:
