@@ -390,8 +390,11 @@ func TestRoutersOwnAddressProvesNothingAfterARestart(t *testing.T) {
 		h.stop()
 		h.offline.Store(true)
 		h.start()
-		h.want("dyndns/http", events.OK)
-		h.want("shop/http", events.Unknown)
+		for _, isBusy := range []bool{true, false} {
+			h.busyRouter.Store(isBusy)
+			h.want("dyndns/http", events.OK)
+			h.want("shop/http", events.Unknown)
+		}
 	})
 }
 

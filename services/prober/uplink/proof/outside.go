@@ -35,9 +35,9 @@ func (s *State) Learn(t Try) {
 }
 
 func (s *State) learnPeer(p *events.Probe) {
-	knewFar := s.peers.knowFar
+	before := s.peers
 	s.peers.add(p)
-	if s.peers.knowFar != knewFar {
+	if s.peers.knowFar != before.knowFar || len(s.peers.near) != len(before.near) {
 		s.changes++
 	}
 }
@@ -102,7 +102,9 @@ type Memory struct {
 	Answered bool           `json:"answered"`
 	Offline  bool           `json:"offline,omitempty"`
 	Public   []events.Check `json:"public,omitempty"`
-	KnowsFar bool           `json:"knows_far,omitempty"` // an address has answered that is too far away to be the router's own
+
+	Near     []netip.AddrPort `json:"near,omitempty"`      // a router that has just started may be slow, and would seem far
+	KnowsFar bool             `json:"knows_far,omitempty"` // an address has answered that is too far away to be the router's own
 
 	NeededFor time.Duration `json:"needed_for_ns"` // within this time, one of these checks runs again
 }
@@ -113,5 +115,8 @@ func (s *State) Changes() int { return s.changes }
 // Memory returns what to pass to New after a restart.
 func (s *State) Memory() Memory {
 	public := slices.DeleteFunc(slices.Collect(maps.Keys(s.public)), func(c events.Check) bool { return !s.public[c] })
-	return Memory{Answered: s.answered, Offline: s.internet.isLost(), Public: public, KnowsFar: s.peers.knowFar, NeededFor: s.neededFor}
+	return Memory{
+		Answered: s.answered, Offline: s.internet.isLost(), Public: public,
+		Near: slices.Clone(s.peers.near), KnowsFar: s.peers.knowFar, NeededFor: s.neededFor,
+	}
 }

@@ -42,7 +42,7 @@ type State struct {
 // New returns the state of a node that starts now. parents returns the checks behind which a host is; they form no circle.
 func New(m Memory, parents func(host string) []events.Check, now time.Time) *State {
 	s := &State{parents: parents, answered: m.Answered, public: map[events.Check]bool{}, names: map[events.Check]string{}}
-	s.peers.knowFar = m.KnowsFar
+	s.peers = peers{near: m.Near, knowFar: m.KnowsFar}
 	for _, c := range m.Public {
 		s.public[c] = true
 	}
