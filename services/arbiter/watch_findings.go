@@ -106,11 +106,15 @@ func (a *Arbiter) readFindings(ctx context.Context) {
 			a.findings.outdated.Store(true)
 			return
 		}
+		isFirst := !a.findings.read
 		a.findings.read = !a.standby.Idle()
 		a.findings.calm = false
 		for _, f := range all {
-			if f.Alert == nil {
-				a.findings.book.Know(f.Finding, f.Seq)
+			if f.Alert != nil {
+				continue
+			}
+			a.findings.book.Know(f.Finding, f.Seq)
+			if isFirst { // Later, the results know better.
 				a.apply(ctx, round.Found{Finding: &f.Finding}, a.now)
 			}
 		}

@@ -24,6 +24,7 @@ func (b *Board) open() map[events.Check]bool {
 func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 	up := b.Present(now)
 	isUp := b.up(now)
+	open := b.open()
 	sites := make([]string, 0, len(up)) // reused for each check
 	return func(def *events.Definition) int {
 		if len(up) == 0 {
@@ -40,7 +41,8 @@ func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 			i := slices.IndexFunc(up, func(p events.Presence) bool { return p.Node == node })
 			return i >= 0 && can(i)
 		}
-		if def.Needs(canRun) < def.Agree {
+		decidesAlone := def.Needs(canRun) < def.Agree
+		if decidesAlone && (open[def.Check] || !b.isDisputed(def)) {
 			return def.Agree
 		}
 		for i := range up {
@@ -51,6 +53,16 @@ func (b *Board) ableSites(now time.Time) func(*events.Definition) int {
 		}
 		return len(sites)
 	}
+}
+
+// isDisputed reports whether a check is down for its node, but was last up for a remote prober. The node doesn't decide that alone.
+func (b *Board) isDisputed(def *events.Definition) bool {
+	has := func(ofNode bool, vote events.Vote) bool {
+		return slices.ContainsFunc(b.results[def.Check], func(r lastResult) bool {
+			return slices.Contains(def.Fallback, r.node) == ofNode && r.status.Vote() == vote
+		})
+	}
+	return has(true, events.Down) && has(false, events.Up)
 }
 
 // couldJudge reports whether a node's latest result for a check, if there is one, was up or down, and counts.

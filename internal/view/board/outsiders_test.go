@@ -48,4 +48,10 @@ func TestProberIsAway(t *testing.T) {
 	if len(blind) != 1 || blind[0].Check != http || blind[0].Fails() != "; DOWN for fra: said fail" {
 		t.Errorf("blind: %+v", blind)
 	}
+
+	saw(b, ssh, "nyc", events.OK, noon.Add(-time.Minute))
+	saw(b, ssh, "fra", events.Fail, noon.Add(time.Second))
+	if blind := b.BlindChecks(noon.Add(time.Second)); len(blind) != 2 {
+		t.Errorf("with a host that lets only the prober in: %+v", blind)
+	}
 }
