@@ -30,6 +30,7 @@ RUN set -e; \
 
 # Where plugins run there are a shell and the usual tools, since many a plugin is a shell script.
 FROM debian:bookworm-slim AS plugin-base
+RUN apt-get update && apt-get install -y --no-install-recommends curl openssh-client && rm -rf /var/lib/apt/lists/*
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 RUN set -e; \
     echo 'dmonitor:x:12929:12929:dmonitor:/var/lib/dmonitor:/usr/sbin/nologin' >> /etc/passwd; \

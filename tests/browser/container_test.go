@@ -182,6 +182,7 @@ func TestContainer(t *testing.T) {
 		t.Error("the log has a link, although somebody has logged in")
 	}
 	h.commands(b, "home")
+	rig.Docker(t, "exec", h.name, "sh", "-ec", "curl -fsS http://localhost:8080/healthz; ssh -V") // People's own plugins use them.
 	b.wantNoErrors()
 	rig.Docker(t, "stop", h.name)
 	h.wrongMounts()

@@ -21,12 +21,12 @@ type published struct {
 }
 
 // baseImage writes Debian's image for both architectures into base/, without a registry. The one for this machine is the Debian of
-// "make images". The other one has only the lists of users and groups, because nothing here could run it.
+// "make images". The other one has only its users, groups and sources, because nothing here could run it.
 const baseImage = `mkdir -p base/blobs/sha256 empty
 oci=application/vnd.oci.image
 blob() { sum=$(sha256sum $2 | cut -c-64); echo "\"mediaType\":\"$oci.$1\",\"digest\":\"sha256:$sum\",\"size\":$(stat -c %s $2)"; mv $2 base/blobs/sha256/$sum; }
 container=$(docker create debian:bookworm-slim); docker export -o debian.tar $container; docker rm $container
-tar -C empty -xf debian.tar etc/passwd etc/group; tar -C empty -cf empty.tar etc
+tar -C empty -xf debian.tar etc/passwd etc/group etc/apt; tar -C empty -cf empty.tar etc
 for a in amd64 arm64; do
   if [ $a = $arch ]; then layer=debian.tar; else layer=empty.tar; fi
   echo '{"os":"linux","architecture":"'$a'","history":[{}],"rootfs":{"type":"layers","diff_ids":["sha256:'$(sha256sum $layer | cut -c-64)'"]}}' >config

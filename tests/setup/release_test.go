@@ -91,6 +91,8 @@ func (p *published) runsInDocker(t *testing.T) {
 	p.run(t, "docker exec "+name+` sh -ec 'id; id root; dmonitor version; /usr/lib/dmonitor/plugins/check_tcp 127.0.0.1:8080; head -n 1 /etc/ssl/certs/ca-certificates.crt'`,
 		"uid=12929(dmonitor) gid=12929(dmonitor)", p.program, "8080 answered", "BEGIN CERTIFICATE")
 
+	p.run(t, "docker exec "+name+" sh -ec 'curl -fsS http://127.0.0.1:8080/healthz; ssh -V 2>&1'", "OpenSSH")
+
 	p.run(t, "docker rm -f -v "+name+"; docker run -d --network none -v /etc/dmonitor --name "+name+" "+name+" run --init")
 	rig.Until(t, "run --init has filled a new volume, and prints a link", func() bool { return strings.Contains(rig.Docker(t, "logs", name), "/login?link=") })
 }
