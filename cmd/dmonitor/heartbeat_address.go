@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/cmd/dmonitor/beater"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
@@ -111,7 +110,7 @@ func crontabLine(s *beat.Schedule, addresses []string) string {
 	if !ok {
 		times = "MIN HOUR DAY MONTH WEEKDAY"
 	}
-	return times + " /path/to/job; " + beater.CrontabReport(addresses)
+	return times + " /path/to/job; " + beat.CrontabReport(addresses)
 }
 
 func printFallbacks(w io.Writer, addresses []string) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
@@ -77,6 +78,7 @@ var functions = template.FuncMap{
 	"troubleAnchor": problem.Runbook[events.TroubleKind],
 
 	"otherAddress": why.OtherAddress,
+	"cronReport":   func(address string) string { return beat.CrontabReport([]string{address}) },
 
 	"gateSign": func(s why.State) string {
 		return map[why.State]string{why.Passed: "fine", why.Stopped: "fail", why.Unclear: "unknown"}[s] // not reached: none

@@ -193,6 +193,10 @@ func (s *editStage) heartbeatAndFile(b *tab, h hand) {
 	b.picture("heartbeat-wide")
 	words := strings.Fields(b.text("#address pre"))
 	_, id, _ := strings.Cut(words[len(words)-1], "/ping/")
+	id, reportsFailures := strings.CutSuffix(id, "/$?")
+	if !reportsFailures {
+		b.t.Errorf("the line for the crontab lacks the job's exit code: %s", words)
+	}
 	rig.Until(b.t, "another node accepts a beat", func() bool { return rig.Beat(s.url(2, "/ping/"+id), "") })
 
 	b.open(s.url(1, "/edit?kind=host"))

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 // The line tries one node after the other with the job's exit code, and stops at the first that takes it.
@@ -18,7 +20,7 @@ func TestCrontabTriesEachNode(t *testing.T) {
 		{"http://a/p http://[::1]:1/p http://up/it's http://d/p", "http://a/p/3?addresses=4 http://[::1]:1/p/3?addresses=4 http://up/it's/3?addresses=4"},
 	} {
 		script := filepath.Join(t.TempDir(), "line")
-		if err := os.WriteFile(script, []byte(curl+"(exit 3); "+CrontabReport(strings.Fields(c.addresses))), 0o600); err != nil {
+		if err := os.WriteFile(script, []byte(curl+"(exit 3); "+beat.CrontabReport(strings.Fields(c.addresses))), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		out, err := exec.CommandContext(t.Context(), "sh", script).Output()
@@ -30,10 +32,10 @@ func TestCrontabTriesEachNode(t *testing.T) {
 
 func TestCrontabSuitsCron(t *testing.T) {
 	t.Parallel()
-	if line := CrontabReport([]string{"https://example.com/a%20b"}); !strings.Contains(line, `a\%20b`) {
+	if line := beat.CrontabReport([]string{"https://example.com/a%20b"}); !strings.Contains(line, `a\%20b`) {
 		t.Errorf("cron would cut %s", line)
 	}
-	if line := CrontabReport(strings.Fields(strings.Repeat("https://"+strings.Repeat("a", 120)+" ", 9))); len(line) > 900 {
+	if line := beat.CrontabReport(strings.Fields(strings.Repeat("https://"+strings.Repeat("a", 120)+" ", 9))); len(line) > 900 {
 		t.Errorf("%d bytes for nine nodes", len(line))
 	}
 }

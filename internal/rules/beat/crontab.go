@@ -1,11 +1,9 @@
-package beater
+package beat
 
 import (
 	"fmt"
 	"regexp"
 	"strings"
-
-	"github.com/dmonitor/dmonitor/internal/rules/beat"
 )
 
 // mostInCrontab bounds the addresses in one line, because cron cuts a command after 1,000 bytes.
@@ -23,7 +21,7 @@ func CrontabReport(addresses []string) string {
 		words = append(words, forCron(address))
 	}
 	// With few retries, a dead node doesn't use up the job's grace.
-	return fmt.Sprintf(`s=$?; for u in %s; do `+curl+` "$u/$s?%s=%d" && break; done`, strings.Join(words, " "), 1, beat.AddressesParameter, len(words))
+	return fmt.Sprintf(`s=$?; for u in %s; do `+curl+` "$u/$s?%s=%d" && break; done`, strings.Join(words, " "), 1, AddressesParameter, len(words))
 }
 
 var isPlainWord = regexp.MustCompile(`^[\w:/.@+=,-]+$`).MatchString
