@@ -67,6 +67,7 @@ type commands struct {
 	Lift     liftCmd     `cmd:"" group:"daily" name:"unsilence" help:"Remove a silence."`
 	History  historyCmd  `cmd:"" group:"daily" help:"Show availability and response times, by hour or day."`
 	Report   reportCmd   `cmd:"" group:"daily" help:"Report a month's availability, next to the targets."`
+	Expiring expiringCmd `cmd:"" group:"daily" help:"List certificates and domains by when they expire."`
 	Incident incidentCmd `cmd:"" group:"daily" help:"List, open, update and resolve incidents on status pages."`
 	Login    loginCmd    `cmd:"" group:"daily" help:"Print a link that logs a person in on the web page, once."`
 

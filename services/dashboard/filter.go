@@ -20,6 +20,7 @@ type slowReads struct {
 	months    slow[*month]
 	served    slow[*shifts.Report]
 	audit     slow[[]store.AuditEntry]
+	expiries  slow[views.Expiries]
 	timelines slow[sharedTimeline]
 }
 

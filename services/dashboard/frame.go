@@ -123,7 +123,7 @@ func (f frame) Tabs() []tab {
 		{"Silences", "/silences", is("silences", "confirm")},
 		{"On call", "/oncall", is("oncall", "turn", "warning", "me")},
 		{"Notifications", "/notices", is("notices", "trial", "recipients")},
-		{"Reports", "/reports", is("reports")},
+		{"Reports", "/reports", is("reports", "expiring")},
 		{"Nodes", "/nodes", is("nodes")},
 		{"Status pages", incidentsPath, is("incidents")},
 	}

@@ -22,6 +22,9 @@ func TestLists(t *testing.T) {
 		must(t, s.bus.PutSilence(t.Context(), events.Silence{ID: "later", Pattern: "nothing.*", From: at.Add(time.Hour), Until: at.Add(2 * time.Hour), By: "bob", Because: nasty}))
 		must(t, s.bus.PutSilence(t.Context(), events.Silence{ID: "cancelled", Pattern: "never.*", From: at.Add(time.Hour), Until: at.Add(time.Hour), By: "bob"}))
 		must(t, store.NewAudit(s.bus).Record(t.Context(), store.AuditEntry{Kind: store.AuditCheck, By: "eve", Action: "paused", Target: www.String(), Detail: nasty}))
+		must(t, s.bus.Publish(&events.Result{
+			ID: "cert", Node: "far", Site: "far", Check: www, Status: events.OK, Started: at, Perf: []events.Perf{{Label: "cert_days", Value: 12.5}},
+		}))
 		month := events.MonthOf(at.Add(-24 * time.Hour))
 		for page, c := range map[string]struct{ has, lacks string }{
 			"/outages":                      {open + "|" + ended + "|2 outages|502 Bad Gateway", ""},
@@ -34,6 +37,8 @@ func TestLists(t *testing.T) {
 			"/silences":                     {`data-silence="quiet"|by ann: new pool|data-silence="later"|planned|matches no check`, "never.*"},
 			"/oncall":                       {"times are in UTC|oncall1@example.com|:00</b>|today", ""},
 			"/audit":                        {"paused " + www.String() + "|new pool", ""},
+			"/expiring":                     {`data-check="` + www.String() + "|in 12 days", ""},
+			"/expiring?pattern=db*":         {"No certificates or domains", "in 12 days"},
 			"/audit?by=eve":                 {"paused", "new pool"},
 			"/audit?kind=silence":           {"new pool", "paused"},
 			"/reports?month=" + month:       {`data-check="` + shop.String() + "|For customers", ""},

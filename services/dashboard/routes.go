@@ -50,6 +50,7 @@ func (d *Dashboard) table() []route {
 		{get, "/reports", readers, page(d, "reports", d.reports)},
 		{get, "/reports/download", readers, plain(d.downloadReport)},
 		{get, "/reports/oncall", readers, plain(d.downloadOnCall)},
+		{get, "/expiring", readers, page(d, "expiring", d.expiring)},
 		{get, "/nodes", readers, page(d, "nodes", d.nodes)},
 		{get, "/audit", readers, page(d, "audit", d.audit)},
 		{get, incidentsPath, readers, page(d, "incidents", desk.list)},

@@ -183,7 +183,7 @@ func TestEveryLink(t *testing.T) {
 			"/{$}": "/", "/host/{host}": "/host/" + gateway.Host, "/check/{host}/{test}": "/check/shop.example.com/https", "/why/{host}/{test}": "/why/mail.example.com/smtp?" + asked,
 			"/outage/{outage}": "/outage/" + open, "/nodes": "/nodes", "/notices": "/notices", "/notices/test": "/notices/test", "/add": "/add", "/status": "/status",
 			"/outages": "/outages", "/silences": "/silences", "/oncall": "/oncall", "/reports": "/reports", "/audit": "/audit", "/login": "/login",
-			"/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
+			"/expiring": "/expiring", "/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
 			manualPath: manualPath, manualPath + "/{file...}": manualPath + "/index.html",
 		}
 		noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}", filesPath, filePath} // for an operator

@@ -20,7 +20,7 @@ var looks = flag.String("looks", "", "TestLooks takes pictures only of the pages
 var everyPage = map[string]string{
 	"overview": "/", "outages": "/outages", "silences": "/silences", "oncall": "/oncall", "reports": "/reports", "audit": "/audit", "nodes": "/nodes",
 	"notices": "/notices", "trial": "/notices/test", "add": "/add", "incidents": "/incidents", "status": "/status", "problem": "/nowhere", "login": "/login",
-	"me": "/me",
+	"me": "/me", "expiring": "/expiring",
 }
 
 // withVotes are the pages that are also tested with one node and with nine. With -looks, all are.
