@@ -620,6 +620,7 @@ components:
           type: string
           maxLength: 263
           description: 'The check''s source, or "editor:" and a name. A prober shares its time between owners. A job has none if one folder has all checks.'
+        hurried: {type: boolean, description: 'The pauses between its tries are short, because a notification waits for it.'}
     Trace:
       type: object
       required: [v, node, host, test, time, address, hops, end]

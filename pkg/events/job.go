@@ -94,6 +94,8 @@ type Job struct {
 	Due      time.Time `json:"due"`         // by the scheduler's clock
 	// Owner is whose check it is (Definition.Owner); a prober shares its time between owners. It is empty if one folder has all checks.
 	Owner string `json:"owner,omitempty"`
+	// Hurried says that the pauses between its tries are as short as a confirmation's, because a notification waits for it.
+	Hurried bool `json:"hurried,omitempty"`
 }
 
 // JobID returns the id of a job. All schedulers use the same id for the same check, node and due time.

@@ -37,6 +37,7 @@ func (j *Job) parseJSON(data []byte) bool {
 	if s.has(`,"owner":`) {
 		j.Owner = s.text(``)
 	}
+	j.Hurried = s.has(`,"hurried":true`)
 	return s.end()
 }
 

@@ -16,7 +16,7 @@ func (p *Prober) handleJob(ctx context.Context, j events.Job) {
 	if p.last.givesWay(&j, now) && p.o.HasBacklog != nil && p.o.HasBacklog() {
 		return
 	}
-	p.enqueue(ctx, &admit.Request{Run: j.Run, ID: j.ID, Owner: j.Owner, Due: j.Due, Arrived: now, MaxWait: j.Interval.Duration()})
+	p.enqueue(ctx, &admit.Request{Run: j.Run, ID: j.ID, Owner: j.Owner, Hurried: j.Hurried, Due: j.Due, Arrived: now, MaxWait: j.Interval.Duration()})
 }
 
 func (p *Prober) handleConfirmation(ctx context.Context, c events.Confirmation) {

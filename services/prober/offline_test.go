@@ -246,6 +246,19 @@ func TestRunAbstainsIfTheUplinkReturnsDuringIt(t *testing.T) {
 	})
 }
 
+func TestHurriedJobFailsWithinASecond(t *testing.T) {
+	inHome(t, "shop/http", func(h *home) {
+		h.fates.Store("shop", "refuses")
+		began := time.Now()
+		run := events.Run{Host: "shop", Test: "http", Plugin: "http", Timeout: events.Millis(10 * time.Second)}
+		h.prober.handleJob(h.t.Context(), events.Job{ID: "extent", Run: run, Interval: events.Millis(time.Minute), Hurried: true})
+		h.prober.runs.Wait()
+		if took := time.Since(began); took != time.Second {
+			t.Errorf("its three tries took %v", took)
+		}
+	})
+}
+
 func TestDeadResolverHidesNoHost(t *testing.T) {
 	inHome(t, homeChecks, func(h *home) {
 		h.resolverDead.Store(true)

@@ -25,6 +25,7 @@ type checkRun struct {
 // runCheck runs one request until own ends, and publishes the result. If its first try is stopped for others, the request waits again.
 func (p *Prober) runCheck(ctx, own context.Context, o *admit.Request) {
 	run := checkRun{Request: o, began: time.Now(), tries: retry.Job(o.Run, o.Arrived, o.MaxWait)}
+	run.tries.Hurried = o.Hurried
 	if o.Confirms != "" {
 		run.tries = retry.Confirmation(o.Run, o.Arrived)
 	}

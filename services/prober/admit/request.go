@@ -13,6 +13,7 @@ type Request struct {
 	ID       string        // of the result it will have
 	Confirms string        // the confirmation that it answers; empty for a job
 	Owner    string        // see events.Job
+	Hurried  bool          // see events.Job
 	Due      time.Time     // of the job
 	Arrived  time.Time     // by this process's monotonic clock
 	MaxWait  time.Duration // after that its result is useless; a job's interval

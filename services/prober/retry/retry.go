@@ -63,6 +63,8 @@ const (
 
 // Run is a job or a confirmation, with its tries so far.
 type Run struct {
+	Hurried bool // see events.Job
+
 	check    events.Run
 	isJob    bool
 	deadline time.Time
@@ -139,9 +141,9 @@ func (r *Run) fail(t Try, retries int, now time.Time) {
 	switch {
 	case waited: // Without a pause, even a confirmation has a moment left for a retry, which is enough for most healthy hosts.
 		r.pause = 0
-	case r.isJob:
+	case r.isJob && !r.Hurried:
 		r.pause = r.jobPause(retries, t.Elapsed, now)
-	default: // A round waits for it, and the job that began the round has already outlasted a restart.
+	default: // A round or a notification waits for it, and an earlier job has already outlasted a restart.
 		r.pause = min(r.check.Timeout.Duration()/20, maxConfirmationPause)
 	}
 }

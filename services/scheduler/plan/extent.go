@@ -17,7 +17,7 @@ const (
 )
 
 // Extent finds out how far an outage reaches. When a second host of a group has an outage of the same test within one interval, that test
-// runs at once on the group's other hosts. These are ordinary runs, so each host still needs its own round. Likewise, a second recovery makes
+// runs at once on the group's other hosts. These are runs with short pauses, and each host still needs its own round. Likewise, a second recovery makes
 // those hosts run that are still down. Otherwise their ends would trickle in for a whole interval, each in its own message.
 //
 // The zero value knows of no outage. If it misses an event, that check only runs at its interval.
@@ -108,6 +108,9 @@ func (w *wave) measure(p *Plan, groups events.Groups, of groupTest, wanted func(
 		jobs = append(jobs, p.jobsNow(d, now)...)
 	}
 	w.measured[of.group] = m
+	for i := range jobs { // Otherwise their outages would just miss the mail that ends a storm's first pause.
+		jobs[i].Hurried = true
+	}
 	return jobs
 }
 

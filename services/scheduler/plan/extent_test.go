@@ -44,6 +44,9 @@ func TestExtent(t *testing.T) {
 			var runs []string
 			for _, j := range append(jobs, e.Jobs(p, groups, event(o.host, o.test, events.Opened), now)...) {
 				runs = append(runs, j.Check.String())
+				if !j.Hurried {
+					t.Errorf("%s: %s would take five seconds to fail", name, j.Check)
+				}
 			}
 			if got := strings.Join(runs, " "); got != o.runs {
 				t.Errorf("%s: after %d s %q runs, want %q", name, o.second, got, o.runs)
