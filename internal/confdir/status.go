@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/plaintext"
+	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -191,9 +192,7 @@ func (f *flaws) pages() {
 		file := path.Join(StatusDir, p.Name, PageFile)
 		for _, c := range p.Components {
 			for _, pattern := range c.Checks {
-				if len(f.catalog.Matching(pattern)) == 0 && !f.matchesStopped(pattern) {
-					f.report(file, fmt.Sprintf("component %s: %s matches no check", quoted(c.Name), quoted(pattern)), "correct or remove it")
-				}
+				f.componentPattern(file, c.Name, pattern)
 			}
 		}
 		for _, r := range p.Recipients {
@@ -208,6 +207,22 @@ func (f *flaws) pages() {
 		}
 		urls[strings.ToLower(p.URL)] = p.Name
 	}
+}
+
+// componentPattern reports a pattern that gives a component no check.
+func (f *flaws) componentPattern(file, component, pattern string) {
+	matching := f.catalog.Matching(pattern)
+	counts := func(c events.Check) bool { return uptime.Counts(&f.catalog, pattern, c) }
+	if slices.ContainsFunc(matching, counts) || f.matchesStopped(pattern) {
+		return
+	}
+	what := fmt.Sprintf("component %s: %s", quoted(component), quoted(pattern))
+	if len(matching) == 0 {
+		f.report(file, what+" matches no check", "correct or remove it")
+		return
+	}
+	f.report(file, what+" has only checks of certificates and domains, which count only if you name them",
+		"add another check, or write "+matching[0].String())
 }
 
 // getsEverything reports a recipient of a page that gets all outages, too, although its file doesn't say so.

@@ -10,6 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
+	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -91,7 +92,7 @@ func longerThanAlerts(c events.Catalog) (found alike) {
 }
 
 func shows(c events.Catalog, p *events.StatusPage, check events.Check) bool {
-	matches := func(pattern string) bool { return c.Groups.Match(pattern, check) }
+	matches := func(pattern string) bool { return uptime.Match(&c, pattern, check) }
 	return slices.ContainsFunc(p.Components, func(part events.Component) bool { return slices.ContainsFunc(part.Checks, matches) })
 }
 

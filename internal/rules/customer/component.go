@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -86,7 +87,7 @@ func (m *maker) track() {
 			if told || !o.Until.IsZero() && o.Until.Before(c.Since.Add(-day)) { // The Record has all that it needs of it.
 				continue
 			}
-			if o, ok := m.within(o, now); ok {
+			if o, ok := m.within(o, now); ok && !m.neverHad(c, o.Check) {
 				m.outages[c.ID] = append(m.outages[c.ID], m.byNow(c, o))
 			}
 		}
@@ -101,6 +102,14 @@ func (m *maker) track() {
 	}
 	m.Components = found
 	m.rename()
+}
+
+// neverHad reports whether a check has left the catalog without ever counting for a component. Its name may not show that it watched a
+// certificate.
+func (m *maker) neverHad(c *tracked, check events.Check) bool {
+	_, exists := m.Catalog.Checks[check]
+	wasMember := slices.ContainsFunc(c.Members, func(one member) bool { return one.Check == check })
+	return !exists && !wasMember && len(c.Members) > 0
 }
 
 // rename gives the components of open incidents their present names.
@@ -256,14 +265,15 @@ func (f *Facts) resolve(page *events.StatusPage, c events.Component) resolved {
 	return resolved{checks, digest(texts), groupsOf(f.Catalog, c)}
 }
 
-// ChecksOf returns the checks of a component, sorted.
+// ChecksOf returns the checks that count for a component, sorted.
 func ChecksOf(cat events.Catalog, c events.Component) (all []events.Check) {
 	for _, pattern := range c.Checks {
 		one, err := events.ParseCheck(pattern)
 		if _, ok := cat.Checks[one]; ok && err == nil { // Most patterns are one check, and there may be 100,000 others.
 			all = append(all, one)
 		} else {
-			all = append(all, cat.Matching(pattern)...)
+			isLeftOut := func(check events.Check) bool { return !uptime.Counts(&cat, pattern, check) }
+			all = append(all, slices.DeleteFunc(cat.Matching(pattern), isLeftOut)...)
 		}
 	}
 	slices.SortFunc(all, events.Check.Compare)
@@ -272,5 +282,5 @@ func ChecksOf(cat events.Catalog, c events.Component) (all []events.Check) {
 
 // Has reports whether a component has a check, or had it before the check was removed.
 func Has(cat events.Catalog, c events.Component, check events.Check) bool {
-	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return cat.Groups.Match(pattern, check) })
+	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return uptime.Match(&cat, pattern, check) })
 }
