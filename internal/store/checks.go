@@ -20,6 +20,7 @@ type Check struct {
 	Definition events.Definition `json:"definition"`
 	Text       string            `json:"text"`             // its file
 	Pause      *events.Pause     `json:"pause,omitempty"`  // nil: it runs
+	Group      string            `json:"group,omitempty"`  // which its host joins
 	Revision   string            `json:"revision"`         // another one after each change
 	By         string            `json:"by"`               // who made the last change
 	Changed    time.Time         `json:"changed"`          // and when
@@ -145,6 +146,7 @@ func (c Check) revised(what AuditEntry) Check {
 	c.Unaudited = append(slices.Clone(c.Unaudited), what)
 	if c.Deleted {
 		c.Text, c.Pause, c.Definition = "", nil, events.Definition{Check: c.Definition.Check}
+		c.Group = ""
 	}
 	return c
 }

@@ -14,6 +14,7 @@ type Catalog struct {
 	Checks      map[Check]Definition
 	Hosts       map[string]HostFile // settings of whole hosts; nil if there are none
 	Groups      Groups              // nil if there are none
+	Joined      Groups              // the part of Groups that stored checks name
 	Lists       []GroupList         // what each node has of each group; nil if there is nothing
 	Off         map[Check]string    // the checks that are switched off, and the node whose file does that; nil if there are none
 	Paused      []Pause             // stored checks that don't run, sorted
@@ -67,6 +68,7 @@ func Merge(contributions []Contribution) Catalog {
 	hosts, disputed := mergeHosts(sorted)
 	cat := Catalog{Sources: sources, Hosts: hosts, Lists: mergeLists(sorted), Rotas: mergeRotas(sorted), definitions: &definitions{}}
 	cat.Groups, cat.Secrets, cat.Logins = groupsOf(cat.Hosts), mergeSecrets(sorted), mergeLogins(sorted)
+	cat.Joined = joinedGroups(sorted)
 	cat.Cluster, cat.Inbound = mergeCluster(sorted), mergeInbound(sorted)
 	recipients, newest := map[string]Recipient{}, map[string]time.Time{}
 	for _, c := range sorted {

@@ -316,7 +316,8 @@ func mergeHosts(sorted []Contribution) (hosts map[string]HostFile, disputed map[
 					disputed[h.Host] = true
 				}
 				groups := asSet(slices.Concat(old.Groups, h.Groups))
-				if !outranks(h.Edited, h.Group, old.Edited, old.Group) {
+				hasFiles := old.From != StoreName
+				if hasFiles && !outranks(h.Edited, h.Group, old.Edited, old.Group) {
 					h = old
 				}
 				h.Groups = groups

@@ -15,7 +15,8 @@ func (c Catalog) Equal(o Catalog) bool {
 	return maps.EqualFunc(c.Checks, o.Checks, same) &&
 		maps.EqualFunc(c.Hosts, o.Hosts, func(a, b HostFile) bool { return a.equal(&b) }) &&
 		maps.Equal(c.Off, o.Off) && slices.Equal(c.Paused, o.Paused) && slices.Equal(c.Conflicts, o.Conflicts) && slices.Equal(c.FileConflicts, o.FileConflicts) &&
-		reflect.DeepEqual(c.Groups, o.Groups) && reflect.DeepEqual(c.Lists, o.Lists) && reflect.DeepEqual(c.Pages, o.Pages) &&
+		reflect.DeepEqual(c.Groups, o.Groups) && reflect.DeepEqual(c.Joined, o.Joined) &&
+		reflect.DeepEqual(c.Lists, o.Lists) && reflect.DeepEqual(c.Pages, o.Pages) &&
 		reflect.DeepEqual(c.Recipients, o.Recipients) && reflect.DeepEqual(c.Secrets, o.Secrets) && reflect.DeepEqual(c.Logins, o.Logins) &&
 		reflect.DeepEqual(c.Rotas, o.Rotas) && reflect.DeepEqual(c.Revocations, o.Revocations) && slices.Equal(c.Sources, o.Sources) &&
 		reflect.DeepEqual(c.Cluster, o.Cluster) && reflect.DeepEqual(c.Inbound, o.Inbound) && slices.Equal(c.Swaps, o.Swaps) && slices.Equal(c.Absences, o.Absences) &&

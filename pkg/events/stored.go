@@ -27,6 +27,17 @@ func (d *Definition) Owner() string {
 	return d.From
 }
 
+// joinedGroups returns the groups that stored checks name, with their hosts; nil if there are none.
+func joinedGroups(all []Contribution) Groups {
+	hosts := map[string]HostFile{}
+	if i := slices.IndexFunc(all, func(c Contribution) bool { return c.Node == StoreName }); i >= 0 {
+		for _, h := range all[i].Hosts {
+			hosts[h.Host] = h
+		}
+	}
+	return groupsOf(hosts)
+}
+
 // Pause says that a stored check doesn't run until somebody resumes it.
 type Pause struct {
 	Check

@@ -1,6 +1,7 @@
 package editor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -76,10 +77,11 @@ func (e *Editor) Run(ctx context.Context) error { return e.publisher.Run(ctx) }
 type Request struct {
 	Who    access.Person
 	Check  events.Check
-	Match  string // the revisions of which the check must have one, with blanks between them, or Any, or None; empty: no condition
-	Unless string // the revisions that it must not have
-	Paused *bool  // for Put; nil: it stays as it is
-	DryRun bool   // do everything but store
+	Match  string  // the revisions of which the check must have one, with blanks between them, or Any, or None; empty: no condition
+	Unless string  // the revisions that it must not have
+	Paused *bool   // for Put; nil: it stays as it is
+	Group  *string // for Put: the group that the check's host joins, or "" for none; nil: it stays as it is
+	DryRun bool    // do everything but store
 }
 
 // Special values of Request.Match.
@@ -119,52 +121,94 @@ func (e *Editor) List(ctx context.Context) ([]store.Check, error) {
 	return slices.DeleteFunc(slices.Clone(all), func(c store.Check) bool { return !c.Exists() }), err
 }
 
-// Put adds a check, or replaces its text. A paused check stays paused, unless the request says otherwise.
+// Put adds a check, or replaces its text. It stays paused, and in its group, unless the request says otherwise.
 func (e *Editor) Put(ctx context.Context, r Request, text string) (Outcome, error) {
-	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
-		if file := fileOf(cat, r.Check); file != nil {
-			return "", "", file.refusal()
-		}
-		if !c.Exists() {
-			c.Definition.Host = spelledHost(cat, r.Check.Host)
-		}
-		parsed, err := e.vet(ctx, cat, c.Definition.Check, text)
-		if err == nil {
-			err = e.fits(ctx, cat, c, parsed, text)
-		}
-		def := parsed.Definition
-		switch {
-		case err != nil:
-			return "", "", err
-		case !c.Exists():
-			action = "added"
-		case c.Text != text || !c.Definition.Equal(&def):
-			action, detail = "changed", differences(c.Definition, def)
-		}
-		c.Text, c.Definition, c.Deleted = text, def, false
-		if r.Paused != nil {
-			also := e.pause(c, r.Who, *r.Paused)
-			if action == "" {
-				action = also
-			} else {
-				detail = strings.Trim(detail+", "+also, ", ")
-			}
-		}
-		return action, detail, nil
-	})
+	return e.one(ctx, r, func(b *batch) edit { return b.put(r, &text) })
 }
 
 // Pause stops a check from running, or lets it run again. The outage of a paused check ends with a removed event that says so.
 func (e *Editor) Pause(ctx context.Context, r Request, paused bool) (Outcome, error) {
-	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
-		switch file := fileOf(cat, r.Check); {
-		case file != nil:
+	r.Paused = &paused
+	return e.one(ctx, r, func(b *batch) edit { return b.put(r, nil) })
+}
+
+// Delete removes a stored check, also one that a file has replaced.
+func (e *Editor) Delete(ctx context.Context, r Request) (Outcome, error) {
+	return e.one(ctx, r, func(b *batch) edit { return b.remove })
+}
+
+// one makes a single change, and publishes it.
+func (e *Editor) one(ctx context.Context, r Request, editOf func(*batch) edit) (Outcome, error) {
+	if err := r.Who.May(access.Editor, r.Check.Host); err != nil {
+		return Outcome{}, err
+	}
+	b, err := e.begin(ctx)
+	if err != nil {
+		return Outcome{}, err
+	}
+	defer b.publish(ctx)
+	return b.change(ctx, r, editOf(b))
+}
+
+// put returns the edit that gives a check what the request says, and a text unless that is nil.
+func (b *batch) put(r Request, text *string) edit {
+	return func(c *store.Check) (action, detail string, err error) {
+		if file := fileOf(b.cat, r.Check); file != nil {
 			return "", "", file.refusal()
-		case !c.Exists():
-			return "", "", missing(cat, r.Check)
 		}
-		return e.pause(c, r.Who, paused), "", nil
-	})
+		if text != nil {
+			action, detail, err = b.write(c, *text)
+		} else if !c.Exists() {
+			err = missing(b.cat, r.Check)
+		}
+		if err != nil {
+			return "", "", err
+		}
+		joined, err := b.join(c, r)
+		if err != nil {
+			return "", "", err
+		}
+		if joined != "" {
+			action = cmp.Or(action, "changed")
+			detail = strings.Trim(detail+", "+joined, ", ")
+		}
+		if r.Paused == nil {
+			return action, detail, nil
+		}
+		paused := b.pause(c, r.Who, *r.Paused)
+		if action == "" {
+			return paused, "", nil
+		}
+		return action, strings.Trim(detail+", "+paused, ", "), nil
+	}
+}
+
+// write gives a check its text.
+func (b *batch) write(c *store.Check, text string) (action, detail string, err error) {
+	if !c.Exists() {
+		c.Definition.Host = spelledHost(b.cat, c.Definition.Host)
+	}
+	parsed, err := b.vet(c.Definition.Check, text)
+	if err != nil {
+		return "", "", err
+	}
+	room, err := b.room()
+	if err == nil {
+		err = room.take(parsed, text)
+	}
+	switch {
+	case err != nil:
+		return "", "", err
+	case !c.Exists():
+		action = "added"
+	case c.Text != text || !c.Definition.Equal(&parsed.Definition):
+		action = "changed"
+		detail = differences(c.Definition, parsed.Definition)
+	}
+	c.Text = text
+	c.Definition = parsed.Definition
+	c.Deleted = false
+	return action, detail, nil
 }
 
 // pause pauses or resumes a check, and returns that action; none if nothing had to change.
@@ -180,59 +224,16 @@ func (e *Editor) pause(c *store.Check, who access.Person, paused bool) (action s
 	return "resumed"
 }
 
-// Delete removes a stored check, also one that a file has replaced.
-func (e *Editor) Delete(ctx context.Context, r Request) (Outcome, error) {
-	return e.change(ctx, r, func(cat events.Catalog, c *store.Check) (action, detail string, err error) {
-		if !c.Exists() {
-			return "", "", missing(cat, r.Check)
-		}
-		if file := fileOf(cat, r.Check); file != nil {
-			detail = "only the stored copy; " + file.Path + " on " + file.Node + " stays in force"
-		}
-		c.Deleted = true
-		return "removed", detail, nil
-	})
-}
-
-// edit changes a check, and returns what the audit is to say about it. No action means that nothing has changed.
-type edit func(events.Catalog, *store.Check) (action, detail string, err error)
-
-// change applies an edit to the newest state of a check, again and again while others are faster.
-func (e *Editor) change(ctx context.Context, r Request, apply edit) (Outcome, error) {
-	if err := r.Who.May(access.Editor, r.Check.Host); err != nil {
-		return Outcome{}, err
+// remove is the edit that deletes a check.
+func (b *batch) remove(c *store.Check) (action, detail string, err error) {
+	if !c.Exists() {
+		return "", "", missing(b.cat, c.Definition.Check)
 	}
-	cat, err := e.o.Bus.Catalog(ctx)
-	if err != nil {
-		return Outcome{}, err
+	if file := fileOf(b.cat, c.Definition.Check); file != nil {
+		detail = "only the stored copy; " + file.Path + " on " + file.Node + " stays in force"
 	}
-	if err := mayAffect(r.Who, cat, r.Check); err != nil {
-		return Outcome{}, err
-	}
-	var action string
-	c, err := e.store.Update(ctx, r.Check, func(c *store.Check) (what store.AuditEntry, err error) {
-		before := *c
-		var detail string
-		action, detail, err = apply(cat, c)
-		if err == nil {
-			err = r.Matches(before)
-		}
-		if len(c.Unaudited) > 0 { // This may repeat a request that got an error, although it was stored.
-			e.publisher.Again()
-		}
-		if err != nil || r.DryRun {
-			return store.AuditEntry{}, err
-		}
-		return store.AuditEntry{Time: e.o.Now(), By: r.Who.Name, Action: action, Detail: detail, Node: e.o.Node}, nil
-	})
-	stored := err == nil && action != "" && !r.DryRun
-	if store.MayBeStored(err) || stored && e.publisher.Publish(ctx) != nil {
-		e.publisher.Again() // It may be stored, and then counts. Run finishes the work.
-	}
-	if _, refused := refusal.As(err); err != nil && !refused {
-		return Outcome{}, err
-	}
-	return Outcome{c, action}, err
+	c.Deleted = true
+	return "removed", detail, nil
 }
 
 // Matches returns nil if a check meets the request's conditions.

@@ -23,7 +23,7 @@ func (e *Editor) Previewed(ctx context.Context, who access.Person, f Form) Form 
 	if err != nil || len(problems) > 0 {
 		return f
 	}
-	run, err := e.allowed().Allow(publish.Restricted(parsed.Definition, cat).Run)
+	run, err := e.readEditors().Allow(publish.Restricted(parsed.Definition, cat).Run)
 	if err != nil {
 		return f
 	}
@@ -38,8 +38,8 @@ func (e *Editor) Previewed(ctx context.Context, who access.Person, f Form) Form 
 	return f
 }
 
-// allowed returns what this node's editors.yaml says.
-func (e *Editor) allowed() (allowed confdir.Editors) {
+// readEditors returns what this node's editors.yaml says.
+func (e *Editor) readEditors() (allowed confdir.Editors) {
 	if e.o.Config != "" {
 		allowed, _ = confdir.ReadEditors(os.DirFS(e.o.Config)) // The scheduler reports its mistakes.
 	}

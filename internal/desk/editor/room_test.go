@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -39,10 +40,13 @@ func TestRoomForAllHosts(t *testing.T) {
 		c.Definition.Check = events.Check{Host: fmt.Sprint("web", i), Test: "ping"}
 		all = append(all, c)
 	}
-	if err := room(all[:63], all[63]); err != nil {
+	add := func(n int) error {
+		return newRoom(all[:n], events.Catalog{}).take(confdir.CheckText{Definition: all[n].Definition}, all[n].Text)
+	}
+	if err := add(63); err != nil {
 		t.Error(err)
 	}
-	if err := room(all[:64], all[64]); status(err) != http.StatusUnprocessableEntity {
+	if err := add(64); status(err) != http.StatusUnprocessableEntity {
 		t.Errorf("beyond the room: %v", err)
 	}
 }

@@ -57,19 +57,19 @@ func (e *Editor) TryText(ctx context.Context, who access.Person, c events.Check,
 	if err := who.May(access.Editor, c.Host); err != nil {
 		return Tried{}, err
 	}
-	cat, err := e.o.Bus.Catalog(ctx)
+	b, err := e.begin(ctx)
 	if err != nil {
 		return Tried{}, err
 	}
-	c.Host = spelledHost(cat, c.Host)
-	parsed, err := e.vet(ctx, cat, c, text)
+	c.Host = spelledHost(b.cat, c.Host)
+	parsed, err := b.vet(c, text)
 	if err != nil {
 		return Tried{}, err
 	}
 	if beat.Is(parsed.Run) {
 		return Tried{}, refusal.New(refusal.Invalid, "a heartbeat check can't be tried: it waits for its job; save it, and send a beat")
 	}
-	return e.run(ctx, cat.Resolved(publish.Restricted(parsed.Definition, cat)), tryTest)
+	return e.run(ctx, b.cat.Resolved(publish.Restricted(parsed.Definition, b.cat)), tryTest)
 }
 
 // run runs a definition under the name of a test.
@@ -106,7 +106,7 @@ func (e *Editor) run(ctx context.Context, d events.Definition, test string) (Tri
 }
 
 // sites returns the site of each node. A member that is down counts as a site of its own, so that checks can be edited during its absence.
-func (e *Editor) sites(ctx context.Context) (map[string]string, error) {
+func (e *Editor) sites(ctx context.Context, cat events.Catalog) (map[string]string, error) {
 	up, err := view.ListenForNodes(ctx, e.o.Bus)
 	if err != nil {
 		return nil, err
@@ -124,6 +124,9 @@ func (e *Editor) sites(ctx context.Context) (map[string]string, error) {
 	}
 	for _, p := range up {
 		sites[p.Node] = p.Site
+	}
+	for _, n := range cat.Known { // A remote prober may be down.
+		sites[n.Node] = n.Site
 	}
 	return sites, nil
 }

@@ -1,7 +1,6 @@
 package editor
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,7 +13,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
-	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/plugins"
 )
@@ -31,23 +29,20 @@ const (
 const reservedPrefix = "dmonitor-"
 
 // vet returns the definition for a text, or all that is wrong with it.
-func (e *Editor) vet(ctx context.Context, cat events.Catalog, c events.Check, text string) (confdir.CheckText, error) {
+func (b *batch) vet(c events.Check, text string) (confdir.CheckText, error) {
 	if len(text) > MaxText {
 		return confdir.CheckText{}, refusal.Newf(refusal.TooLarge, "the file has %d bytes; at most %d are allowed", len(text), MaxText)
 	}
-	parsed, problems := confdir.ParseCheckText(c, []byte(text), e.o.Defaults)
+	parsed, problems := confdir.ParseCheckText(c, []byte(text), b.o.Defaults)
 	if len(problems) > 0 {
 		return confdir.CheckText{}, mistakes(problems)
 	}
-	v := vetting{CheckText: parsed, catalog: cat, allowed: e.allowed()}
-	v.Definition = cat.Resolved(parsed.Definition)
+	v := vetting{CheckText: parsed, catalog: b.cat, allowed: b.allowed(), knownRecipients: b.recipients}
+	v.Definition = b.cat.Resolved(parsed.Definition)
 	if parsed.Lines["nodes"]+parsed.Lines["agree"] > 0 || v.CheckFrom {
 		var err error
-		if v.sites, err = e.sites(ctx); err != nil {
+		if v.sites, err = b.sites(); err != nil {
 			return confdir.CheckText{}, err
-		}
-		for _, n := range cat.Known { // A remote prober may be down.
-			v.sites[n.Node] = n.Site
 		}
 	}
 	if problems := v.judge(); len(problems) > 0 {
@@ -63,6 +58,8 @@ type vetting struct {
 	allowed  confdir.Editors
 	sites    map[string]string // of all nodes, also of those that are down; nil: the check has neither nodes nor its own agree
 	problems confdir.Problems
+
+	knownRecipients func() []string // see Recipients
 }
 
 func (v *vetting) judge() confdir.Problems {
@@ -128,7 +125,7 @@ func (v *vetting) recipients() {
 	if len(v.Recipients) == 0 {
 		return
 	}
-	known := Recipients(v.catalog)
+	known := v.knownRecipients()
 	for _, r := range v.Recipients {
 		switch file := v.catalog.Recipient(r); {
 		case slices.ContainsFunc(known, func(k string) bool { return events.SameRecipient(k, r) }):
@@ -204,28 +201,6 @@ func (v *vetting) plugin() {
 		remedy = "without a line plugin:, url: or expect:, the check's name chooses the plugin"
 	}
 	v.report(keys[max(i, 0)], err.Error(), remedy)
-}
-
-// fits refuses what doesn't go together with the other checks.
-func (e *Editor) fits(ctx context.Context, cat events.Catalog, c *store.Check, def confdir.CheckText, text string) error {
-	all, err := e.List(ctx)
-	if err != nil {
-		return err
-	}
-	if !c.Exists() && len(all) >= MaxChecks {
-		return refusal.Newf(refusal.Invalid, "%d checks are stored, and no more are allowed; turn some into files with dmonitor export", len(all))
-	}
-	if err := room(all, store.Check{Definition: def.Definition, Text: text}); err != nil {
-		return err
-	}
-	id := beatID(def.Definition)
-	taken := func(d events.Definition) bool { return d.Check != def.Check && beatID(d) == id }
-	if id != "" && (slices.ContainsFunc(cat.Definitions(), taken) || slices.ContainsFunc(all, func(o store.Check) bool { return taken(o.Definition) })) {
-		return mistakes(confdir.Problems{{
-			File: confdir.FileOf(def.Definition), Line: def.Lines["id"], Message: "id: another check has it, and beats would count for neither", Remedy: "use a new one",
-		}})
-	}
-	return nil
 }
 
 func beatID(d events.Definition) string {

@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -24,6 +25,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/source"
@@ -165,17 +167,16 @@ func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
 	want.Swaps, want.Absences, want.Time = book.Swaps, book.Absences, p.o.Now()
 	switch {
 	case isPublished(want, cat):
-	case len(want.Checks)+len(want.Paused)+len(want.Swaps)+len(want.Absences) > 0:
+	case len(want.Checks)+len(want.Paused)+len(want.Hosts)+len(want.Swaps)+len(want.Absences) > 0:
 		err = p.o.Bus.PutContribution(ctx, want)
 	default:
 		if _, err = p.o.Bus.DropContribution(ctx, events.StoreName); errors.Is(err, bus.ErrNotFound) {
 			err = nil
 		}
 	}
-	for _, c := range all {
-		if failed := p.checks.Audit(ctx, c); failed != nil {
-			return err, failed
-		}
+	changed := slices.DeleteFunc(slices.Clone(all), func(c store.Check) bool { return len(c.Unaudited) == 0 })
+	if _, failed := desk.Each(changed, func(c store.Check) (any, error) { return nil, p.checks.Audit(ctx, c) }); failed != nil {
+		return err, failed
 	}
 	return err, duties.Tidy(ctx, book, seq, want.Time)
 }
@@ -200,7 +201,7 @@ func (p *Publisher) withAuto(ctx context.Context) ([]store.Check, error) {
 
 // contribution returns what is to be published: the stored checks that no file defines. Released nodes would call the others conflicts.
 func contribution(all []store.Check, cat events.Catalog) events.Contribution {
-	want := events.Contribution{Node: events.StoreName}
+	want := events.Contribution{Node: events.StoreName, Hosts: joined(all)}
 	if len(all) == 0 {
 		return want
 	}
@@ -238,6 +239,24 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 	return want
 }
 
+// joined returns the hosts that stored checks put into groups. A paused check counts, so that people find it by its group. So does one that
+// a file has replaced: the file can't name a group, and the host would leave its customer's page.
+func joined(all []store.Check) (hosts []events.HostFile) {
+	for _, c := range all { // They are sorted by host.
+		if c.Group == "" {
+			continue
+		}
+		if len(hosts) == 0 || hosts[len(hosts)-1].Host != c.Definition.Host {
+			hosts = append(hosts, events.HostFile{Host: c.Definition.Host})
+		}
+		h := &hosts[len(hosts)-1]
+		if !slices.Contains(h.Groups, c.Group) && len(h.Groups) < events.MaxGroups { // With more, nothing could be published.
+			h.Groups = append(h.Groups, c.Group)
+		}
+	}
+	return hosts
+}
+
 // Restricted returns a stored check as the nodes get it. A heartbeat check runs nothing, so it needs no restriction. Nor does
 // a check that is off after a restore.
 func Restricted(d events.Definition, cat events.Catalog) events.Definition {
@@ -261,6 +280,9 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 				return false
 			}
 		}
+	}
+	if !reflect.DeepEqual(cat.Joined, wanted.Joined) {
+		return false
 	}
 	samePause := func(a, b events.Pause) bool {
 		job, wantedJob := cat.Stopped[a.Check], wanted.Stopped[b.Check]

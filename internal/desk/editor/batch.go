@@ -1,0 +1,106 @@
+package editor
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// batch has what the changes of one call share. Each of its functions asks once, when the first change needs the answer. Changes may be made
+// side by side.
+type batch struct {
+	*Editor
+	cat events.Catalog
+
+	allowed    func() confdir.Editors
+	recipients func() []string
+	sites      func() (map[string]string, error) // see Editor.sites
+	nodes      func() ([]feature.Node, error)
+	room       func() (*room, error)
+
+	stored atomic.Bool // something waits for publish
+}
+
+// begin reads the configuration for some changes.
+func (e *Editor) begin(ctx context.Context) (*batch, error) {
+	cat, err := e.o.Bus.Catalog(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &batch{
+		Editor:     e,
+		cat:        cat,
+		allowed:    sync.OnceValue(e.readEditors),
+		recipients: sync.OnceValue(func() []string { return Recipients(cat) }),
+		sites:      sync.OnceValues(func() (map[string]string, error) { return e.sites(ctx, cat) }),
+		nodes:      sync.OnceValues(func() ([]feature.Node, error) { return feature.Nodes(ctx, e.o.Bus) }),
+		room: sync.OnceValues(func() (*room, error) {
+			all, err := e.List(ctx)
+			return newRoom(all, cat), err
+		}),
+	}, nil
+}
+
+// edit changes a check, and returns what the audit is to say about it. No action means that nothing has changed.
+type edit func(*store.Check) (action, detail string, err error)
+
+// change applies an edit to the newest state of a check, again and again while others are faster.
+func (b *batch) change(ctx context.Context, r Request, apply edit) (Outcome, error) {
+	if err := r.Who.May(access.Editor, r.Check.Host); err != nil {
+		return Outcome{}, err
+	}
+	if err := mayAffect(r.Who, b.cat, r.Check); err != nil {
+		return Outcome{}, err
+	}
+	var action string
+	c, err := b.store.Update(ctx, r.Check, func(c *store.Check) (what store.AuditEntry, err error) {
+		before := *c
+		var detail string
+		action, detail, err = apply(c)
+		if err == nil {
+			err = r.Matches(before)
+		}
+		if len(c.Unaudited) > 0 { // This may repeat a request that got an error, although it was stored.
+			b.publisher.Again()
+		}
+		if err != nil || r.DryRun {
+			return store.AuditEntry{}, err
+		}
+		return store.AuditEntry{Time: b.o.Now(), By: r.Who.Name, Action: action, Detail: detail, Node: b.o.Node}, nil
+	})
+	if err == nil && action != "" && !r.DryRun {
+		b.stored.Store(true)
+	}
+	if store.MayBeStored(err) {
+		b.publisher.Again() // If it is stored, it counts. Run finishes the work.
+	}
+	if _, refused := refusal.As(err); err != nil && !refused {
+		return Outcome{}, err
+	}
+	return Outcome{c, action}, err
+}
+
+// publish puts in force what the batch has stored.
+func (b *batch) publish(ctx context.Context) {
+	if b.stored.Load() {
+		_ = b.publisher.Publish(ctx) // After an error, Run goes on trying.
+	}
+}
+
+// keepsGroups refuses a group while a node of the last release may come to write the check's record. It would drop the group.
+func (b *batch) keepsGroups() error {
+	nodes, err := b.nodes()
+	for _, n := range nodes {
+		if !n.Prober && n.Format < events.Format {
+			return refusal.Newf(refusal.Conflict, "node %s runs an older release, which would lose the group; upgrade it first", n.Name)
+		}
+	}
+	return err
+}

@@ -1,0 +1,79 @@
+package editor
+
+import (
+	"context"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/desk"
+	"github.com/dmonitor/dmonitor/internal/rules/refusal"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// Change is what Many does to one check. What is nil stays as it is.
+type Change struct {
+	Check  events.Check
+	Match  string  // as in Request
+	Text   *string // its file; without one, the check must exist
+	Paused *bool
+	Group  *string // as in Request
+	Delete bool    // the fields after Match don't count
+}
+
+// Result is what became of a Change.
+type Result struct {
+	Name events.Check // as the change spells it
+	Outcome
+	Refused error // why this check was left alone; FileIn and MistakesIn can read it
+}
+
+// Many saves, pauses or deletes checks side by side, and publishes once. It returns a result for each change, in their order. A check that is
+// refused stops no other one. An error means that the cluster has failed: the results are then those that are certain.
+func (e *Editor) Many(ctx context.Context, who access.Person, changes []Change, dryRun bool) ([]Result, error) {
+	if err := who.May(access.Editor); err != nil {
+		return nil, err
+	}
+	b, err := e.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer b.publish(ctx)
+	return desk.Each(changes, func(c Change) (Result, error) {
+		r := Request{Who: who, Check: c.Check, Match: c.Match, Paused: c.Paused, Group: c.Group, DryRun: dryRun}
+		apply := b.put(r, c.Text)
+		if c.Delete {
+			apply = b.remove
+		}
+		done, err := b.change(ctx, r, apply)
+		if _, refused := refusal.As(err); refused {
+			return Result{Name: c.Check, Outcome: Outcome{Check: done.Check}, Refused: err}, nil
+		}
+		return Result{Name: c.Check, Outcome: done}, err
+	})
+}
+
+// MayGroup returns nil if a person may put hosts into groups, or take them out. Groups carry rights, so that needs an editor of all hosts.
+func MayGroup(who access.Person) error {
+	if who.Is(access.Editor) && !who.Can(access.Editor, access.Everything) {
+		return refusal.Newf(refusal.Forbidden, "Groups carry rights, so only people without a limit of hosts may set them, and %s has one.", who.Name)
+	}
+	return who.May(access.Editor)
+}
+
+// join gives a check the group that the request names, and returns what the audit is to say; nothing if the check has that group.
+func (b *batch) join(c *store.Check, r Request) (detail string, err error) {
+	if r.Group == nil || *r.Group == c.Group {
+		return "", nil
+	}
+	if err := MayGroup(r.Who); err != nil {
+		return "", err
+	}
+	c.Group = *r.Group
+	if c.Group == "" {
+		return "no group", nil
+	}
+	if err := events.ValidateGroup(c.Group); err != nil {
+		return "", refusal.New(refusal.Invalid, err.Error())
+	}
+	return "group " + c.Group, b.keepsGroups()
+}
