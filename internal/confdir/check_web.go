@@ -3,8 +3,10 @@ package confdir
 import (
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
@@ -145,7 +147,10 @@ func (w *webFile) set(f field) {
 }
 
 func (w *webFile) setText(f field, text string) {
+	isURL := f.key == "url" || slices.Contains(stepMethods, f.key)
 	switch {
+	case isURL && HasWhiteSpace(strings.TrimSpace(text)):
+		w.report(f.line, f.key+": the URL has white space", "write one URL, with %20 for a space")
 	case f.key == "body":
 		w.body(f, text)
 	case f.key == "redirects":
@@ -159,6 +164,15 @@ func (w *webFile) setText(f field, text string) {
 	default:
 		w.add(f.key, f.line, f.key, strings.TrimSpace(text))
 	}
+}
+
+// placeholder matches one such as {{ secret.key }}.
+var placeholder = regexp.MustCompile(`\{\{[^{}\n]*\}\}`)
+
+// HasWhiteSpace reports whether a URL has white space outside of its placeholders. It may be several URLs, of which only the first would be
+// requested.
+func HasWhiteSpace(url string) bool {
+	return strings.ContainsFunc(placeholder.ReplaceAllString(url, ""), unicode.IsSpace)
 }
 
 // add adds an entry that comes from a key in a line.

@@ -54,6 +54,7 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 		before, indent, method := f.text.Len(), "", cmp.Or(strings.ToUpper(r.method), "GET")
 		path, query, _ := strings.Cut(rest, "?")
 		rest = strings.TrimSuffix(f.path(path)+"?"+f.form(query), "?")
+		rest = strings.ReplaceAll(rest, " ", "%20")
 		switch {
 		case len(steps) == 1:
 			f.line("", "url", u.String()+rest)
