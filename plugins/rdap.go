@@ -67,14 +67,11 @@ func (r *registry) lookUp(ctx context.Context, name string) (registration, error
 	}
 	server := r.server
 	if server == "" {
-		list, err := r.get(ctx, client, r.bootstrap)
-		if err == nil && list.code != http.StatusOK {
-			err = list.refusal()
-		}
+		list, err := r.list(ctx)
 		if err != nil {
-			return registration{}, fmt.Errorf("read the list of registries: %w", err)
+			return registration{}, err
 		}
-		if server, err = serverFor(list.body, name); err != nil {
+		if server, err = serverFor(list, name); err != nil {
 			return registration{}, err
 		}
 	}
@@ -94,6 +91,22 @@ func (r *registry) lookUp(ctx context.Context, name string) (registration, error
 	}
 	found.source = a.host
 	return found, nil
+}
+
+// list returns the list of registries.
+func (r *registry) list(ctx context.Context) ([]byte, error) {
+	client, err := r.client()
+	if err != nil {
+		return nil, err
+	}
+	list, err := r.get(ctx, client, r.bootstrap)
+	if err == nil && list.code != http.StatusOK {
+		err = list.refusal()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the list of registries: %w", err)
+	}
+	return list.body, nil
 }
 
 func (r *registry) client() (*http.Client, error) {

@@ -61,7 +61,9 @@ func lists(entry, dir string) bool {
 var impure = []string{"os", "net", "log", "math/rand", "crypto/rand", "syscall", "unsafe", "plugin", "testing", "runtime"}
 
 // harmless may be imported all the same: they only parse text.
-var harmless = []string{"net/url", "net/netip", "golang.org/x/text/encoding/unicode", "golang.org/x/text/transform"}
+var harmless = []string{
+	"net/url", "net/netip", "golang.org/x/text/encoding/unicode", "golang.org/x/text/transform", "golang.org/x/net/idna", "golang.org/x/net/publicsuffix",
+}
 
 // clockFuncs are the functions of package time that read the clock or wait.
 var clockFuncs = []string{"Now", "Since", "Until", "After", "AfterFunc", "Sleep", "Tick", "NewTimer", "NewTicker"}

@@ -39,13 +39,24 @@ func (e *Editor) begin(ctx context.Context) (*batch, error) {
 		cat:        cat,
 		allowed:    sync.OnceValue(e.readEditors),
 		recipients: sync.OnceValue(func() []string { return Recipients(cat) }),
-		sites:      sync.OnceValues(func() (map[string]string, error) { return e.sites(ctx, cat) }),
-		nodes:      sync.OnceValues(func() ([]feature.Node, error) { return feature.Nodes(ctx, e.o.Bus) }),
-		room: sync.OnceValues(func() (*room, error) {
+		sites:      askOnce(func() (map[string]string, error) { return e.sites(ctx, cat) }),
+		nodes:      askOnce(func() ([]feature.Node, error) { return feature.Nodes(ctx, e.o.Bus) }),
+		room: askOnce(func() (*room, error) {
 			all, err := e.List(ctx)
 			return newRoom(all, cat), err
 		}),
 	}, nil
+}
+
+// askOnce is sync.OnceValues for a question to the bus. The others wait for a channel, because fake time stands still for a mutex.
+func askOnce[T any](ask func() (T, error)) func() (T, error) {
+	answer := sync.OnceValues(ask)
+	turn := make(chan struct{}, 1)
+	return func() (T, error) {
+		turn <- struct{}{}
+		defer func() { <-turn }()
+		return answer()
+	}
 }
 
 // edit changes a check, and returns what the audit is to say about it. No action means that nothing has changed.
@@ -92,15 +103,4 @@ func (b *batch) publish(ctx context.Context) {
 	if b.stored.Load() {
 		_ = b.publisher.Publish(ctx) // After an error, Run goes on trying.
 	}
-}
-
-// keepsGroups refuses a group while a node of the last release may come to write the check's record. It would drop the group.
-func (b *batch) keepsGroups() error {
-	nodes, err := b.nodes()
-	for _, n := range nodes {
-		if !n.Prober && n.Format < events.Format {
-			return refusal.Newf(refusal.Conflict, "node %s runs an older release, which would lose the group; upgrade it first", n.Name)
-		}
-	}
-	return err
 }

@@ -31,6 +31,8 @@ type Options struct {
 	Now      func() time.Time
 	Problems problem.Reporter
 	Metrics  prometheus.Registerer
+
+	Registries string // the URL of the list of domain registries; empty: IANA's
 }
 
 // Editor is the way to the stored checks.

@@ -14,6 +14,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/latin"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/setting"
+	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -47,6 +48,8 @@ type Form struct {
 	Interval, Agree, Timeout, Retries, For, Recipients, Note string
 
 	Text string // of KindText
+
+	Group string // which the host joins; it is not in the file
 }
 
 // Rule is a condition of a web check.
@@ -79,8 +82,11 @@ func (f Form) Pasted() Form {
 	if f.Kind == KindHost && strings.Contains(f.Host, "://") {
 		f.Kind, f.URL, f.Host = KindURL, f.Host, ""
 	}
-	if f.URL != "" && !strings.Contains(f.URL, "://") && f.URL[0] != '/' {
-		f.URL = "https://" + f.URL
+	if f.URL != "" && !f.IsList() {
+		f.URL = completeURL(f.URL)
+	}
+	if events.ValidateGroup(f.Group) != nil {
+		f.Group = cmp.Or(nameOf(f.Group), f.Group)
 	}
 	if host, port, err := net.SplitHostPort(f.Host); err == nil && f.Kind == KindHost && f.Port == "" {
 		f.Host, f.Port = host, port
@@ -92,6 +98,37 @@ func (f Form) Pasted() Form {
 		f.Host = cmp.Or(nameOf(f.Host), f.Host)
 	}
 	return f.withZoneApart()
+}
+
+// completeURL gives an address its scheme, and its host the form that the DNS has.
+func completeURL(address string) string {
+	if !strings.Contains(address, "://") && address[0] != '/' {
+		address = "https://" + address
+	}
+	if u, err := url.Parse(address); err == nil && events.ValidateHost(u.Hostname()) != nil {
+		if ascii, ok := confdir.ASCIIHost(u.Hostname()); ok {
+			return strings.Replace(address, u.Hostname(), ascii, 1)
+		}
+	}
+	return address
+}
+
+// IsList reports whether the field for a URL has more than one plain address. Such a form is for AddList.
+func (f Form) IsList() bool {
+	if f.Kind != KindURL {
+		return false
+	}
+	if confdir.HasWhiteSpace(f.URL) || strings.IndexAny(f.URL, `<"`) == 0 {
+		return true
+	}
+	list, err := sitelist.Read(f.URL)
+	return err != nil || len(list.Sites) > 1
+}
+
+// Sample returns the form of a list with one address that stands for all.
+func (f Form) Sample() Form {
+	f.URL = "https://www.example.com/"
+	return f
 }
 
 // withZoneApart moves a time zone from the end of the schedule into its own field.
@@ -171,11 +208,7 @@ func (e *Editor) Named(ctx context.Context, who access.Person, f Form) Form {
 		return f
 	}
 	run, _ := other.Unwrap()
-	isSameService := slices.ContainsFunc(run.Args, func(arg string) bool {
-		address, isURL := strings.CutPrefix(arg, "--url=")
-		return isURL && portOf(address) == port
-	})
-	if !isSameService {
+	if portOf(urlOf(run)) != port {
 		f.Test = c.Test[:min(len(c.Test), events.MaxTestLen-len("-65535"))] + "-" + port
 	}
 	return f

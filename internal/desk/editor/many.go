@@ -38,6 +38,10 @@ func (e *Editor) Many(ctx context.Context, who access.Person, changes []Change, 
 		return nil, err
 	}
 	defer b.publish(ctx)
+	return b.many(ctx, who, changes, dryRun)
+}
+
+func (b *batch) many(ctx context.Context, who access.Person, changes []Change, dryRun bool) ([]Result, error) {
 	return desk.Each(changes, func(c Change) (Result, error) {
 		r := Request{Who: who, Check: c.Check, Match: c.Match, Paused: c.Paused, Group: c.Group, DryRun: dryRun}
 		apply := b.put(r, c.Text)
@@ -65,15 +69,26 @@ func (b *batch) join(c *store.Check, r Request) (detail string, err error) {
 	if r.Group == nil || *r.Group == c.Group {
 		return "", nil
 	}
-	if err := MayGroup(r.Who); err != nil {
-		return "", err
-	}
 	c.Group = *r.Group
 	if c.Group == "" {
-		return "no group", nil
+		return "no group", MayGroup(r.Who)
 	}
-	if err := events.ValidateGroup(c.Group); err != nil {
-		return "", refusal.New(refusal.Invalid, err.Error())
+	return "group " + c.Group, b.vetGroup(r.Who, c.Group)
+}
+
+// vetGroup returns nil if a person may give checks a group. A node of the last release would drop the group when it writes a check's record.
+func (b *batch) vetGroup(who access.Person, group string) error {
+	if err := MayGroup(who); err != nil {
+		return err
 	}
-	return "group " + c.Group, b.keepsGroups()
+	if err := events.ValidateGroup(group); err != nil {
+		return refusal.New(refusal.Invalid, err.Error())
+	}
+	nodes, err := b.nodes()
+	for _, n := range nodes {
+		if !n.Prober && n.Format < events.Format {
+			return refusal.Newf(refusal.Conflict, "node %s runs an older release, which would lose the group; upgrade it first", n.Name)
+		}
+	}
+	return err
 }

@@ -1,0 +1,181 @@
+package editor
+
+import (
+	"context"
+	"maps"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
+	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/plugins"
+)
+
+const domainPlugin = "domain"
+
+// planner decides which checks a list needs, and names them.
+type planner struct {
+	ListRequest
+	cat      events.Catalog
+	taken    map[events.Check]bool  // with hosts in lower case
+	existing map[string]store.Check // by the URL or the domain that they check; that of a file has no revision
+}
+
+func newPlanner(r ListRequest, cat events.Catalog, stored []store.Check) *planner {
+	p := &planner{ListRequest: r, cat: cat, taken: map[events.Check]bool{}, existing: map[string]store.Check{}}
+	for _, c := range stored {
+		p.note(c)
+	}
+	for _, d := range cat.Definitions() {
+		if !d.Stored() {
+			p.note(store.Check{Definition: d})
+		}
+	}
+	return p
+}
+
+// note remembers a check that exists.
+func (p *planner) note(c store.Check) {
+	p.taken[inLowerCase(c.Definition.Check)] = true
+	run, _ := c.Definition.Unwrap()
+	if run.Plugin == domainPlugin {
+		p.existing[sitelist.Domain(run.Host)] = c
+	}
+	if site, err := sitelist.Parse(urlOf(run)); err == nil && events.SameHost(site.Host, run.Host) {
+		p.existing[site.URL] = c
+	}
+}
+
+// site returns the web check of a site.
+func (p *planner) site(s sitelist.Site) Item {
+	it := Item{Line: s.Line, What: s.URL, Fate: FateNew, form: p.Form}
+	other, exists := p.existing[s.URL]
+	var path string
+	if u, err := url.Parse(s.URL); err == nil { // Otherwise, saving says what is wrong.
+		path = u.Path
+	}
+	it.Check = other.Definition.Check
+	if !exists {
+		it.Check = p.freeName(s.Host, TestOfPath(path), s.Port)
+	}
+	it.form.URL, it.form.Host, it.form.Test = s.URL, it.Check.Host, it.Check.Test
+	if err := p.Who.May(access.Editor, s.Host); err != nil {
+		it.refuse(err)
+		return it
+	}
+	if exists {
+		it.Fate, it.Note = p.fateOf(other)
+		it.revision = other.Revision
+	}
+	if shared := p.otherGroup(s.Host); shared != "" && it.Fate != FateExists {
+		it.Note = "its host is in the group " + shared + ", too, and both groups get all checks of the host"
+	}
+	return it
+}
+
+// fateOf says what becomes of a check that the list has again. One customer's check is never moved to another customer.
+func (p *planner) fateOf(c store.Check) (fate Fate, note string) {
+	group := p.Form.Group
+	switch {
+	case group == "" || p.cat.Groups.Has(group, c.Definition.Host):
+	case !c.Exists():
+		return FateExists, "a file defines it; to put its host into the group, write it into " + confdir.GroupsDir + "/" + group + "/" + confdir.HostListFile
+	case c.Group != "":
+		return FateExists, "it stays in the group " + c.Group
+	default:
+		return FateJoins, ""
+	}
+	if c.Pause != nil {
+		return FateExists, "it stays paused"
+	}
+	return FateExists, ""
+}
+
+// otherGroup returns a group besides the list's that stored checks have given a host; empty if there is none, or the list has no group.
+func (p *planner) otherGroup(host string) string {
+	for _, group := range slices.Sorted(maps.Keys(p.cat.Joined)) {
+		if p.Form.Group != "" && group != p.Form.Group && p.cat.Joined.Has(group, host) {
+			return group
+		}
+	}
+	return ""
+}
+
+// freeName returns a name that no other check of the host has, and takes it. The port, or else a number, tells checks of one path apart.
+func (p *planner) freeName(host, test, port string) events.Check {
+	c := events.Check{Host: host, Test: test}
+	stem := test[:min(len(test), events.MaxTestLen-len("-65535"))] + "-"
+	if p.taken[c] && port != "" {
+		c.Test = stem + port
+	}
+	for n := 2; p.taken[c]; n++ {
+		c.Test = stem + strconv.Itoa(n)
+	}
+	p.taken[c] = true
+	return c
+}
+
+// domains returns a check for each registered domain of the sites. It belongs to the domain's own host if the list has that, or else to the
+// first site. Suppose an agency gives each customer a name below its own domain: the agency's host must not join a customer's group.
+// The check names no group, so its host stays in one only as long as its site does.
+func (p *planner) domains(sites []Item) (all []Item) {
+	at := map[string]int{}
+	for _, site := range sites {
+		host := strings.ToLower(site.Check.Host)
+		domain := sitelist.Domain(host)
+		if domain == "" || site.Fate == FateRefused {
+			continue
+		}
+		it := Item{Line: site.Line, What: domain, Fate: FateNew, Check: events.Check{Host: host}}
+		it.form = Form{Kind: KindHost, Plugin: domainPlugin, Recipients: p.Form.Recipients}
+		if i, seen := at[domain]; !seen {
+			at[domain] = len(all)
+			all = append(all, it)
+		} else if host == domain {
+			all[i] = it
+		}
+	}
+	for i := range all {
+		it := &all[i]
+		if other, exists := p.existing[it.What]; exists {
+			it.Check, it.Fate = other.Definition.Check, FateExists
+			continue
+		}
+		it.Check = p.freeName(it.Check.Host, domainPlugin, "")
+		it.form.Test = it.Check.Test
+	}
+	return all
+}
+
+// askRegistries leaves out the new checks of domains that would be blind.
+func (e *Editor) askRegistries(ctx context.Context, domains []Item) {
+	var names []string
+	var asked []*Item
+	for i, it := range domains {
+		if it.Fate == FateNew {
+			names = append(names, it.What)
+			asked = append(asked, &domains[i])
+		}
+	}
+	for i, err := range plugins.AskRegistries(ctx, names, e.o.Registries, os.Getenv) {
+		if err != nil {
+			asked[i].Fate, asked[i].Note = FateLeftOut, err.Error()
+		}
+	}
+}
+
+// urlOf returns the URL of a web check; empty for another check.
+func urlOf(run events.Run) string {
+	for _, arg := range run.Args {
+		if address, isURL := strings.CutPrefix(arg, "--url="); isURL && run.Plugin == events.WebPlugin {
+			return address
+		}
+	}
+	return ""
+}
