@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
@@ -18,14 +21,9 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	if len(due) == 0 {
 		return nil
 	}
-	stored := map[string]store.StoredPage{}
-	for name := range due {
-		p, err := d.store.Page(ctx, name)
-		if err != nil {
-			return err
-		}
-		stored[name] = p
-		d.remember(p)
+	stored, err := d.readFromLeader(ctx, slices.Collect(maps.Keys(due)))
+	if err != nil {
+		return err
 	}
 	cat, err := d.bus.Catalog(ctx)
 	if err == nil {
@@ -46,21 +44,55 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	for name, p := range stored {
 		sure.Records[name] = p.Record
 	}
+	var writing errgroup.Group
+	writing.SetLimit(pagesAtOnce)
 	for name, r := range sure.Advance() {
-		p, ok := stored[name]
-		if !ok {
-			continue
-		}
-		p.Record = r
-		if seq, failed := d.store.PutPage(ctx, p); failed == nil {
-			d.remember(store.StoredPage{Name: name, Record: r, Seq: seq})
-		} else if !errors.Is(failed, bus.ErrConflict) {
-			err = errors.Join(err, failed)
+		if p, ok := stored[name]; ok {
+			p.Record = r
+			writing.Go(func() error { return d.putPage(ctx, p) })
 		}
 	}
+	err = writing.Wait()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f.Records, f.Updates, f.Outages, f.Now = d.last.Records, sure.Updates, sure.Outages, sure.Now
+	return err
+}
+
+// pagesAtOnce is how many records are read or written side by side. All pages change when a day ends, and nodes may be far apart.
+const pagesAtOnce = 32
+
+// readFromLeader returns the latest records of some pages, by name.
+func (d *Desk) readFromLeader(ctx context.Context, names []string) (map[string]store.StoredPage, error) {
+	found := make([]store.StoredPage, len(names))
+	var reading errgroup.Group
+	reading.SetLimit(pagesAtOnce)
+	for i, name := range names {
+		reading.Go(func() (err error) {
+			found[i], err = d.store.Page(ctx, name)
+			return err
+		})
+	}
+	if err := reading.Wait(); err != nil {
+		return nil, err
+	}
+	stored := map[string]store.StoredPage{}
+	for i, p := range found {
+		stored[names[i]] = p
+		d.remember(p)
+	}
+	return stored, nil
+}
+
+// putPage stores a record. It is no error if another node was first.
+func (d *Desk) putPage(ctx context.Context, p store.StoredPage) (err error) {
+	p.Seq, err = d.store.PutPage(ctx, p)
+	if errors.Is(err, bus.ErrConflict) {
+		return nil
+	}
+	if err == nil {
+		d.remember(p)
+	}
 	return err
 }
 
