@@ -761,6 +761,33 @@ components:
         time: {type: string, format: date-time, description: The moment to which it belongs.}
         incident: {$ref: '../asyncapi.yaml#/components/schemas/Id', description: 'For incident managers: the key of the incident. Without it, key is used.'}
         ends: {type: boolean, description: The bulletin ends the incident instead of opening it.}
+        report: {$ref: '#/components/schemas/PageReport'}
+    PageReport:
+      type: object
+      description: The monthly report of a status page, in the page's language. It says the same as the text of its bulletin.
+      required: [page, title, heading]
+      properties:
+        page: {type: string, description: The name of the page.}
+        title: {type: string}
+        heading: {type: string}
+        tables: {type: array, items: {$ref: '#/components/schemas/ReportTable'}}
+        url: {type: string, description: Where customers find the page.}
+        button: {type: string, description: The text of the link to it.}
+    ReportTable:
+      type: object
+      description: The components or the incidents in such a report.
+      required: [heading]
+      properties:
+        heading: {type: string}
+        rows: {type: array, items: {$ref: '#/components/schemas/ReportRow'}}
+    ReportRow:
+      type: object
+      description: A component or an incident.
+      required: [name]
+      properties:
+        name: {type: string}
+        value: {type: string}
+        note: {type: string}
     Waited:
       type: object
       description: What happened to a notification that could not be sent at once.
@@ -915,6 +942,7 @@ components:
         login: {type: boolean, description: The page is private.}
         components: {type: array, items: {$ref: '#/components/schemas/Component'}}
         recipients: {type: array, items: {type: string}, description: They get each update.}
+        report: {type: string, description: 'monthly: its recipients and subscribers get a report. Newer versions may add values.'}
         logo_svg: {type: string, format: byte}
         logo_png: {type: string, format: byte}
         style: {type: string, description: The file style.css.}

@@ -23,7 +23,7 @@ const (
 // defaultPageAfter is how long an outage must last to become an incident.
 const defaultPageAfter = 2 * time.Minute
 
-var pageKeys = append([]string{"title", "url", "home", "after", "login", "components", "recipients", "language", "subscribe"}, pageMailKeys...)
+var pageKeys = append([]string{"title", "url", "home", "after", "login", "components", "recipients", "report", "language", "subscribe"}, pageMailKeys...)
 
 func (r *reader) pages() {
 	if !r.isDir(StatusDir, true) {
@@ -34,18 +34,25 @@ func (r *reader) pages() {
 		r.report(StatusDir, fmt.Sprintf("has more than %d pages", events.MaxPages), "move some of them to another node")
 		return
 	}
+	size := 0
 	for _, name := range names {
 		dir := path.Join(StatusDir, name)
 		if err := events.ValidatePage(name); err != nil {
 			r.report(dir, err.Error(), "rename the folder")
 		} else if r.isDir(dir, true) {
-			r.page(name, dir)
+			size += r.page(name, dir)
 		}
+	}
+	if size > events.MaxPagesBytes {
+		r.report(StatusDir, fmt.Sprintf("its files have %d KiB together, but at most %d KiB are allowed", size>>10, events.MaxPagesBytes>>10),
+			"make the logos smaller, or move some pages to another node")
+		r.snapshot.Pages = nil
 	}
 }
 
-// page reads the folder of one page. If one of its files has a problem, the page contributes nothing. A stray file is only reported.
-func (r *reader) page(name, dir string) {
+// page reads the folder of one page, and returns the bytes of its files. If one of them has a problem, the page contributes nothing. A stray
+// file is only reported.
+func (r *reader) page(name, dir string) (size int) {
 	before, files := len(r.problems), r.list(dir)
 	var strays Problems
 	page := events.StatusPage{Name: name, Title: name, After: events.Millis(defaultPageAfter)}
@@ -58,6 +65,7 @@ func (r *reader) page(name, dir string) {
 			continue
 		}
 		if data, edited, ok := r.read(file); ok {
+			size += len(data)
 			l := &lines{file: file}
 			parse(l, data, &page)
 			r.problems = append(r.problems, l.problems...)
@@ -80,6 +88,7 @@ func (r *reader) page(name, dir string) {
 		}
 	}
 	r.problems = append(r.problems, strays...)
+	return size
 }
 
 // pageParsers returns a function for each file in the folder of a page.
@@ -117,6 +126,8 @@ func (l *lines) page(data []byte, p *events.StatusPage, hasWords bool) {
 			p.Components = l.components(f)
 		case "recipients":
 			p.Recipients = l.names(f, events.MaxList, "nobody is notified of incidents", validatePageRecipient)
+		case "report":
+			p.Report = oneWord(l, f, []events.ReportMode{events.ReportsMonthly})
 		case "language":
 			p.Language = l.language(f, hasWords)
 		case "subscribe":

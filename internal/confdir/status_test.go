@@ -39,7 +39,7 @@ func TestStatusPage(t *testing.T) {
 func allWords(text string) string {
 	var b strings.Builder
 	for _, key := range words.Keys() {
-		fmt.Fprintf(&b, "%s: %s%s\n", key, text, strings.Repeat(",a", map[string]int{"months": 11, "weekdays": 6}[key]))
+		fmt.Fprintf(&b, "%s: %s%s\n", key, text, strings.Repeat(",a", map[string]int{"months": 11, "report_months": 11, "weekdays": 6}[key]))
 	}
 	return b.String()
 }

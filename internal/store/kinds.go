@@ -53,8 +53,8 @@ const promisedWaiting = largeChecks + largeChecks/2
 const (
 	largeChecks  = 100_000          // as the manual promises
 	largePeople  = events.MaxPeople // each with a phone, a digest and a feed
-	largePages   = events.MaxPages
 	largeRotas   = largePeople / 10 // This figure and the following ones are assumptions.
+	largePages   = 16               // that have subscribers, a name of their own, and daily updates
 	largeNodes   = 100              // with the probers, and with those that were replaced
 	largeSources = 20
 	largeYears   = 5
@@ -219,7 +219,10 @@ var (
 		encoding:   packedJSON(func(r customer.Record) ([]byte, error) { return r.Encode(), nil }),
 		life:       untilDeleted[customer.Record], // So no wrong clock can end it.
 		unreadable: isEmpty,                       // The other pages go on, and Facts.Unreadable reports it.
-		share:      estimated(usage{largePages, 13_000}),
+		share: estimated(
+			usage{largePages, 13_000},
+			usage{events.MaxPages - largePages, 1500}, // the others have one group, and few incidents
+		),
 	}
 	// What a person wrote about an incident.
 	updateKind = kind[customer.Update]{

@@ -39,6 +39,9 @@ type Bulletin struct {
 	// For incident managers, which open an incident for a warning and must be told when it is over.
 	Incident string `json:"incident,omitempty"` // the key of the incident; empty: Key
 	Ends     bool   `json:"ends,omitempty"`     // the bulletin ends the incident instead of opening it
+
+	// Report says the same as Text. Its Kind is BulletinIncident, so that older mailers add no link for operators.
+	Report *PageReport `json:"report,omitempty"`
 }
 
 // BulletinNoticeID is like NoticeID, for a notice about a bulletin.

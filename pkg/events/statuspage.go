@@ -13,7 +13,8 @@ import (
 
 // Limits of status pages. With them, the pages of one node fit into a message.
 const (
-	MaxPages      = 16       // of one node
+	MaxPages      = 200      // of one node
+	MaxPagesBytes = 2 << 20  // of all their files
 	MaxComponents = 100      // of one page
 	MaxPageText   = 100      // bytes of a title, or of the name of a component
 	MaxLogo       = 64 << 10 // bytes
@@ -32,7 +33,7 @@ const (
 	SubjectIncident = "_dmonitor.incident." // + <operator>: a request to write about an incident; one node answers
 	SubjectUpdated  = "_dmonitor.updated"   // an update was stored; no body
 
-	BulletinIncident BulletinKind = "incident" // an update of an incident, for customers
+	BulletinIncident BulletinKind = "incident" // for customers: an update of an incident, or the report of a status page
 )
 
 // StatusPage is a folder in status.d.
@@ -45,6 +46,7 @@ type StatusPage struct {
 	Login      bool              `json:"login,omitempty"`
 	Components []Component       `json:"components"`
 	Recipients []string          `json:"recipients,omitempty"`
+	Report     ReportMode        `json:"report,omitempty"` // which reports its recipients and subscribers get; empty: none
 	LogoSVG    []byte            `json:"logo_svg,omitempty"`
 	LogoPNG    []byte            `json:"logo_png,omitempty"`
 	Style      string            `json:"style,omitempty"`
@@ -61,6 +63,29 @@ type Component struct {
 	Name   string   `json:"name"`            // its key: NAME or GROUP/NAME
 	Title  string   `json:"title,omitempty"` // the name that customers see instead of NAME; it may have a slash
 	Checks []string `json:"checks"`          // see ValidatePattern; none: only people set its state
+}
+
+// PageReport is the monthly report of a status page, for a mail with tables. All its texts are in the page's language.
+type PageReport struct {
+	Page    string        `json:"page"` // its name, by which the sender finds the logo
+	Title   string        `json:"title"`
+	Heading string        `json:"heading"`
+	Tables  []ReportTable `json:"tables,omitempty"`
+	URL     string        `json:"url,omitempty"`    // of the page
+	Button  string        `json:"button,omitempty"` // leads there
+}
+
+// ReportTable lists the components or the incidents in a PageReport.
+type ReportTable struct {
+	Heading string      `json:"heading"`
+	Rows    []ReportRow `json:"rows,omitempty"`
+}
+
+// ReportRow is a component or an incident.
+type ReportRow struct {
+	Name  string `json:"name"`
+	Value string `json:"value,omitempty"`
+	Note  string `json:"note,omitempty"`
 }
 
 // ValidatePage returns nil for a valid name of a status page. The rule is that of a test's name.

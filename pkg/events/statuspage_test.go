@@ -74,7 +74,7 @@ func TestLargestPagesFitIntoAMessage(t *testing.T) {
 	p := &c.Pages[0]
 	p.LogoPNG, p.Style, p.Words = make([]byte, events.MaxLogo), strings.Repeat("\n", events.MaxStyle), manyWords(24)
 	p.Components = slices.Repeat([]events.Component{{Name: name, Title: name, Checks: slices.Repeat([]string{name[:45]}, 10)}}, events.MaxComponents)
-	c.Pages = slices.Repeat(c.Pages, events.MaxPages)
+	c.Pages = slices.Repeat(c.Pages, events.MaxPagesBytes/(events.MaxLogo+events.MaxStyle+(24+64)<<10))
 	if _, err := events.Encode(c); err != nil {
 		t.Error(err)
 	}

@@ -92,6 +92,7 @@ func (m *Mailer) sendMail(ctx context.Context, known bool, items []letter.Item, 
 		return "", f
 	}
 	o.From = way.from
+	o.StatusPages = m.secrets().Catalog.Pages
 	answer, refused := m.mail(ctx, way.client, items, m.forReader(o, items[0].Recipient), h)
 	if f = mailFailure(refused); f != nil {
 		f.Hint = way.words(f.Hint)

@@ -51,6 +51,11 @@ type cluster struct {
 func start(t *testing.T, more map[string]string) *cluster {
 	midnight := ordinaryDay(time.Now())
 	time.Sleep(time.Until(midnight))
+	return startOn(t, midnight, more)
+}
+
+// startOn is start from now on, on the day that began at midnight.
+func startOn(t *testing.T, midnight time.Time, more map[string]string) *cluster {
 	ring := bustest.NewRing(t)
 	c := &cluster{
 		t: t, bus: faketime.Member(t).Bus(0), key: func() *key.Ring { return ring }, inbox: (&smtptest.Inbox{}).Serve(t), midnight: midnight,

@@ -24,7 +24,12 @@ func notesOnPages(s confdir.Snapshot) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s/%s: the slash in %q makes a group: customers see %q under the heading %q; "+
 				"if that is one name, write %q: {name: %[3]q, checks: [...]}", dir, confdir.PageFile, c.Name, name, group, group+"-"+name))
 		}
-		unneeded := func(key string) bool { return p.Mail == nil && words.OfSignup(key) }
+		if p.Report != "" && len(p.Recipients) == 0 && p.Mail == nil {
+			notes = append(notes, fmt.Sprintf("%s/%s: nobody gets the report; add recipients, or subscribe: mail", dir, confdir.PageFile))
+		}
+		unneeded := func(key string) bool {
+			return p.Mail == nil && words.OfSignup(key) || p.Report == "" && words.OfReport(key)
+		}
 		if keys := slices.DeleteFunc(words.Words{Language: p.Language, Own: p.Words}.Untranslated(), unneeded); len(keys) > 0 {
 			notes = append(notes, fmt.Sprintf("%s/%s: the page's language is %s, but customers get %d of %d texts in English; add %s",
 				dir, words.File, p.Language, len(keys), len(slices.DeleteFunc(words.Keys(), unneeded)), phrase.Few(keys, 10)))

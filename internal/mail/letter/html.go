@@ -67,6 +67,10 @@ type banner struct {
 	Tone               tone
 	State, Title, Lead string
 	AnyLanguage        bool // the mail may not be in English
+
+	// Of a status page.
+	Logo           string // see Picture.Name
+	Brand, OnBrand string // the colours of the background and the text; empty: as Tone says
 }
 
 // Parts splits the title after each dot, where a phone may break the name of a host.

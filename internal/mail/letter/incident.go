@@ -12,13 +12,16 @@ import (
 type update struct {
 	Banner banner
 	Text   template.HTML
+	Tables []events.ReportTable // instead of Text
+
+	Button fact
 
 	// Only for subscribers.
-	Button, Leave fact
-	Why           string
+	Leave fact
+	Why   string
 }
 
-// forCustomers writes the letter about an incident of a status page. It has only the bulletin's own words: neither a link to the operators'
+// forCustomers writes the letter about an incident or a month of a status page. It has only the bulletin's own words: neither a link to the operators'
 // page, nor a command. So all of it is in the language of the status page.
 func forCustomers(l Letter, from events.Bulletin, o Options) Letter {
 	if o.Detail == Bare { // The mail server has rejected the text.
@@ -26,7 +29,11 @@ func forCustomers(l Letter, from events.Bulletin, o Options) Letter {
 		l.Text = l.Subject + "\n"
 		return l
 	}
-	return update{}.write(l, from.Title, from.Text)
+	var page *events.StatusPage
+	if from.Report != nil && o.Detail == Full { // A filter may have rejected the logo.
+		page = pageNamed(o.StatusPages, from.Report.Page)
+	}
+	return update{}.writeBulletin(l, from, page)
 }
 
 // write gives a letter its subject and both of its parts.

@@ -57,6 +57,8 @@ type Options struct {
 	// MayAnswer reports whether the recipient may acknowledge an outage. If not, the letter doesn't offer it. It may be nil: she may.
 	MayAnswer func(*events.Outage) bool
 
+	StatusPages []events.StatusPage // for the logo and the colours of their reports
+
 	StillDown string // see the function of that name
 
 	acknowledged *events.Remark // as in Item
@@ -93,6 +95,7 @@ type Letter struct {
 	References           []string // of a letter about many outages
 	Extra                []Header // further headers, in the order they shall have
 	Text, HTML           string   // lines end in \n
+	Logo                 Picture  // that the HTML shows; zero: none
 }
 
 // Header is one header field.

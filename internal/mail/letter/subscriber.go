@@ -15,13 +15,14 @@ type Subscriber struct {
 	From, To    string
 	Title       string // of the page
 	Words       words.Words
-	Unsubscribe string // her own link
+	Page        *events.StatusPage // for its logo and colours; may be nil
+	Unsubscribe string             // her own link
 	Now         time.Time
 }
 
 // Update writes the letter with an update. Whichever node writes it, it has the same Message-ID.
 func (s Subscriber) Update(b events.Bulletin) Letter {
-	return s.ending(words.SignupMailWhy).write(s.blank(b.Key), b.Title, b.Text)
+	return s.ending(words.SignupMailWhy).writeBulletin(s.blank(b.Key), b, s.Page)
 }
 
 // Confirmation writes the letter with the link for confirming, which was asked for at a time.

@@ -49,6 +49,12 @@ func Encode(l letter.Letter) (Message, error) {
 	if l.HTML != "" {
 		msg.AddAlternativeString(gomail.TypeTextHTML, l.HTML)
 	}
+	if logo := l.Logo; logo.Name != "" {
+		kind := gomail.WithFileContentType(gomail.ContentType(logo.Type))
+		if err := msg.EmbedReader(logo.Name, bytes.NewReader(logo.Data), kind); err != nil {
+			return Message{}, fmt.Errorf("embed the logo: %w", err)
+		}
+	}
 	b := bytes.NewBuffer(front)
 	if _, err := msg.WriteTo(b); err != nil {
 		return Message{}, fmt.Errorf("encode: %w", err)

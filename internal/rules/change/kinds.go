@@ -189,6 +189,7 @@ func pages(c *events.Catalog) map[string]File {
 			{"login", strconv.FormatBool(p.Login), ByValue},
 			{"components", components.String(), ByName},
 			{"recipients", set(p.Recipients), ByValue},
+			{"report", string(p.Report), ByValue},
 			{"logo", string(p.LogoSVG) + "\x00" + string(p.LogoPNG), ByName},
 			{"style", p.Style, ByName},
 			{"language", cmp.Or(p.Language, "en"), ByValue},

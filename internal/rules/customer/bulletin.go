@@ -72,10 +72,11 @@ func (m *maker) bulletins(to audience, since time.Time) (all []subscriber.Update
 		if one.isDaily() {
 			one.texts = []string{one.texts[0], m.words.Say(words.MailDaily)}
 		}
-		b := m.bulletin("maintenance-"+one.key, one.Time, one.Step.Key(), one.Title, append(one.texts, "", m.affected(one.labels)))
+		b := m.bulletin("maintenance-"+one.key, one.Time, m.headed(one.Step.Key(), one.Title), append(one.texts, "", m.affected(one.labels)))
 		slices.Sort(one.works)
 		all = append(all, subscriber.Update{Bulletin: b, Topic: "maintenance-" + ID(one.works...), Number: one.number, Rank: subscriber.Maintenance})
 	}
+	all = append(all, m.reportSince(since)...)
 	all = slices.DeleteFunc(all, func(u subscriber.Update) bool { return u.Time.Before(since) || u.Time.Sub(m.now) > wrongClock })
 	slices.SortStableFunc(all, func(a, b subscriber.Update) int { return a.Time.Compare(b.Time) })
 	return all
@@ -97,7 +98,7 @@ func (m *maker) bulletinsOf(s *story) (all []subscriber.Update) {
 			lines = append(lines, m.affected(i.Labels()))
 		}
 		lines = append(lines, m.words.Say(words.MailBegan, "time", m.words.Moment(i.Began)), m.words.Say(words.MailUpdated, "time", m.words.Moment(e.Time)))
-		b := m.bulletin("incident-"+i.ID+"-"+e.ID, e.Time, e.Key(), e.Title, lines)
+		b := m.bulletin("incident-"+i.ID+"-"+e.ID, e.Time, m.headed(e.Key(), e.Title), lines)
 		all = append(all, subscriber.Update{Bulletin: b, Topic: "incident-" + i.ID, Number: number, Rank: rank})
 	}
 	return all
@@ -112,12 +113,17 @@ func (m *maker) hasRelapsed(s *story) bool {
 	return slices.ContainsFunc(m.Incidents, func(other *story) bool { return other.open() && slices.ContainsFunc(other.Parts, shared) })
 }
 
-func (m *maker) bulletin(key string, at time.Time, what words.Key, title string, lines []string) events.Bulletin {
+// headed returns a title with its stage in front: "Resolved: Cards fail".
+func (m *maker) headed(what words.Key, title string) string {
+	if label := m.words.Say(what); label != title {
+		return label + ": " + title
+	}
+	return title
+}
+
+func (m *maker) bulletin(key string, at time.Time, title string, lines []string) events.Bulletin {
 	if address := addressOf(m.page, m.Catalog.Cluster); address != "" {
 		lines = append(lines, "", m.words.Say(words.MailLink, "url", address+"/"))
-	}
-	if label := m.words.Say(what); label != title {
-		title = label + ": " + title
 	}
 	return events.Bulletin{
 		Key: key, Kind: events.BulletinIncident, Time: at, Title: fmt.Sprintf("[%s] %s", m.page.Title, title), Text: strings.Join(lines, "\n"),

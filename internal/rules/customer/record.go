@@ -34,6 +34,7 @@ type Record struct {
 	Sets        [][]events.Check     `json:"sets,omitempty"`
 	Recipients  map[string]time.Time `json:"recipients,omitempty"` // in lower case: since when each follows the page
 	Subscribers time.Time            `json:"subscribers,omitzero"` // since when it has subscribe: mail; zero: it hasn't
+	Monthly     monthly              `json:"monthly,omitzero"`     // zero: it hasn't report: monthly
 	Forgotten   time.Time            `json:"forgotten,omitzero"`   // the last entry of the incidents that were dropped
 	Wait        events.Millis        `json:"wait,omitempty"`       // maker.wait when it was written; old records lack it
 }
@@ -132,6 +133,7 @@ func (m *maker) advance() {
 	m.tell()
 	if !m.Unconfirmed {
 		m.count()
+		m.noteReport()
 		m.forget()
 	}
 	m.shareSets()

@@ -19,7 +19,7 @@ const (
 	mostRetries   = 5000 // of all positions
 )
 
-// Update is the latest thing that a page has said about an incident or about maintenance.
+// Update is the latest thing that a page has said about an incident, maintenance or a month.
 type Update struct {
 	events.Bulletin
 	Topic  string // the same for the updates that replace each other
@@ -37,6 +37,7 @@ const (
 	OpenIncident Rank = iota
 	EndedIncident
 	Maintenance
+	Report
 )
 
 // Mailing is how far a page has come with its updates, as it is stored. It has no address.

@@ -23,6 +23,9 @@ func Keys() []string {
 // OfSignup reports whether only a page with subscribe: mail needs a key.
 func OfSignup(key string) bool { return strings.HasPrefix(key, "signup_") }
 
+// OfReport reports whether only a page with report: monthly needs a key.
+func OfReport(key string) bool { return strings.HasPrefix(key, "report_") }
+
 // Included reports whether dmonitor has texts in the language. A region doesn't count: de-CH is German.
 func (w Words) Included() bool {
 	base, _, _ := strings.Cut(w.Language, "-")
@@ -43,7 +46,8 @@ var (
 // Check returns an error if a page's own text has a placeholder that Say wouldn't fill. The text may leave some out. A list of
 // names must be complete.
 func Check(k Key, own string) error {
-	if want := strings.Count(texts[k].en, ",") + 1; (k == months || k == weekdays) && strings.Count(own, ",")+1 != want {
+	isList := k == months || k == reportMonths || k == weekdays
+	if want := strings.Count(texts[k].en, ",") + 1; isList && strings.Count(own, ",")+1 != want {
 		return fmt.Errorf("want %d names with commas between them, such as %s", want, texts[k].en)
 	}
 	allowed := placeholder.FindAllString(texts[k].en+texts[k].de, -1)

@@ -20,6 +20,8 @@ const (
 	hours       Key = "hours"
 	days        Key = "days"
 	decimalMark Key = "decimal_mark"
+
+	reportMonths Key = "report_months"
 )
 
 const (
@@ -47,6 +49,12 @@ func (w Words) at(layout Key, t time.Time) string {
 
 // Month returns "Jan".
 func (w Words) Month(t time.Time) string { return w.name(months, int(t.UTC().Month())-1) }
+
+// InMonth returns a text with {month} and {year}, such as "Availability in January 2006".
+func (w Words) InMonth(k Key, t time.Time) string {
+	t = t.UTC()
+	return w.Say(k, "month", w.name(reportMonths, int(t.Month())-1), "year", strconv.Itoa(t.Year()))
+}
 
 // Date returns "2 Jan".
 func (w Words) Date(t time.Time) string { return w.day(date, t) }

@@ -51,6 +51,11 @@ const (
 	MailUpdated  Key = "mail_updated"
 	MailLink     Key = "mail_link"
 
+	ReportTitle     Key = "report_title"
+	ReportDays      Key = "report_days"
+	ReportIncidents Key = "report_incidents"
+	ReportMore      Key = "report_more"
+
 	SignupHint        Key = "signup_hint"
 	SignupAsked       Key = "signup_asked"
 	SignupInvalid     Key = "signup_invalid"
@@ -78,6 +83,11 @@ const (
 	Affects       Key = "affects"
 	NoData        Key = "no_data"
 	Interruptions Key = "interruptions"
+	Services      Key = "services"
+	Since         Key = "since"
+	BeganResolved Key = "began_resolved"
+	NoIncidents   Key = "no_incidents"
+	CurrentStatus Key = "current_status"
 )
 
 // text is a text in each included language.
@@ -138,6 +148,15 @@ var texts = map[Key]text{
 	MailUpdated:  {"Updated: {time}", "Stand: {time}"},
 	MailLink:     {"Current status: {url}", "Aktueller Status: {url}"},
 
+	ReportTitle:     {"Availability in {month} {year}", "Verfügbarkeit im {month} {year}"},
+	ReportDays:      {"measured on {number} of {all} days", "gemessen an {number} von {all} Tagen"},
+	ReportIncidents: {"Incidents", "Störungen"},
+	ReportMore:      {"More incidents: {number}", "Weitere Störungen: {number}"},
+	reportMonths: {
+		"January, February, March, April, May, June, July, August, September, October, November, December",
+		"Januar, Februar, März, April, Mai, Juni, Juli, August, September, Oktober, November, Dezember",
+	},
+
 	"headline_operational":    {"All services are operational", "Alle Dienste sind in Betrieb"},
 	"headline_maintenance":    {"Maintenance is in progress", "Eine Wartung läuft"},
 	"headline_incident":       {"We are working on an incident", "Wir arbeiten an einer Störung"},
@@ -166,7 +185,7 @@ var texts = map[Key]text{
 	"times_local":   {"Times are in your time zone, {zone}.", "Die Zeiten gelten für Ihre Zeitzone, {zone}."},
 	"monitored_by":  {"Monitored by dmonitor.", "Überwacht mit dmonitor."},
 
-	"services":       {"Services", "Dienste"},
+	Services:         {"Services", "Dienste"},
 	"availability":   {"Availability over 90 days", "Verfügbarkeit über 90 Tage"},
 	"component_days": {"{component}, last 90 days", "{component}, letzte 90 Tage"},
 	"first_day":      {"90 days ago", "Vor 90 Tagen"},
@@ -174,16 +193,16 @@ var texts = map[Key]text{
 	NoData:           {"No data", "Keine Daten"},
 	Interruptions:    {"with brief interruptions", "mit kurzen Unterbrechungen"},
 
-	"since":             {"Since {time}", "Seit {time}"},
-	"began_resolved":    {"{time}, resolved after {duration}", "{time}, behoben, Dauer: {duration}"},
+	Since:               {"Since {time}", "Seit {time}"},
+	BeganResolved:       {"{time}, resolved after {duration}", "{time}, behoben, Dauer: {duration}"},
 	"resolved_after":    {"Resolved after {duration}", "Behoben, Dauer: {duration}"},
 	Corrected:           {"corrected", "korrigiert"},
 	"past_incidents":    {"Past incidents", "Frühere Störungen"},
 	"no_past_incidents": {"No past incidents in the last 90 days.", "Keine früheren Störungen in den letzten 90 Tagen."},
 	"full_history":      {"Full history", "Ganzer Verlauf"},
 	"all_incidents":     {"Incidents of the last 90 days", "Störungen der letzten 90 Tage"},
-	"no_incidents":      {"No incidents.", "Keine Störungen."},
-	"current_status":    {"Current status", "Aktueller Status"},
+	NoIncidents:         {"No incidents.", "Keine Störungen."},
+	CurrentStatus:       {"Current status", "Aktueller Status"},
 
 	"upcoming":         {"Upcoming maintenance", "Anstehende Wartung"},
 	Affects:            {"Affects {components}.", "Betrifft {components}."},

@@ -105,7 +105,7 @@ func TestAllWordsHaveKeys(t *testing.T) {
 		}
 	}
 	for k := range own {
-		if !used["⟦"+k+"⟧"] && !words.OfSignup(k) { // Package subscription has this test for its forms and mails.
+		if !used["⟦"+k+"⟧"] && !words.OfSignup(k) && !words.OfReport(k) { // Packages subscription and customer test those.
 			t.Errorf("nobody reads the text %s", k)
 		}
 	}

@@ -119,7 +119,7 @@ func (a *account) sendUpdate(ctx context.Context, to subscriber.Entry, update ev
 
 func (a *account) writer(to subscriber.Entry, now time.Time) letter.Subscriber {
 	return letter.Subscriber{
-		From: a.page.Mail.From, To: string(to.Address), Title: a.page.Title, Words: customer.WordsOf(a.page), Now: now,
+		From: a.page.Mail.From, To: string(to.Address), Title: a.page.Title, Words: customer.WordsOf(a.page), Page: a.page, Now: now,
 		Unsubscribe: a.secret.Link(a.links, subscriber.Unsubscribe, to.ID),
 	}
 }

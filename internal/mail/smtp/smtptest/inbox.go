@@ -301,6 +301,7 @@ func IdentityOf(t testing.TB, name string, key crypto.Signer) *tls.Certificate {
 type Parsed struct {
 	Header     mail.Header
 	Text, HTML string
+	Pictures   []string // the Content-IDs of those that it embeds
 }
 
 // Get returns a decoded header.
@@ -313,26 +314,40 @@ func (p Parsed) Get(t testing.TB, name string) string {
 	return v
 }
 
-// Parse parses a mail, and fails the test if it isn't one text and one HTML alternative.
+// Parse parses a mail, and fails the test if it isn't one text and one HTML alternative, perhaps with pictures.
 func Parse(t testing.TB, data []byte) Parsed {
 	t.Helper()
 	m, err := mail.ReadMessage(bytes.NewReader(data))
 	if err != nil {
 		t.Fatalf("read the mail: %v\n%s", err, data)
 	}
-	kind, params, err := mime.ParseMediaType(m.Header.Get("Content-Type"))
-	if err != nil || kind != "multipart/alternative" {
+	p := Parsed{Header: m.Header}
+	p.readParts(t, m.Header.Get("Content-Type"), m.Body)
+	return p
+}
+
+func (p *Parsed) readParts(t testing.TB, contentType string, all io.Reader) {
+	t.Helper()
+	kind, params, err := mime.ParseMediaType(contentType)
+	if err != nil || kind != "multipart/alternative" && kind != "multipart/related" {
 		t.Fatalf("content type %q: %v", kind, err)
 	}
-	p := Parsed{Header: m.Header}
-	parts := multipart.NewReader(m.Body, params["boundary"])
+	parts := multipart.NewReader(all, params["boundary"])
 	for {
 		part, err := parts.NextRawPart()
 		if errors.Is(err, io.EOF) {
-			return p
+			return
 		}
 		if err != nil {
 			t.Fatal(err)
+		}
+		if id := part.Header.Get("Content-ID"); id != "" {
+			p.Pictures = append(p.Pictures, id)
+			continue
+		}
+		if kind == "multipart/related" {
+			p.readParts(t, part.Header.Get("Content-Type"), part)
+			continue
 		}
 		body, err := io.ReadAll(quotedprintable.NewReader(part))
 		if err != nil {
