@@ -125,6 +125,6 @@ func (f frame) Tabs() []tab {
 		{"Notifications", "/notices", is("notices", "trial", "recipients")},
 		{"Reports", "/reports", is("reports", "expiring")},
 		{"Nodes", "/nodes", is("nodes")},
-		{"Status pages", incidentsPath, is("incidents")},
+		{"Status pages", incidentsPath, is("incidents", "group_page")},
 	}
 }

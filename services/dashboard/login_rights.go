@@ -90,7 +90,8 @@ func (d *Dashboard) refused(w http.ResponseWriter, r *http.Request, err error) b
 }
 
 // buttons returns a function that reports whether a request's reader gets a button: to "acknowledge", "silence", "try", "alert", "edit" or "add"
-// checks of a host (empty: of any host), to "notify" as a test, to write an "incident", to edit "files", or to read the "audit" trail.
+// checks of a host (empty: of any host), to "notify" as a test, to write an "incident", to edit "files", to make a status "page",
+// or to read the "audit" trail.
 func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 	who := d.person(r)
 	return func(what, host string) bool {
@@ -112,6 +113,8 @@ func (d *Dashboard) buttons(r *http.Request) func(what, host string) bool {
 			return who.Can(access.Operator, access.Everything)
 		case "files":
 			return d.mayUseFiles(who) == nil
+		case "page":
+			return who.Can(access.Admin, access.Everything)
 		case "audit":
 			return who.Can(access.Viewer)
 		default:

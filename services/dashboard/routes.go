@@ -59,6 +59,7 @@ func (d *Dashboard) table() []route {
 		{get, editPath + "/{host}/{test}", readers, plain(d.editPage)},
 		{get, filesPath, readers, d.showsFiles(d.filesPage)},
 		{get, filePath, readers, d.showsFiles(d.filePage)},
+		{get, customerPagePath, readers, plain(d.groupPageForm)},
 		{get, livePath, readers, plain(d.live)},
 		{get, manualPath, readers, plain(toManual)},
 		{get, manualPath + "/{file...}", readers, plain(d.manual)},
@@ -86,6 +87,7 @@ func (d *Dashboard) table() []route {
 		{post, "/do/recipient/remove", admins, d.changesFolder(d.removeRecipient)},
 		{post, "/do/url", admins, d.changesFolder(d.storeLink)},
 		{post, filePath, admins, d.forFiles(d.saveFile)},
+		{post, customerPagePath, admins, personal(d.makeGroupPage)},
 
 		{get, "/login", strangers, plain(d.loginForm)},
 		{post, "/login", strangers, plain(d.login)},

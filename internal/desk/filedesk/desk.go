@@ -33,7 +33,8 @@ type Desk struct {
 	Page string    // DMONITOR_HTTP_URL; empty: url in cluster.yaml
 	Now  func() time.Time
 
-	saving sync.Mutex
+	saving     sync.Mutex
+	addingPage sync.Mutex // is locked before saving
 }
 
 // May returns a refusal unless a person may use the desk on this node.
