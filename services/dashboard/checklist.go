@@ -89,10 +89,10 @@ func (checkList) Ballot(l board.Entry) ballot {
 	}
 }
 
-// Said returns what the plugin says, unless that is only its verdict.
+// Said returns what the plugin says, unless that is only its verdict. The row names the host already.
 func (checkList) Said(l board.Entry) string {
 	if out := l.Output(); !strings.EqualFold(strings.TrimSpace(out), "ok") {
-		return fold.Reason(out)
+		return fold.AboutHost(fold.Reason(out), l.Host)
 	}
 	return ""
 }

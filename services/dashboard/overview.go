@@ -16,6 +16,8 @@ import (
 const (
 	maxFind   = 100 // bytes of a search text
 	mostCards = 12
+
+	openedCookie = "dmonitor_opened" // board.Search.Open; groups.js writes it
 )
 
 // overviewData is the data of the first page.
@@ -59,7 +61,11 @@ func (d *Dashboard) overviewJSON(r *http.Request) (o apiOverview, _ error) {
 
 func searchOf(r *http.Request) board.Search {
 	q := r.URL.Query()
-	return board.Search{Find: events.Cut(q.Get("find"), maxFind), Flat: q.Get("by") == "host", Page: pageOf(r.URL)}
+	s := board.Search{Find: events.Cut(q.Get("find"), maxFind), Flat: q.Get("by") == "host", Page: pageOf(r.URL)}
+	if opened, err := r.Cookie(openedCookie); err == nil {
+		s.Open = opened.Value
+	}
+	return s
 }
 
 func newOverview(b *board.Board, s board.Search, at time.Time) overviewData {

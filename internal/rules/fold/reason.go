@@ -17,6 +17,28 @@ func Reason(output string) string {
 	return output
 }
 
+// AboutHost returns a reason for a place that already shows the host: "certificate expires in 9 days", without "of www.example.com". Other
+// names stay, such as where a redirect leads.
+func AboutHost(reason, host string) string {
+	for _, scheme := range []string{"https://", "http://", ""} {
+		for _, after := range []string{"/ ", ": ", " "} {
+			if rest, ok := strings.CutPrefix(reason, scheme+host+after); ok {
+				return rest
+			}
+		}
+		if rest, ok := strings.CutPrefix(reason, scheme+host+"/"); ok {
+			return "/" + rest
+		}
+		if rest, ok := strings.CutPrefix(reason, scheme+host+":"); ok {
+			return "port " + strings.Replace(rest, "/ ", " ", 1)
+		}
+	}
+	return strings.NewReplacer(
+		"certificate of "+host+" ", "certificate ", "certificate of "+host+":", "certificate:", "domain "+host+" ", "domain ",
+		" to "+host+" port ", " to port ", " of "+host+" is ", " is ", " from "+host+" ", " ", " on https://"+host+" ", " ",
+	).Replace(reason)
+}
+
 // duration matches how long a run took, but not a measurement such as "30 s behind".
 var duration = regexp.MustCompile(` (in|after|within) [\d.]+ ?(ms|s)\b`)
 

@@ -42,3 +42,23 @@ func TestRepeats(t *testing.T) {
 		}
 	}
 }
+
+func TestAboutHost(t *testing.T) {
+	for reason, want := range map[string]string{
+		`https://acme.example/ answered "200 OK" in 84 ms`:             `answered "200 OK" in 84 ms`,
+		`http://acme.example/health answered "200 OK"`:                 `/health answered "200 OK"`,
+		`https://acme.example:8443/ answered "200 OK"`:                 `port 8443 answered "200 OK"`,
+		`https://acme.example redirects to https://www.acme.example`:   `redirects to https://www.acme.example`,
+		`certificate of acme.example expires in 9 days`:                `certificate expires in 9 days`,
+		`domain acme.example expires in 200 days (2027-07-27)`:         `domain expires in 200 days (2027-07-27)`,
+		`connect to acme.example port 443: 192.0.2.1: refused`:         `connect to port 443: 192.0.2.1: refused`,
+		`certificate of www.acme.example expires in 9 days`:            `certificate of www.acme.example expires in 9 days`,
+		`https://acme.example.net/ answered "200 OK"`:                  `https://acme.example.net/ answered "200 OK"`,
+		`smtp answered "220 acme.example ESMTP"`:                       `smtp answered "220 acme.example ESMTP"`,
+		`status is 503, want 2xx; after a redirect to //acme.example/`: `status is 503, want 2xx; after a redirect to //acme.example/`,
+	} {
+		if got := AboutHost(reason, "acme.example"); got != want {
+			t.Errorf("%q: got %q, want %q", reason, got, want)
+		}
+	}
+}

@@ -3,13 +3,14 @@ package board
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// foldAbove is the number of checks above which a group lists only those that aren't OK, until somebody searches.
-const foldAbove = 500
+// foldAbove is the number of checks above which a group lists only those that aren't OK, until somebody opens it, or searches.
+const foldAbove = 30
 
 // Search selects a page of checks.
 type Search struct {
@@ -17,6 +18,7 @@ type Search struct {
 	Host string // only this host
 	Flat bool   // not by group
 	Page int    // from 1
+	Open string // the groups that the reader has unfolded: "@web/@db"
 }
 
 // List is a page of checks by group, in natural order. Groups with outages come first.
@@ -55,8 +57,12 @@ type Section struct {
 	Folded bool   // checks that are OK are left out
 	Lines  []Entry
 
-	found []foundCheck
+	found    []foundCheck
+	foldable bool
 }
+
+// CanFold reports whether the reader may choose to see the checks that are OK, or not.
+func (s Section) CanFold() bool { return s.foldable && s.States[Shown(events.StateOK)] > 0 }
 
 type foundCheck struct {
 	events.Check
@@ -93,7 +99,8 @@ func (b *Board) List(s Search, now time.Time) List {
 // sections searches all checks, and counts them in l.
 func (b *Board) sections(l *List, now time.Time) (all []*Section) {
 	t, state, silenced, byGroup := parseSearch(l.Find), b.shown(now), b.silenced(now), map[string]*Section{}
-	fold := l.Find == "" && len(b.catalog.Checks) > foldAbove
+	fold := l.Find == "" && len(b.catalog.Checks)+len(b.catalog.Paused) > foldAbove
+	opened := strings.Split(l.Open, "/")
 	for _, h := range b.hosts() {
 		if l.Host != "" && h.name != l.Host {
 			continue
@@ -112,7 +119,8 @@ func (b *Board) sections(l *List, now time.Time) (all []*Section) {
 			}
 			s := byGroup[group]
 			if s == nil {
-				s = &Section{Group: group, Folded: fold && group != ""}
+				s = &Section{Group: group, foldable: fold && group != ""}
+				s.Folded = s.foldable && !slices.Contains(opened, group)
 				byGroup[group], all = s, append(all, s)
 			}
 			l.Found++

@@ -127,3 +127,27 @@ func TestCards(t *testing.T) {
 		t.Errorf("%s%d more, %d waiting, %d hosts: want %s", got, len(cards.Brief), cards.Waiting, cards.Hosts, want)
 	}
 }
+
+// With over 30 checks, a group lists only the checks that aren't OK, until the reader opens it.
+func TestFoldedGroups(t *testing.T) {
+	t.Parallel()
+	names := []string{"a/1", "a/2", "b/1", "b/2"}
+	for i := range 25 {
+		names = append(names, fmt.Sprint("c/", i))
+	}
+	groups := map[string]string{"a": "acme", "b": "acme-two", "c": "corp"}
+	if got := listed(grouped(groups, names...).List(board.Search{}, noon)); strings.Count(got, "/") != 30 {
+		t.Errorf("of 30 checks, the list has %q", got)
+	}
+	b := grouped(groups, append(names, "c/more")...)
+	goDown(b, "c/7", time.Minute)
+	for search, want := range map[board.Search]string{
+		{}:                        "@corp: c/7 @acme: @acme-two: : old/ssh",
+		{Open: "@gone/@acme-two"}: "@corp: c/7 @acme: @acme-two: b/1 b/2 : old/ssh",
+		{Find: "@acme"}:           "@acme: a/1 a/2",
+	} {
+		if got := listed(b.List(search, noon)); got != want {
+			t.Errorf("%+v lists %q: want %q", search, got, want)
+		}
+	}
+}
