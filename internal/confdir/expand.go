@@ -86,6 +86,18 @@ func (g *Group) fillIn(d *events.Definition, key events.Check, address string) b
 	return true
 }
 
+// ForHost returns the text of a group's test as a file of one of its hosts, where placeholders don't count. Address may be empty.
+func ForHost(text, host, address string) string {
+	address = cmp.Or(address, host)
+	inURL := func(placeholder, value string) string {
+		return strings.Replace(bracketed("://"+placeholder, placeholder, value), placeholder, value, 1)
+	}
+	return strings.NewReplacer(
+		"://"+hostPlaceholder, inURL(hostPlaceholder, host), "://"+addressPlaceholder, inURL(addressPlaceholder, address),
+		hostPlaceholder, host, addressPlaceholder, address,
+	).Replace(text)
+}
+
 // joinGroup adds a group to the settings of a host.
 func joinGroup(h *events.HostFile, g *Group) {
 	h.Groups = append(h.Groups, g.Name)

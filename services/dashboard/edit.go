@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -61,11 +62,16 @@ func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
 
 // showFileOfCheck leads to the editor for a check's file. If the reader can't edit it on this node, she sees its settings.
 func (d *Dashboard) showFileOfCheck(w http.ResponseWriter, r *http.Request, who access.Person, file *editor.File) {
+	shared := d.sharedBy(r, file.Path, file.Check.Host)
 	if file.Node == d.o.Node && d.o.Files != nil && d.o.Files.Has(who, file.Path) {
-		redirect(w, r, fileAddress(file.Path))
+		to := fileAddress(file.Path)
+		if shared != nil {
+			to += "&host=" + url.QueryEscape(file.Check.Host)
+		}
+		redirect(w, r, to)
 		return
 	}
-	d.show(w, http.StatusOK, d.frame(r, "file", fileData{file}))
+	d.show(w, http.StatusOK, d.frame(r, "file", fileData{file, shared}))
 }
 
 // checkInAddress returns the check that a request is about; the zero check for a new one.

@@ -212,7 +212,10 @@ func fileLines(text string, problems confdir.Problems) (all []fileLine) {
 func (e *editData) Lines() []fileLine { return fileLines(e.File(), e.Problems) }
 
 // fileData is the data of the page about a check that a file defines.
-type fileData struct{ *editor.File }
+type fileData struct {
+	*editor.File
+	Shared *sharedFile
+}
 
 // Title returns the title of the browser's tab.
 func (f fileData) Title() string { return "the file of " + f.Check.String() }

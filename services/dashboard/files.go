@@ -93,6 +93,7 @@ func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.
 		switch {
 		case refusal.Is(err, refusal.NotFound): // She may create it.
 			form.Notes = existing.Notes
+			d.copyFromGroup(r, who, &form)
 		case err != nil:
 			d.failEdit(w, r, err)
 			return
@@ -105,6 +106,7 @@ func (d *Dashboard) filePage(w http.ResponseWriter, r *http.Request, who access.
 	if form.Revision != "" { // Her own lines keep their zone.
 		form.Zone = ""
 	}
+	form.Shared = d.sharedBy(r, form.Name, q.Get("host"))
 	d.show(w, http.StatusOK, d.frame(r, "files_edit", form))
 }
 

@@ -12,7 +12,8 @@ import (
 // fileForm is the data of the editor for a file. Without a revision, the file is new.
 type fileForm struct {
 	filedesk.File
-	Zone string // in the text of an example; the page's script puts the browser's in its place
+	Zone   string // in the text of an example; the page's script puts the browser's in its place
+	Shared *sharedFile
 
 	// After a refusal.
 	Failure  string

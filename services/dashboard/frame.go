@@ -118,7 +118,7 @@ type tab struct {
 func (f frame) Tabs() []tab {
 	is := func(views ...string) bool { return slices.Contains(views, f.View) }
 	return []tab{
-		{"Overview", "/", is("overview", "host", "check", "why", "add", "edit", "tried")},
+		{"Overview", "/", is("overview", "host", "check", "why", "add", "edit", "change", "tried")},
 		{"Outages", "/outages", is("outages", "outage", "raise")},
 		{"Silences", "/silences", is("silences", "confirm")},
 		{"On call", "/oncall", is("oncall", "turn", "warning", "me")},

@@ -122,6 +122,8 @@ func receiveBody(w http.ResponseWriter, r *http.Request) bool {
 		most += 6 * editor.MaxText // A browser sends the end of a line as %0D%0A.
 	} else if path.Clean(r.URL.Path) == filePath {
 		most += 6 * confdir.MaxFile
+	} else if path.Clean(r.URL.Path) == changePath {
+		most += 150 * editor.MaxChecks // a name and a revision for each
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, most))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {

@@ -33,6 +33,7 @@ type overviewData struct {
 	Recipients int
 	Senders    int // of alerts
 	Forms      recipientForms
+	Changes    []changeWords // that the reader may make to the checks that were found
 	stage      store.WelcomeStage
 	unread     bool // open outages may be missing
 }
@@ -48,6 +49,7 @@ func (d *Dashboard) overview(r *http.Request) (overviewData, error) {
 	}
 	d.offered.remember(o.Cards)
 	d.complete(&o.List, r)
+	o.Changes = changesFor(d.person(r))
 	return o, nil
 }
 

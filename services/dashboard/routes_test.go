@@ -186,7 +186,7 @@ func TestEveryLink(t *testing.T) {
 			"/expiring": "/expiring", "/incidents": "/incidents", "/alert": "/alert", mePath: mePath, turnPath: turnPath + "?rota=ops",
 			manualPath: manualPath, manualPath + "/{file...}": manualPath + "/index.html",
 		}
-		noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}", filesPath, filePath, customerPagePath} // for an operator
+		noPages := []string{livePath, "/reports/download", "/reports/oncall", editPath, editPath + "/{host}/{test}", changePath, filesPath, filePath, customerPagePath} // for an operator
 		for _, rt := range s.d.routes {
 			isPage := rt.method == http.MethodGet && rt.who != anybody && !strings.HasPrefix(rt.pattern, "/api/") && !slices.Contains(noPages, rt.pattern)
 			if isPage && every[rt.pattern] == "" {

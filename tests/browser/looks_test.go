@@ -34,6 +34,7 @@ func TestLooks(t *testing.T) {
 	s := newScene(t, "fra", "nyc", "tokyo")
 	b.enter(s)
 	b.survey(s, "empty", everyPage)
+	b.changesMany(s)
 
 	for _, nodes := range [][]string{s.nodes, {"monitor-1"}, {"ams", "fra", "johannesburg", "lon", "nyc", "sao-paulo", "sfo", "syd", "tokyo"}} {
 		t.Run(fmt.Sprint(len(nodes)), func(t *testing.T) {
@@ -52,6 +53,7 @@ func TestLooks(t *testing.T) {
 			b.enter(s)
 			b.awaitOutage(s)
 			b.survey(s, "down", pages)
+			b.opensGroup(s)
 		})
 	}
 	b.wantNoErrors()
@@ -74,8 +76,8 @@ func (b *tab) awaitOutage(s *scene) {
 	b.open(s.url + "/")
 	b.until("three hosts are down, and all checks have results", `document.querySelectorAll("#open > article").length === 3 &&
 		document.querySelector("#open .ack") !== null && !document.querySelector("#matrix tbody tr:not([data-state=paused]) .votes .off, #matrix tr[data-state=pending]") && !document.querySelector("a.absent")`)
-	if hosts := eval[int](b, `new Set([...document.querySelectorAll("#matrix tr[data-host]")].map((tr) => tr.dataset.host)).size`); hosts != 40 {
-		b.t.Errorf("%d hosts are listed: want 40", hosts)
+	if groups := eval[int](b, `document.querySelectorAll("#matrix tr.group a[href*='find=']:first-child").length`); groups != len(company()) {
+		b.t.Errorf("%d groups are listed: want %d", groups, len(company()))
 	}
 	if end := eval[int](b, `Math.ceil(document.querySelector("#matrix tr[data-host]").getBoundingClientRect().bottom)`); end > 900 {
 		b.t.Errorf("with %d nodes the first check ends %d pixels down, below the first screen", len(s.nodes), end)

@@ -19,6 +19,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/desk/apply"
+	"github.com/dmonitor/dmonitor/internal/desk/filedesk"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/dashboard"
@@ -34,6 +36,7 @@ type scene struct {
 	bus    *bus.Bus
 	ring   *key.Ring
 	url    string
+	dir    string // the first node's configuration folder, which nothing publishes
 	nodes  []string
 	checks []events.Check
 }
@@ -41,13 +44,15 @@ type scene struct {
 // newScene starts a dashboard with an empty configuration.
 func newScene(t *testing.T, nodes ...string) *scene {
 	t.Helper()
-	s := &scene{t: t, bus: bustest.New(t, 1).Bus(0), nodes: nodes}
+	s := &scene{t: t, bus: bustest.New(t, 1).Bus(0), nodes: nodes, dir: t.TempDir()}
 	var err error
 	s.ring, err = key.Parse(rig.KeyFile, []byte(rig.Key()))
 	s.must(err)
 	s.must(s.bus.PutContribution(t.Context(), events.Contribution{Node: nodes[0], Time: time.Now(), Logins: people()}))
+	keys := func() *key.Ring { return s.ring }
 	d, err := dashboard.New(dashboard.Options{
-		Bus: s.bus, Node: nodes[0], Version: "devel", Log: zerolog.New(os.Stderr).Level(zerolog.ErrorLevel), Key: func() *key.Ring { return s.ring }, Public: []string{"www.*/https", "api.*/health", "mx1.*/smtp"},
+		Bus: s.bus, Node: nodes[0], Version: "devel", Log: zerolog.New(os.Stderr).Level(zerolog.ErrorLevel), Key: keys, Public: []string{"www.*/https", "api.*/health", "mx1.*/smtp"},
+		Files: &filedesk.Desk{Bus: s.bus, Node: apply.Node{Name: nodes[0], Config: s.dir}, Key: keys, Now: time.Now},
 	})
 	s.must(err)
 	rig.Background(t, d.Run)
@@ -56,7 +61,7 @@ func newScene(t *testing.T, nodes ...string) *scene {
 	s.url = srv.URL
 	s.every(time.Second, func() {
 		for _, n := range nodes {
-			plugins := []string{"cert", "disk", events.BeatPlugin, "https", "imaps", "ping", "postgres", "smtp", "ssh"}
+			plugins := []string{"cert", "disk", events.BeatPlugin, events.RestrictedPlugin, events.WebPlugin, "https", "imaps", "ping", "postgres", "smtp", "ssh"}
 			_ = s.bus.Publish(&events.Presence{Node: n, Site: n, Version: "devel", Instance: "i", Plugins: plugins})
 		}
 	})

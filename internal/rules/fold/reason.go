@@ -36,6 +36,7 @@ func AboutHost(reason, host string) string {
 	return strings.NewReplacer(
 		"certificate of "+host+" ", "certificate ", "certificate of "+host+":", "certificate:", "domain "+host+" ", "domain ",
 		" to "+host+" port ", " to port ", " of "+host+" is ", " is ", " from "+host+" ", " ", " on https://"+host+" ", " ",
+		"host name "+host+" ", "host name ",
 	).Replace(reason)
 }
 

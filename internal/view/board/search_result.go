@@ -35,12 +35,17 @@ func (b *Board) SearchResult(text string, now time.Time) SearchResult {
 	for _, a := range alerts {
 		found = append(found, a.Check)
 	}
+	return SearchResult{alerts, b.patternsFor(text, append(found, b.Found(text, now)...))}
+}
+
+// Found returns the checks that List has on all its pages for a search text, which must not be empty.
+func (b *Board) Found(text string, now time.Time) (found []events.Check) {
 	for _, s := range b.sections(&List{Find: text}, now) {
 		for _, c := range s.found {
 			found = append(found, c.Check)
 		}
 	}
-	return SearchResult{alerts, b.patternsFor(text, found)}
+	return found
 }
 
 func (b *Board) findAlerts(t terms, now time.Time) (all []FoundAlert) {
