@@ -154,6 +154,18 @@ func TestChangeIsExact(t *testing.T) {
 	})
 }
 
+// The overview offers admins a status page for each group.
+func TestGroupsOfferAPage(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		e := newEstate(t)
+		for role, session := range e.as {
+			if offers := strings.Contains(e.with("/", session).body, "customer-page?group=acme"); offers != (role == access.Admin) {
+				t.Errorf("%s is offered a page: %t", role, offers)
+			}
+		}
+	})
+}
+
 func TestChangeNeedsRights(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		e := newEstate(t)

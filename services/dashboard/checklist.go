@@ -17,6 +17,8 @@ type checkList struct {
 	board.List
 	Available map[events.Check]string
 	Pager     pager
+
+	OffersPages bool // the reader may make a status page for a group
 }
 
 // count is the number of checks in a state.

@@ -49,6 +49,7 @@ func (d *Dashboard) overview(r *http.Request) (overviewData, error) {
 	}
 	d.offered.remember(o.Cards)
 	d.complete(&o.List, r)
+	o.List.OffersPages = d.buttons(r)("page", "")
 	o.Changes = changesFor(d.person(r))
 	return o, nil
 }
