@@ -104,15 +104,33 @@ func (b *Bus) hoursNow(ctx context.Context, c events.Check) ([]events.Summary, e
 	if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, context.DeadlineExceeded) {
 		return nil, nil
 	}
-	var all []events.Summary
-	if err == nil {
-		err = json.Unmarshal(msg.Data, &all)
+	if err != nil {
+		return nil, fmt.Errorf("ask for the last hour of %s: %w", c, err)
 	}
+	return hoursIn(msg, c)
+}
+
+// HoursAt returns what the arbiter of one member has of a check's hours that aren't stored yet. It is an error if that arbiter doesn't answer.
+func (b *Bus) HoursAt(ctx context.Context, member string, c events.Check) ([]events.Summary, error) {
+	question, err := json.Marshal(c)
+	if err != nil {
+		return nil, err
+	}
+	msg, err := b.firstAnswer(ctx, questionFor(member, events.SubjectHours, question), askWait)
+	if err != nil {
+		return nil, fmt.Errorf("ask %s for the last hour of %s: %w", member, c, err)
+	}
+	return hoursIn(msg, c)
+}
+
+// hoursIn decodes an arbiter's answer about a check.
+func hoursIn(answer *nats.Msg, c events.Check) (all []events.Summary, err error) {
+	err = json.Unmarshal(answer.Data, &all)
 	for i := range all {
 		err = cmp.Or(err, all[i].Validate())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("ask for the last hour of %s: %w", c, err)
+		return nil, fmt.Errorf("read the last hour of %s: %w", c, err)
 	}
 	return all, nil
 }

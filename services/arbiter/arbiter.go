@@ -188,7 +188,13 @@ func (a *Arbiter) Run(ctx context.Context) error {
 	a.tasks.Go(func() { a.watchRecipients(ctx) })
 	a.tasks.Go(func() { a.watchStarts(ctx) })
 	a.tasks.Go(func() { a.statistics.run(ctx) })
-	a.tasks.Go(func() { a.statistics.adoptRestored(ctx, a.do) })
+	hasNoFigures := a.statistics.book.Seen() == 0
+	a.tasks.Go(func() {
+		a.statistics.adoptRestored(ctx, a.do) // It adds, so it must come before what replaces.
+		if hasNoFigures {
+			a.statistics.askOthers(ctx, a.do)
+		}
+	})
 	a.tasks.Go(func() { a.causes.Run(ctx, store.NewDiagnoses(a.bus), a.do, a.log) })
 	a.loop(ctx)
 	return nil

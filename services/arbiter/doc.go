@@ -51,6 +51,7 @@
 //   - Summaries have the intervals in which a check was down or silenced, so no report depends on today's files. All checks share 64
 //     compressed messages per hour: with one for each check, a week of 2,000 checks took five times the space, and seconds to read.
 //   - The current hour of a backup is restored as records, which each arbiter adds to its own hour (statistics_restored.go).
+//     A new or replaced node takes over what the other arbiters have counted (statistics_others.go).
 //
 // # Rounds that can't be replayed
 //

@@ -84,7 +84,7 @@ func (s *statistics) count(checks iter.Seq2[events.Check, round.Brief]) {
 	book := s.book.Pass(now, s.standings(checks, now))
 	if book != s.book && !s.book.Until().After(now) { // else the clock was wrong
 		s.last = s.book
-		s.save(s.last)
+		s.save(s.last.Clone())
 	}
 	if book != s.book || !now.Before(s.saveAt) {
 		s.saveAt = now.Add(saveEvery)

@@ -81,6 +81,9 @@ func (b *Book) Until() time.Time { return b.from.Add(b.period.Length()) }
 // Seen returns how much of an hour was counted.
 func (b *Book) Seen() time.Duration { return b.seen + b.waited }
 
+// Checks returns the checks of which the book knows, in any order.
+func (b *Book) Checks() iter.Seq[events.Check] { return maps.Keys(b.checks) }
+
 // Wait may be called instead of Pass while no standing has changed, because it needs no look at the checks. If it returns false, Pass must be
 // called.
 func (b *Book) Wait(now time.Time) bool {
