@@ -14,10 +14,10 @@ import (
 )
 
 type reportCmd struct {
-	Patterns     []string `name:"pattern" sep:"none" arg:"" optional:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts of a group. Several patterns make one report."`
+	Patterns     []string `name:"pattern" sep:"none" arg:"" optional:"" help:"HOST/TEST, or HOST for all its checks. Both may have the wildcards * and ?, in quotes: 'www.*/http'. @GROUP stands for the hosts that were in a group, for the time that they were. cert and domain count only if you name them. Several patterns make one report."`
 	Month        string   `placeholder:"2026-11" help:"The month, in UTC. The default is the last one that is over."`
 	Format       string   `enum:"text,html,csv" default:"text" help:"text, html or csv (default: ${default})."`
-	ForCustomers bool     `help:"Leave out the names of nodes and the output of plugins."`
+	ForCustomers bool     `help:"Add a total. Leave out the names of nodes, the output of plugins, and silenced and blind time."`
 	OnCall       bool     `name:"oncall" help:"Report on people instead: their hours on call, outages by day and by night, and the time until the acknowledgement."`
 	JSON         bool     `name:"json" help:"Print as JSON."`
 }
@@ -51,20 +51,18 @@ func (c reportCmd) Run(a *app) error {
 		return logGone(err)
 	}
 	cat := events.Merge(contributions)
-	ledger, err := monthly.Read(ctx, b, cat, c.Month, now)
+	ledger, err := monthly.Read(ctx, monthly.On(b), cat, c.Month, now)
 	if err != nil {
 		return logGone(fmt.Errorf("read the logs of %s: %w", c.Month, err))
 	}
-	r := ledger.Report(cat, func(check events.Check) bool {
-		return len(c.Patterns) == 0 || slices.ContainsFunc(c.Patterns, func(p string) bool { return cat.Groups.Match(p, check) })
-	})
 	for _, p := range c.Patterns { // A typing error must not leave a customer's check out.
-		if !slices.ContainsFunc(r.Checks, func(l report.Line) bool { return cat.Groups.Match(p, l.Check) }) {
-			return c.nothing(&r, p)
+		if !ledger.HasResults(report.Matching(cat, p)) {
+			return c.nothing(ledger, p)
 		}
 	}
+	r := ledger.Report(cat, report.Matching(cat, c.Patterns...))
 	if len(r.Checks) == 0 {
-		return c.nothing(&r, "any check")
+		return c.nothing(ledger, "any check")
 	}
 	if c.ForCustomers {
 		r = r.ForCustomers()
@@ -100,12 +98,15 @@ func (c *reportCmd) complete(now time.Time) error {
 }
 
 // nothing returns the error for checks without results.
-func (c *reportCmd) nothing(r *report.Report, what string) error {
+func (c *reportCmd) nothing(l *report.Ledger, what string) error {
 	hint := "the totals of each month are stored when it is over; what is known since then: dmonitor report --month " + events.MonthOf(time.Now())
-	if !r.Over {
+	if !l.Over() {
 		hint = "is the check configured, and has dmonitor been running for more than a few seconds?"
 	}
 	hint += " (after a pause or a step of the clock, the latest figures can take an hour)"
+	if len(c.Patterns) > 0 {
+		hint += "; cert and domain count only if you name them, and a group's hosts only for their time in it"
+	}
 	return hintError{fmt.Errorf("there are no results of %s in %s", what, c.Month), hint}
 }
 

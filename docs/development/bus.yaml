@@ -1347,6 +1347,18 @@ components:
         outages: {type: integer, minimum: 0}
         longest: {type: array, maxItems: 20, items: {$ref: '#/components/schemas/MonthOutage'}, description: 'The longest outages, the oldest first.'}
         downtimes: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Downtime'}, description: 'The intervals that down_ms and silenced_ms are the sums of. Older versions stored none.'}
+        pieces: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/MonthPiece'}, description: 'Only if its host joined or left a group in the month.'}
+    MonthPiece:
+      type: object
+      description: The times of a check in a part of the month in which its host neither joined nor left a group.
+      required: [from, until]
+      properties:
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        up_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis'}
+        down_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis'}
+        silenced_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis'}
+        blind_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis'}
     Downtime:
       type: object
       description: An interval in which an outage was open. If there are too many, neighbours are joined, and the times add up to less than the interval.

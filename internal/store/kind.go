@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"encoding/json"
+	"fmt"
 	"io"
 	"strconv"
 	"time"
@@ -130,6 +131,18 @@ func journalLine[T any, P validated[T]]() encoding[T] {
 		return data.Bytes(), err
 	}
 	return encoding[T]{line, decode[T, P]}
+}
+
+// limitedTo is an encoding that refuses to write more than so many bytes.
+func limitedTo[T any](bytes int, e encoding[T]) encoding[T] {
+	encode := func(value T) ([]byte, error) {
+		data, err := e.encode(value)
+		if err == nil && len(data) > bytes {
+			return nil, fmt.Errorf("%d bytes, at most %d are allowed", len(data), bytes)
+		}
+		return data, err
+	}
+	return encoding[T]{encode, e.decode}
 }
 
 // mostUnpacked is how many bytes of a packed record are read.

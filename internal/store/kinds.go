@@ -7,6 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/expiry"
+	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/drill"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/phone"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/roster"
@@ -21,7 +22,7 @@ import (
 // The kinds that have only a name and a share here are read and written by internal/bus, as messages of pkg/events. A message that can't be read is
 // an error for whoever asks for that one. Lists pass over it.
 var kinds = []row{
-	checkKind.row(), historyKind.row(), pieceKind.row(), conflictsKind.row(), editsKind.row(),
+	checkKind.row(), historyKind.row(), pieceKind.row(), conflictsKind.row(), editsKind.row(), membershipKind.row(),
 	alertKind.row(), diagnosisKind.row(), heardKind.row(), shownKind.row(),
 	dutyKind.row(), callsKind.row(), repliesKind.row(), shiftsKind.row(), servedKind.row(), prunedKind.row(), drillKind.row(),
 	pageKind.row(), updateKind.row(), maintenanceKind.row(), departureKind.row(), subscribersKind.row(), mailingKind.row(),
@@ -73,6 +74,12 @@ const mostDiagnoses = 12_000
 // oneRecord is the share of a kind that has only one name.
 var oneRecord = enforced(events.MaxMessage, "the bus refuses a larger message")
 
+// The limits of single records that need less than that.
+const (
+	membershipBytes = 2 << 20  // some 200,000 stays of hosts in groups
+	probersBytes    = 64 << 10 // 1,000 long names
+)
+
 // keepDeleted is how long the record of a deleted check or source stays, so that readers can tell whether they are behind.
 const keepDeleted = 24 * time.Hour
 
@@ -101,6 +108,14 @@ var (
 		life:       afterTheEnd(time.Second, func(piece []byte) bool { return len(piece) == 0 }),
 		unreadable: isError, // It shows when the piece is opened: see ErrLost.
 		share:      enforced(256<<20, "Versions.Add refuses more, and Versions.Tidy removes the orphans"),
+	}
+	// Which hosts were in which groups, and when.
+	membershipKind = kind[membership.History]{
+		name:       "groups",
+		encoding:   limitedTo(membershipBytes, packedJSON(marshal[membership.History])),
+		life:       untilDeleted[membership.History],
+		unreadable: isAbsent, // The recording begins again, and reports say so.
+		share:      enforced(membershipBytes, "its encoding refuses more"),
 	}
 	// When each conflict between sources began. The files can't say that: a copy may keep an old date.
 	conflictsKind = kind[map[string]time.Time]{
@@ -322,10 +337,10 @@ var (
 	// The names of the remote probers, until people forget them.
 	probersKind = kind[[]string]{
 		name:       "probers",
-		encoding:   anyJSON[[]string](),
+		encoding:   limitedTo(probersBytes, anyJSON[[]string]()),
 		life:       untilDeleted[[]string],
 		unreadable: isAbsent,
-		share:      oneRecord,
+		share:      enforced(probersBytes, "its encoding refuses more"),
 	}
 	// How far the first steps on the web page are: a WelcomeStage.
 	welcomeKind = kind[string]{

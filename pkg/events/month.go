@@ -14,6 +14,7 @@ const RecordMonth RecordKind = "month"
 const (
 	MonthParts      = 8  // messages that the totals of one month are split into
 	MaxMonthOutages = 20 // outages that are listed for each check
+	MaxMonthPieces  = 64 // of each check
 )
 
 // monthLayout is how a month is written, such as 2026-11.
@@ -62,6 +63,18 @@ type MonthTotal struct {
 	Longest     []MonthOutage `json:"longest,omitempty"` // the longest outages, at most MaxMonthOutages, the oldest first
 
 	Downtimes []Downtime `json:"downtimes,omitempty"` // when it was down or silenced, the oldest first; older versions stored none
+
+	Pieces []MonthPiece `json:"pieces,omitempty"` // if its host joined or left a group in the month; older versions stored none
+}
+
+// MonthPiece has the times of a check in a part of the month in which its host neither joined nor left a group.
+type MonthPiece struct {
+	From     time.Time `json:"from"`
+	Until    time.Time `json:"until"`
+	Up       Millis    `json:"up_ms,omitempty"`
+	Down     Millis    `json:"down_ms,omitempty"`
+	Silenced Millis    `json:"silenced_ms,omitempty"`
+	Blind    Millis    `json:"blind_ms,omitempty"`
 }
 
 // MonthOutage is an outage, as far as it lay in the month.
@@ -117,6 +130,14 @@ func (t *MonthTotal) validate(from, to time.Time) error {
 			return fmt.Errorf("outage from %v until %v: want two moments in the month, the earlier first", o.From, o.Until)
 		}
 	}
+	if len(t.Pieces) > MaxMonthPieces {
+		return fmt.Errorf("pieces: %d of them, at most %d are allowed", len(t.Pieces), MaxMonthPieces)
+	}
+	for _, p := range t.Pieces {
+		if min(p.Up, p.Down, p.Silenced, p.Blind) < 0 {
+			return fmt.Errorf("piece from %v: a negative time", p.From)
+		}
+	}
 	return validateDowntimes(t.Downtimes, from, to)
 }
 
@@ -128,6 +149,7 @@ func (m *Month) tidy() {
 			*d = d.round()
 		}
 		t.Longest, t.Downtimes = omitEmpty(slices.Clone(t.Longest)), tidyDowntimes(t.Downtimes)
+		t.Pieces = omitEmpty(t.Pieces)
 		for j := range t.Longest {
 			t.Longest[j] = MonthOutage{From: stamp(t.Longest[j].From), Until: stamp(t.Longest[j].Until)}
 		}

@@ -50,6 +50,13 @@ func (filter) HasForm() {}
 
 // filterOf returns the filter in a request's address.
 func (d *Dashboard) filterOf(r *http.Request) filter {
+	f := d.filterWithAnyGroups(r)
+	f.refuseUnknownGroups(func(string) bool { return false })
+	return f
+}
+
+// filterWithAnyGroups is filterOf for a page that also knows former groups.
+func (d *Dashboard) filterWithAnyGroups(r *http.Request) filter {
 	f := filter{Pattern: strings.TrimSpace(r.URL.Query().Get("pattern")), Since: r.URL.Query().Get("since"), now: d.now()}
 	d.watch.withBoard(r.Context(), func(b *board.Board) { f.groups = b.Known().Groups })
 	if f.Since == "" {
@@ -59,14 +66,23 @@ func (d *Dashboard) filterOf(r *http.Request) filter {
 		f.Problem = "Choose one of the periods in the list."
 	}
 	for pattern := range strings.FieldsSeq(f.Pattern) {
-		host, _, _ := strings.Cut(pattern, "/")
 		if err := events.ValidatePattern(pattern); err != nil {
 			f.Problem = sentence(err.Error())
-		} else if group := events.GroupOf(host); group != "" && f.groups[group] == nil {
-			f.Problem = "There is no group " + host + "."
 		}
 	}
 	return f
+}
+
+// refuseUnknownGroups sets Problem if a pattern names a group that doesn't exist, and didn't either.
+func (f *filter) refuseUnknownGroups(existed func(pattern string) bool) {
+	for pattern := range strings.FieldsSeq(f.Pattern) {
+		host, _, _ := strings.Cut(pattern, "/")
+		group := events.GroupOf(host)
+		isUnknown := group != "" && f.groups[group] == nil && !existed(pattern)
+		if isUnknown && f.Problem == "" {
+			f.Problem = "There is no group " + host + "."
+		}
+	}
 }
 
 func (f filter) since() time.Time { return f.now.AddDate(0, 0, -periods[f.Since]) }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	reports "github.com/dmonitor/dmonitor/internal/rules/history/report"
@@ -22,14 +23,27 @@ const offeredMonths = 12
 type month struct {
 	ledger  *reports.Ledger
 	catalog events.Catalog
-	all     reports.Report // of all checks
+	all     *reports.Report // of all checks
+}
+
+// about returns the report about the checks that the filter selects.
+func (m *month) about(f filter) reports.Report {
+	return m.ledger.Report(m.catalog, reports.Matching(m.catalog, strings.Fields(f.Pattern)...))
+}
+
+// inNaturalOrder sorts web2 before web10. Missed targets stay first.
+func inNaturalOrder(r reports.Report) *reports.Report {
+	if i := slices.IndexFunc(r.Checks, func(l reports.Line) bool { return !l.Missed }); i >= 0 {
+		slices.SortStableFunc(r.Checks[i:], func(a, b reports.Line) int { return board.Natural(a.Check.Host, b.Check.Host) })
+	}
+	return &r
 }
 
 // reportsData is the data of the page with the report about a month.
 type reportsData struct {
 	filter
 	Month           string
-	Report          *reports.Report // of all checks, whatever the filter
+	Report          *reports.Report
 	Lines           []*reports.Line
 	Pager           pager
 	Checks, Outages int
@@ -63,7 +77,7 @@ func (data reportsData) Download(format string) string {
 
 // reportsForm returns the form of a request.
 func (d *Dashboard) reportsForm(r *http.Request) reportsData {
-	data := reportsData{filter: d.filterOf(r), Month: r.URL.Query().Get("month")}
+	data := reportsData{filter: d.filterWithAnyGroups(r), Month: r.URL.Query().Get("month")}
 	if data.Month == "" {
 		data.Month = events.MonthOf(d.now())
 	}
@@ -86,18 +100,21 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 	}
 	name := data.Month
 	m, known, err := d.slow.months.get(d.over, question[*month]{name, 20 * time.Second, func(ctx context.Context) (*month, error) {
-		ledger, err := monthly.Read(ctx, d.bus, catalog, name, d.now())
+		ledger, err := monthly.Read(ctx, monthly.On(d.bus), catalog, name, d.now())
 		if err != nil {
 			return nil, err
 		}
-		all := ledger.Report(catalog, func(events.Check) bool { return true })
-		if i := slices.IndexFunc(all.Checks, func(l reports.Line) bool { return !l.Missed }); i >= 0 { // missed targets stay first
-			slices.SortStableFunc(all.Checks[i:], func(a, b reports.Line) int { return board.Natural(a.Check.Host, b.Check.Host) })
-		}
-		return &month{ledger, catalog, all}, nil
+		return &month{ledger, catalog, inNaturalOrder(ledger.Report(catalog, reports.Selection{}))}, nil
 	}})
 	data.Reading = !known
-	return data, m, err
+	if m == nil || err != nil {
+		return data, nil, err
+	}
+	data.refuseUnknownGroups(func(pattern string) bool { return m.ledger.HasResults(reports.Matching(m.catalog, pattern)) })
+	if data.Problem != "" {
+		return data, nil, nil
+	}
+	return data, m, nil
 }
 
 func (d *Dashboard) reports(r *http.Request) (any, error) {
@@ -110,28 +127,22 @@ func (d *Dashboard) reports(r *http.Request) (any, error) {
 	if data.Served != nil {
 		data.Served = new(monthly.WithAdvice(*data.Served, m.catalog))
 	}
-	data.choose(&m.all)
+	data.Report = m.all
+	if data.Pattern != "" {
+		data.Report = inNaturalOrder(m.about(data.filter))
+	}
+	data.count()
 	data.Lines, data.Pager = paged(r.URL, data.Lines)
 	return data, nil
 }
 
-// choose lists and counts the checks that the filter selects.
-func (data *reportsData) choose(all *reports.Report) {
-	data.Report = all
-	matches := data.matcher()
-	for i := range all.Checks {
-		l := &all.Checks[i]
-		if !matches(l.Check) {
-			continue
-		}
+// count lists and counts the checks of the report.
+func (data *reportsData) count() {
+	for i := range data.Report.Checks {
+		l := &data.Report.Checks[i]
 		data.Lines, data.Outages, data.Down = append(data.Lines, l), data.Outages+l.Outages, data.Down+l.Down.Duration()
-		if l.Target > 0 {
-			data.Targets++
-		}
-		if l.Missed {
-			data.Missed++
-		}
 	}
+	data.Missed, data.Targets = data.Report.Missed()
 	data.Checks = len(data.Lines)
 }
 
@@ -149,7 +160,7 @@ func (d *Dashboard) downloadReport(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, http.StatusServiceUnavailable, "The history is still being read. Try again in a moment.")
 		return
 	}
-	all := m.ledger.Report(m.catalog, data.matcher())
+	all := m.about(data.filter)
 	write, kind := all.HTML, "html"
 	switch r.URL.Query().Get("format") {
 	case "html":

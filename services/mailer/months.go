@@ -9,7 +9,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
-	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -65,7 +64,7 @@ func (s *months) run(ctx context.Context, now time.Time, c events.Catalog) (next
 			next = moment.Sooner(next, due)
 			continue
 		}
-		stored, failed := monthly.Store(ctx, s.m.bus, c, month, s.m.node, now, caughtUp)
+		stored, failed := monthly.Store(ctx, monthly.On(s.m.bus), c, month, s.m.node, now, caughtUp)
 		err = errors.Join(err, failed)
 		nothingIsKnown := failed == nil && caughtUp && now.Sub(report.StoredFrom(month)) > 24*time.Hour
 		if stored || nothingIsKnown {
@@ -102,12 +101,12 @@ func (s *months) send(ctx context.Context, month string, now time.Time, c events
 	if len(due) == 0 || err != nil {
 		return next, err
 	}
-	ledger, err := monthly.Read(ctx, s.m.bus, c, month, now)
+	ledger, err := monthly.Read(ctx, monthly.On(s.m.bus), c, month, now)
 	if err != nil {
 		return next, err
 	}
 	for _, r := range due {
-		about := ledger.Report(c, func(check events.Check) bool { return oncall.IsNotified(c, check, r.Address) })
+		about := ledger.Report(c, report.Notifying(c, r))
 		if len(about.Checks) > 0 {
 			from, _ := report.SendBetween(month, r.Zone)
 			b := events.Bulletin{Key: "report-" + month, Kind: events.BulletinReport, Title: about.Subject(), Text: about.ShortText(), Time: from}

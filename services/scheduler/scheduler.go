@@ -66,6 +66,7 @@ type Scheduler struct {
 	formats     *feature.Watch
 	merged      chan struct{}        // the merged configuration has changed
 	rotas       chan *events.Catalog // that configuration, for recordShifts
+	regrouped   chan struct{}        // like merged, for recordMemberships
 }
 
 // New returns a Scheduler, or an error if the options are invalid.
@@ -85,7 +86,8 @@ func New(o Options) (*Scheduler, error) {
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
 		versions: store.NewVersions(o.Bus), formats: feature.NewWatch(o.Bus, o.Problems), rotas: make(chan *events.Catalog, 1),
-		contrib: newContributor(busStore{o.Bus, source.NewShelf(o.Bus)}, o.Node, o.Dir, o.Log, o.Problems),
+		regrouped: make(chan struct{}, 1),
+		contrib:   newContributor(busStore{o.Bus, source.NewShelf(o.Bus)}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "dmonitor_scheduler_leader", Help: "1 if this node is the scheduler, which publishes the jobs of all nodes, else 0.",
 		}),
@@ -152,6 +154,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	group.Go(func() error { return s.formats.Run(ctx) })
 	group.Go(func() error { return s.runFirst(ctx) })
 	group.Go(func() error { return s.recordShifts(ctx) })
+	group.Go(func() error { return s.recordMemberships(ctx) })
 	group.Go(func() error { return s.storeMonths(ctx) })
 	group.Go(func() error {
 		return s.o.Bus.HoldLease(ctx, events.LeaseScheduler, s.o.Node, LeaseTTL, func(ctx context.Context, _ uint64) error {
@@ -230,6 +233,7 @@ func (s *Scheduler) follow(ctx context.Context) error {
 			s.known.Store(new(cat.Known))
 		}
 		replaceLatest(s.rotas, &cat)
+		replaceLatest(s.regrouped, struct{}{})
 		s.log.Info().Int("checks", len(cat.Checks)).Int("recipients", len(cat.Recipients)).Int("people", len(cat.Logins.People)).
 			Msg("using the merged configuration of all nodes")
 		s.logConflicts(&conflicts, cat.Conflicts)

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/internal/rules/history/report"
+	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -31,6 +33,16 @@ type Logs interface {
 	LastOutages(ctx context.Context) (map[events.Check]bus.Committed, error)
 	Silences(ctx context.Context) ([]events.Silence, error)
 	Remarks(ctx context.Context, since time.Time, handle func(events.Remark) error) error
+	Memberships(ctx context.Context) (membership.History, error)
+}
+
+// On returns the logs of a bus.
+func On(b *bus.Bus) Logs { return busLogs{b} }
+
+type busLogs struct{ *bus.Bus }
+
+func (b busLogs) Memberships(ctx context.Context) (membership.History, error) {
+	return store.ReadMemberships(ctx, b.Bus)
 }
 
 // errEnough ends reading early.
@@ -43,15 +55,21 @@ func Read(ctx context.Context, b Logs, cat events.Catalog, month string, now tim
 	if err != nil {
 		return nil, err
 	}
+	groups, err := b.Memberships(ctx)
+	if err != nil {
+		return nil, err
+	}
+	groups, _ = groups.With(cat.Groups, now) // The latest change may not be recorded yet; or nothing is, because all nodes are older.
+	l.SetGroups(groups)
 	r := reader{b, l, now}
+	if err := r.outages(ctx); err != nil {
+		return nil, err
+	}
 	stored, err := r.totals(ctx)
 	if !stored {
 		err = errors.Join(r.summaries(ctx, cat), ifNothing(l, err))
 	}
 	if err != nil {
-		return nil, err
-	}
-	if err := r.outages(ctx); err != nil {
 		return nil, err
 	}
 	return l, r.planned(ctx)
@@ -122,11 +140,7 @@ func (r *reader) summaries(ctx context.Context, cat events.Catalog) error {
 	}
 	ctx, stop := context.WithTimeout(ctx, hourWait)
 	defer stop()
-	var checks []events.Check
-	for c := range cat.Checks {
-		checks = append(checks, c)
-	}
-	switch err := r.HoursNow(ctx, checks, r.ledger.AddHour); {
+	switch err := r.HoursNow(ctx, r.ledger.Current(cat), r.ledger.AddHour); {
 	case err != nil:
 		r.ledger.AddNote("the current hour: " + err.Error())
 	case ctx.Err() != nil:

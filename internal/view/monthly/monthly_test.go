@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
+	"github.com/dmonitor/dmonitor/internal/rules/history/report"
 	"github.com/dmonitor/dmonitor/internal/view/monthly"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -23,6 +25,7 @@ type logs struct {
 	days    []events.Summaries
 	outages []bus.Committed
 	months  []events.Month
+	hour    []events.Summary // that only the arbiters have
 }
 
 func (l *logs) Month(_ context.Context, month string, handle func(events.Month) error) error {
@@ -67,6 +70,19 @@ func (l *logs) LastOutages(context.Context) (map[events.Check]bus.Committed, err
 		last[o.Check] = o
 	}
 	return last, nil
+}
+
+func (l *logs) Memberships(context.Context) (membership.History, error) {
+	return membership.History{}, nil
+}
+
+func (l *logs) HoursNow(_ context.Context, checks []events.Check, handle func(events.Summary)) error {
+	for _, s := range l.hour {
+		if slices.Contains(checks, s.Check) {
+			handle(s)
+		}
+	}
+	return nil
 }
 
 func (l *logs) Silences(context.Context) ([]events.Silence, error) { return nil, nil }
@@ -121,12 +137,31 @@ func TestOutagesOfAMonth(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, o := range ledger.Report(events.Catalog{}, func(events.Check) bool { return true }).Outages {
+	for _, o := range ledger.Report(events.Catalog{}, report.Selection{}).Outages {
 		got = append(got, fmt.Sprintf("%s %v %s", o.Host, o.Down.Duration().Hours()/24, o.Evidence))
 	}
 	want := []string{"a 1 DOWN fra: no answer", "b 1 DOWN fra: no answer", "c 1 DOWN fra: no answer", "d 30 DOWN fra: no answer", "e 30 DOWN fra: no answer"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
+	}
+}
+
+// Two checks were removed a moment ago. One ran yesterday, and the other one is known only by its outage.
+func TestTheLastHourOfRemovedChecks(t *testing.T) {
+	l, today := &logs{}, november.AddDate(0, 0, 1)
+	l.fill(november, today, "a")
+	l.add("b", 2, 0)
+	for _, host := range []string{"a", "b"} {
+		c := events.Check{Host: host, Test: "ssh"}
+		l.hour = append(l.hour, events.Summary{Period: events.Hour, Check: c, From: today, Down: events.Millis(time.Minute)})
+	}
+	ledger, err := monthly.Read(t.Context(), l, events.Catalog{}, "2026-11", today.Add(time.Minute))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := ledger.Report(events.Catalog{}, report.Selection{})
+	if len(r.Checks) != 2 || r.Checks[0].Down == 0 || len(r.Outages) != 1 {
+		t.Errorf("%+v", r)
 	}
 }
 

@@ -72,17 +72,17 @@ func TestLargeMonth(t *testing.T) {
 	read := func() (report.Report, time.Duration) {
 		t.Helper()
 		began := time.Now()
-		l, err := monthly.Read(ctx, b, cat, month, now)
+		l, err := monthly.Read(ctx, monthly.On(b), cat, month, now)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return l.Report(cat, func(events.Check) bool { return true }), time.Since(began)
+		return l.Report(cat, report.Selection{}), time.Since(began)
 	}
 	first, took := read()
 	if len(first.Checks) != checks || len(first.Outages) != outages {
 		t.Fatalf("%d checks and %d outages, want %d and %d", len(first.Checks), len(first.Outages), checks, outages)
 	}
-	if stored, err := monthly.Store(ctx, b, cat, month, "fra", now, true); err != nil || !stored {
+	if stored, err := monthly.Store(ctx, monthly.On(b), cat, month, "fra", now, true); err != nil || !stored {
 		t.Fatalf("stored: %v, %v", stored, err)
 	}
 	second, again := read()

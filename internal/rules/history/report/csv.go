@@ -3,6 +3,7 @@ package report
 import (
 	"encoding/csv"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,15 +17,24 @@ var csvHeader = []string{
 	"down_seconds", "silenced_seconds", "blind_seconds", "unmonitored_seconds", "up_seconds", "outages", "evidence",
 }
 
-// CSV writes the report as a table for programs and spreadsheets: first a row for each check, then one for each outage.
+// ownColumns are those that customers don't get.
+var ownColumns = []string{"available_with_silenced_percent", "silenced_seconds", "blind_seconds", "unmonitored_seconds"}
+
+// CSV writes the report as a table for programs and spreadsheets: first a row for each check, then the total if it has one, then a row for each outage.
 func (r *Report) CSV(w io.Writer) error {
-	rows := [][]string{csvHeader}
+	rows := [][]string{slices.Clone(csvHeader)}
 	for i := range r.Checks {
 		l := &r.Checks[i]
 		rows = append(rows, []string{
 			"check", l.Host, l.Test, r.From.Format(time.RFC3339), r.Until.Format(time.RFC3339), number(l.Target), optional(l.Available),
 			optional(l.WithSilenced), strconv.FormatBool(l.Missed), seconds(l.Down), seconds(l.Silenced), seconds(l.Blind), seconds(l.Unmonitored),
 			seconds(l.Up), strconv.Itoa(l.Outages), strings.Join(r.Notes, "; "),
+		})
+	}
+	if t := r.Total; t != nil {
+		rows = append(rows, []string{
+			"total", "", "", r.From.Format(time.RFC3339), r.Until.Format(time.RFC3339), "", optional(t.Available), "", "", seconds(t.Down), "", "", "",
+			seconds(t.Up), strconv.Itoa(t.Outages), "",
 		})
 	}
 	for i := range r.Outages {
@@ -37,7 +47,21 @@ func (r *Report) CSV(w io.Writer) error {
 			strings.Join(o.Proof(), "; "),
 		})
 	}
+	if r.Customers {
+		dropOwnColumns(rows)
+	}
 	return WriteCSV(w, rows)
+}
+
+// dropOwnColumns leaves the columns that customers understand. The first row is the header.
+func dropOwnColumns(rows [][]string) {
+	rows[0][slices.Index(rows[0], "evidence")] = "notes" // Their report has no evidence.
+	for _, name := range ownColumns {
+		column := slices.Index(rows[0], name)
+		for i := range rows {
+			rows[i] = slices.Delete(rows[i], column, column+1)
+		}
+	}
 }
 
 // WriteCSV writes a table whose texts stay texts in a spreadsheet.

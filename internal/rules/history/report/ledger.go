@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -16,6 +17,7 @@ type Ledger struct {
 	from, to   time.Time
 	until      time.Time // to, or now if the month isn't over
 	parts      past.Parts
+	groups     membership.History
 	accounts   map[events.Check]*account
 	stored     map[events.Check]events.MonthTotal // from the totals of the month, if there are some
 	outages    map[string]*outage                 // by id
@@ -27,10 +29,11 @@ type Ledger struct {
 // account has the times of one check.
 type account struct {
 	past.Times
-	before      bool              // it existed before the month
-	first, last interval          // the first and the last period in which it was seen
-	began       time.Time         // the first moment that counted; zero if only its period is known
-	downtimes   []events.Downtime // of all periods
+	before      bool                // it existed before the month
+	first, last interval            // the first and the last period in which it was seen
+	began       time.Time           // the first moment that counted; zero if only its period is known
+	downtimes   []events.Downtime   // of all periods
+	pieces      []events.MonthPiece // see groups.go
 }
 
 // interval is a period in which a check was seen, and how much of it counts.
@@ -81,7 +84,7 @@ func (l *Ledger) add(s *events.Summary) {
 	}
 	a := l.accounts[s.Check]
 	if a == nil {
-		a = &account{}
+		a = &account{pieces: l.emptyPieces(s.Host)}
 		l.accounts[s.Check] = a
 	}
 	if from.Before(l.from) {
@@ -89,6 +92,7 @@ func (l *Ledger) add(s *events.Summary) {
 		return
 	}
 	a.Times = a.Plus(past.Of(s))
+	a.addToPieces(s)
 	for _, d := range s.AllDowntimes() {
 		a.downtimes = events.AddDowntime(a.downtimes, d)
 	}
@@ -145,6 +149,25 @@ func (l *Ledger) Checks() []events.Check {
 	return slices.SortedFunc(maps.Keys(all), events.Check.Compare)
 }
 
+// Current returns the checks that may have hours which aren't stored yet: those that are configured, and those that were removed a short
+// while ago, as far as their summaries or outages show.
+func (l *Ledger) Current(cat events.Catalog) []events.Check {
+	recently := l.until.Add(-3 * time.Hour)
+	all := slices.Collect(maps.Keys(cat.Checks))
+	for c, a := range l.accounts {
+		if a.last.to.After(recently) {
+			all = append(all, c)
+		}
+	}
+	for _, o := range l.outages {
+		if o.Ended.IsZero() || o.Ended.After(recently) {
+			all = append(all, o.Check)
+		}
+	}
+	slices.SortFunc(all, events.Check.Compare)
+	return slices.Compact(all)
+}
+
 // Totals returns the totals of the month, to be stored: always all parts, so that a missing one can be noticed.
 func (l *Ledger) Totals(cat events.Catalog, by string) []events.Month {
 	parts := make([]events.Month, events.MonthParts)
@@ -173,7 +196,7 @@ func (l *Ledger) total(c events.Check, cat events.Catalog, outages int) events.M
 	a := l.accounts[c]
 	return events.MonthTotal{
 		Check: c, Target: definition.Target, Up: a.Up, Down: a.Down, Silenced: a.Silenced, Blind: a.Blind,
-		Unmonitored: l.unmonitored(a, configured), Outages: outages,
+		Unmonitored: l.unmonitored(a, configured), Outages: outages, Pieces: a.pieces,
 	}
 }
 

@@ -29,6 +29,7 @@ type Outage struct {
 	End       string        `json:"end,omitempty"`          // what each node reported at the end
 
 	HaveSites bool `json:"-"` // otherwise the text calls the sites nodes
+	joined    bool // it began before its host joined the group, so it has no evidence
 }
 
 // outage is an outage that the ledger has read about.
@@ -111,7 +112,7 @@ type begin struct {
 	second int64
 }
 
-// outagesByCheck returns the outages of each check, the oldest first. Those that the log has forgotten come from the stored totals.
+// outagesByCheck returns the outages of each check, the oldest first, without their times. Those that the log has forgotten come from the stored totals.
 func (l *Ledger) outagesByCheck() map[events.Check][]Outage {
 	all := map[events.Check][]Outage{}
 	begins := map[begin]bool{}
@@ -129,9 +130,8 @@ func (l *Ledger) outagesByCheck() map[events.Check][]Outage {
 			}
 		}
 	}
-	for c, some := range all {
+	for _, some := range all {
 		slices.SortFunc(some, func(a, b Outage) int { return a.Opened.Compare(b.Opened) })
-		l.shareOut(c, some)
 	}
 	return all
 }

@@ -21,7 +21,8 @@ type Report struct {
 	Outages []Outage  `json:"outages"` // sorted by check, the oldest first
 	Notes   []string  `json:"notes"`   // what the report can't say
 
-	Customers bool `json:"for_customers,omitempty"` // it has no evidence
+	Customers bool   `json:"for_customers,omitempty"` // it has no evidence
+	Total     *Total `json:"total,omitempty"`         // only for customers
 }
 
 const noEvidence = "the evidence of some outages: the history keeps it for a year"
@@ -34,19 +35,36 @@ type Line struct {
 	Missed       bool     `json:"missed"`                          // the availability is below the target
 }
 
-// Report returns the report about the checks that wants selects.
-func (l *Ledger) Report(cat events.Catalog, wants func(events.Check) bool) Report {
-	r := Report{Month: l.month, From: l.from, Until: l.until, Over: l.until.Equal(l.to), Checks: []Line{}, Outages: []Outage{}, Notes: []string{}}
-	outages, known, forgotten := l.outagesByCheck(), map[events.Check]bool{}, 0
+// Report returns the report about some checks.
+func (l *Ledger) Report(cat events.Catalog, which Selection) Report {
+	r := Report{Month: l.month, From: l.from, Until: l.until, Over: l.Over(), Checks: []Line{}, Outages: []Outage{}, Notes: []string{}}
+	outages := l.outagesByCheck()
+	known := map[events.Check]bool{}
+	var forgotten, uncut int
 	for _, c := range l.Checks() {
-		if !wants(c) {
+		in := l.selected(which, c)
+		length := in.of(l.whole())
+		if length == 0 {
 			continue
 		}
+		listed := l.outagesIn(c, outages[c], in)
+		total := l.total(c, cat, len(listed))
+		if length < l.whole().length() {
+			part, ran := l.cut(total, in)
+			if len(total.Pieces) == 0 {
+				known[c] = true
+				uncut++
+			}
+			if !ran {
+				continue
+			}
+			total = part
+			total.Outages = len(listed)
+		}
 		known[c] = true
-		line := lineOf(l.total(c, cat, len(outages[c])))
-		r.Checks = append(r.Checks, line)
-		r.Outages = append(r.Outages, outages[c]...)
-		forgotten += max(line.Outages-len(outages[c]), 0)
+		r.Checks = append(r.Checks, lineOf(total))
+		r.Outages = append(r.Outages, listed...)
+		forgotten += max(total.Outages-len(listed), 0)
 	}
 	slices.SortStableFunc(r.Checks, func(a, b Line) int {
 		switch {
@@ -59,9 +77,15 @@ func (l *Ledger) Report(cat events.Catalog, wants func(events.Check) bool) Repor
 		}
 	})
 	r.Notes = append(r.Notes, l.notes(r, forgotten)...)
+	if note := l.groupsNote(which.groups(), cat); note != "" {
+		r.Notes = append(r.Notes, note)
+	}
+	if uncut > 0 {
+		r.Notes = append(r.Notes, events.Count(uncut, "check")+" whose host joined or left a group: the history can't divide this month")
+	}
 	var without []string
 	for _, d := range cat.Sorted() {
-		if wants(d.Check) && !known[d.Check] {
+		if !known[d.Check] && which.has(cat.Groups, d.Check) && l.selected(which, d.Check).contain(l.until) {
 			without = append(without, d.Check.String())
 		}
 	}
@@ -77,7 +101,7 @@ func (l *Ledger) notes(r Report, forgotten int) []string {
 	if forgotten > 0 {
 		notes = append(notes, fmt.Sprintf("%s, which the history no longer has: only the longest of each check are stored for good", events.Count(forgotten, "outage")))
 	}
-	if slices.ContainsFunc(r.Outages, func(o Outage) bool { return o.Evidence == "" }) {
+	if slices.ContainsFunc(r.Outages, func(o Outage) bool { return o.Evidence == "" && !o.joined }) {
 		notes = append(notes, noEvidence)
 	}
 	return notes
@@ -137,6 +161,7 @@ func lineOf(t events.MonthTotal) Line {
 		WithSilenced: past.Times{Up: t.Up, Down: t.Down + t.Silenced}.PercentFor(t.Target),
 	}
 	line.Longest, line.Downtimes = nil, nil // The report has the outages themselves.
+	line.Pieces = nil
 	line.Missed = t.Target > 0 && line.Available != nil && *line.Available < t.Target-past.Rounding
 	return line
 }

@@ -25,7 +25,7 @@ func at(day, hour, minute int) time.Time {
 	return november.AddDate(0, 0, day-1).Add(time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute)
 }
 
-func every(events.Check) bool { return true }
+var every report.Selection
 
 func open(t interface {
 	Helper()

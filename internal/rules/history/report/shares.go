@@ -44,8 +44,8 @@ func (i interval) within(from, to time.Time) interval {
 func (i interval) length() time.Duration { return max(i.to.Sub(i.from), 0) }
 
 // shareOut sets the times of a check's outages.
-func (l *Ledger) shareOut(c events.Check, outages []Outage) {
-	for _, d := range l.downtimes(c) {
+func (l *Ledger) shareOut(downtimes []events.Downtime, outages []Outage) {
+	for _, d := range downtimes {
 		if !l.share(d, outages, 0) {
 			l.share(d, outages, slack)
 		}

@@ -14,7 +14,7 @@ func minutes(n int) events.Millis { return events.Millis(time.Duration(n) * time
 
 func lengths(r report.Report) (all []string) {
 	for _, o := range r.Outages {
-		all = append(all, o.Length())
+		all = append(all, r.Length(o))
 	}
 	return all
 }

@@ -33,6 +33,8 @@ func (r *Report) Summary() string {
 	switch missed, targets := r.Missed(); {
 	case len(r.Checks) == 0:
 		return "No check has a result in this month."
+	case targets == 0 && r.Customers:
+		return fmt.Sprintf("%s, %s.", events.Count(len(r.Checks), "check"), events.Count(len(r.Outages), "outage"))
 	case targets == 0:
 		return fmt.Sprintf("%s, %s. No check has a target.", events.Count(len(r.Checks), "check"), events.Count(len(r.Outages), "outage"))
 	case missed == 0:
@@ -117,19 +119,33 @@ func (r *Report) noteList(b *strings.Builder) {
 func (r *Report) checkTable(b *strings.Builder) {
 	b.WriteByte('\n')
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "CHECK\tTARGET\tAVAILABLE\tDOWN\tSILENCED\tBLIND\tNOT MONITORED\tOUTAGES")
+	row := func(check, target, figures, ours, outages string) {
+		cells := []string{check}
+		if !r.Customers || r.HasTargets() {
+			cells = append(cells, target)
+		}
+		cells = append(cells, figures)
+		if !r.Customers {
+			cells = append(cells, ours)
+		}
+		fmt.Fprintln(w, strings.Join(append(cells, outages), "\t"))
+	}
+	row("CHECK", "TARGET", "AVAILABLE\tDOWN", "SILENCED\tBLIND\tNOT MONITORED", "OUTAGES")
 	for _, l := range r.Checks {
 		target := l.TargetText()
 		if l.Missed {
 			target = "MISSED (" + target + ")"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d\n",
-			l.Check, target, l.AvailableText(), orDash(l.Down), orDash(l.Silenced), orDash(l.Blind), l.UnmonitoredText(), l.Outages)
+		ours := orDash(l.Silenced) + "\t" + orDash(l.Blind) + "\t" + l.UnmonitoredText()
+		row(l.Check.String(), target, l.AvailableText()+"\t"+orDash(l.Down), ours, strconv.Itoa(l.Outages))
+	}
+	if t := r.Total; t != nil {
+		row("Total", "", t.AvailableText()+"\t"+orDash(t.Down), "", strconv.Itoa(t.Outages))
 	}
 	_ = w.Flush() // Writing to memory never fails.
 	for _, l := range r.Checks {
 		if l.HiddenMiss() {
-			fmt.Fprintf(b, "%s: %s available if silenced time counted as down\n", l.Check, l.WithSilencedText())
+			fmt.Fprintf(b, "%s: %s available if %s time counted as down\n", l.Check, l.WithSilencedText(), r.Silenced())
 		}
 	}
 }
@@ -140,7 +156,7 @@ func (r *Report) outageList(b *strings.Builder, most int) {
 		if i == 0 || o.Check != r.Outages[i-1].Check {
 			fmt.Fprintf(b, "\n%s\n", o.Check)
 		}
-		fmt.Fprintf(b, "  %s  %s\n", o.Times(), o.Length())
+		fmt.Fprintf(b, "  %s  %s\n", o.Times(), r.Length(o))
 		for _, e := range o.Proof() {
 			fmt.Fprintf(b, "    %s\n", e)
 		}
@@ -206,22 +222,27 @@ func (o *Outage) Times() string {
 	}
 }
 
-// Length returns how long the check was down in this month.
-func (o *Outage) Length() string {
-	if o.Uncounted > 0 {
-		return o.counted() + ", blind or not monitored for " + events.Span(o.Uncounted.Duration())
+// Length returns how long an outage lasted in this month.
+func (r *Report) Length(o Outage) string {
+	counted := o.counted(r.Silenced())
+	switch {
+	case o.Uncounted == 0:
+		return counted
+	case r.Customers:
+		return counted + ", not measured for " + events.Span(o.Uncounted.Duration())
+	default:
+		return counted + ", blind or not monitored for " + events.Span(o.Uncounted.Duration())
 	}
-	return o.counted()
 }
 
-func (o *Outage) counted() string {
+func (o *Outage) counted(silenced string) string {
 	switch {
 	case o.Silenced == 0:
 		return "down for " + events.Span(o.Down.Duration())
 	case o.Down.Duration() < time.Second:
-		return "silenced for " + events.Span(o.Silenced.Duration())
+		return silenced + " for " + events.Span(o.Silenced.Duration())
 	default:
-		return "down for " + events.Span(o.Down.Duration()) + ", silenced for " + events.Span(o.Silenced.Duration())
+		return "down for " + events.Span(o.Down.Duration()) + ", " + silenced + " for " + events.Span(o.Silenced.Duration())
 	}
 }
 
