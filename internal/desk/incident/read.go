@@ -34,7 +34,7 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	f.SetCatalog(cat)
 	err := d.readRecords(ctx) // first, so that the updates which they name are read
 	if err == nil && (f.Unread || slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool { return f.Records[p.Name] == nil })) {
-		err = d.readFormat3(ctx)
+		err = errors.Join(d.readFormat3(ctx), d.readMemberships(ctx))
 	}
 	if err == nil {
 		err = errors.Join(
@@ -44,6 +44,16 @@ func (d *Desk) Logs(ctx context.Context, cat events.Catalog) (customer.Facts, er
 	}
 	f.Unread = f.Unread && err != nil
 	return *f, err
+}
+
+// readMemberships reads what a new page needs for the past of its groups.
+func (d *Desk) readMemberships(ctx context.Context) error {
+	history, err := store.ReadMemberships(ctx, d.bus)
+	if err == nil && !reflect.DeepEqual(history, d.last.Memberships) {
+		d.last.Memberships = history
+		d.outages.again()
+	}
+	return err
 }
 
 // readFormat3 reads what a record needs after an upgrade.
@@ -85,7 +95,9 @@ func (o *outages) again() { o.log.Rewind() }
 func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]customer.Outage, error) {
 	cat, now := f.Catalog, f.Now
 	add := func(e bus.Committed) error {
-		if id := e.Outage.Outage; e.Alert == nil && (f.Departures[id] != nil || Shows(cat, e.Check)) { // Customers see no alerts.
+		id := e.Outage.Outage
+		mayHaveLeft := f.Departures[id] != nil || f.Regrouped(e.Host)
+		if e.Alert == nil && (mayHaveLeft || Shows(cat, e.Check)) { // Customers see no alerts.
 			o.byID[id], _ = o.byID[id].With(&e.Outage)
 		}
 		return nil

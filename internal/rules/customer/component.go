@@ -81,13 +81,16 @@ func (m *maker) track() {
 			r = m.resolve(m.page, now)
 		}
 		m.checks[c.ID] = r.checks
+		if m.first && r.groups != "" {
+			c.Members = m.pastMembers(now)
+		}
 		m.resume(c, now)
 		for _, o := range m.Outages {
 			_, told := c.Told[o.ID]
 			if told || !o.Until.IsZero() && o.Until.Before(c.Since.Add(-day)) { // The Record has all that it needs of it.
 				continue
 			}
-			if o, ok := m.within(o, now); ok && !m.neverHad(c, o.Check) {
+			if o, ok := m.within(o, c, now); ok {
 				m.outages[c.ID] = append(m.outages[c.ID], m.byNow(c, o))
 			}
 		}
@@ -108,8 +111,11 @@ func (m *maker) track() {
 // certificate.
 func (m *maker) neverHad(c *tracked, check events.Check) bool {
 	_, exists := m.Catalog.Checks[check]
-	wasMember := slices.ContainsFunc(c.Members, func(one member) bool { return one.Check == check })
-	return !exists && !wasMember && len(c.Members) > 0
+	return !exists && !c.hadMember(check) && len(c.Members) > 0
+}
+
+func (c *tracked) hadMember(check events.Check) bool {
+	return slices.ContainsFunc(c.Members, func(one member) bool { return one.Check == check })
 }
 
 // rename gives the components of open incidents their present names.

@@ -25,9 +25,12 @@ func (d *Departure) Validate() error {
 }
 
 // within returns an outage as far as it counts for a component.
-func (m *maker) within(o Outage, c events.Component) (_ Outage, ok bool) {
+func (m *maker) within(o Outage, known *tracked, c events.Component) (_ Outage, ok bool) {
+	if m.first && known.hadMember(o.Check) {
+		return known.whileMember(o)
+	}
 	if Has(m.Catalog, c, o.Check) {
-		return o, true
+		return o, !m.neverHad(known, o.Check)
 	}
 	for _, d := range m.Departures[o.ID] {
 		former := events.Groups{d.Group: {strings.ToLower(d.Host): true}}

@@ -15,7 +15,8 @@
 //   - dmonitor ends an incident once. It claims a recovery only if it has seen one. A person may open it again.
 //   - People can declare a worse state than the measured one, never a better one.
 //   - An outage that is in a Record is never added again, and a finished day never changes, whatever the clock says.
-//   - The first Record of a page gets the past from the log of outages, with the ids that format 3 computed.
+//   - The first Record of a page gets the past from the log of outages, with the ids that format 3 computed. A group has
+//     its hosts there for the time that they were in it.
 //
 // What may go wrong: an outage whose events are committed only after a later change of its component is in no incident. It still counts for the
 // availability. A clock that is months ahead completes planned maintenance, and once it is confirmed makes a page drop its past. An incident

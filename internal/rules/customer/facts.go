@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/internal/rules/words"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -36,6 +37,8 @@ type Facts struct {
 	NewPages   []string // those that this node has seen appear
 	Planned    []Planned
 	Departures map[string][]Departure // by outage
+
+	Memberships membership.History // only the first Record of a page needs them
 
 	resolved map[resolvedKey]resolved
 }

@@ -48,6 +48,7 @@ func (m *maker) spansAndExcused(c *tracked) (all []span, excused []interval) {
 			}
 		}
 		i.from = moment.Later(i.from, c.Added)
+		shown = moment.Later(shown, i.from)
 		if !i.empty() {
 			all = append(all, span{i, moment.Later(shown, c.Since), o})
 		}
