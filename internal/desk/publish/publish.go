@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -39,6 +40,8 @@ const (
 	publishWait  = 20 * time.Second
 	// reportAfter is how long publishing may fail before that is a problem. An election takes less.
 	reportAfter = time.Minute
+	// auditedAtOnce is for how many checks a person waits until the audit has their changes. More are left to Run.
+	auditedAtOnce = 100
 )
 
 // Options of a Publisher. Only Bus and Now are needed.
@@ -97,7 +100,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 			case <-time.After(wait):
 			}
 			attempt, stop := context.WithTimeout(run, publishWait)
-			err := errors.Join(p.publish(attempt))
+			err := errors.Join(p.publish(attempt, math.MaxInt))
 			wait = retryAfter
 			if err == nil {
 				wait, worked = p.period, time.Now()
@@ -138,7 +141,7 @@ func (p *Publisher) report(ctx context.Context, err error, lasts time.Duration) 
 
 // Publish puts what is stored in force: the checks, and the swaps and absences. After an error, Run goes on trying.
 func (p *Publisher) Publish(ctx context.Context) error {
-	err, unaudited := p.publish(ctx)
+	err, unaudited := p.publish(ctx, auditedAtOnce)
 	if err != nil || unaudited != nil {
 		p.Again()
 	}
@@ -146,10 +149,11 @@ func (p *Publisher) Publish(ctx context.Context) error {
 }
 
 // publish makes what is published equal to what is stored, and completes the audit. If another node publishes an older state meanwhile, all
-// nodes hear of that write, and compare again.
-func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
+// nodes hear of that write, and compare again. It leaves the audit alone if more than mostAudited checks have changed.
+func (p *Publisher) publish(ctx context.Context, mostAudited int) (err, unaudited error) {
 	p.publishing.Lock()
-	defer p.publishing.Unlock()
+	unlock := sync.OnceFunc(p.publishing.Unlock)
+	defer unlock()
 	cat, err := p.o.Bus.Catalog(ctx) // first, so that it has nothing newer than what is read from the store
 	if err != nil {
 		return err, nil
@@ -175,6 +179,13 @@ func (p *Publisher) publish(ctx context.Context) (err, unaudited error) {
 		}
 	}
 	changed := slices.DeleteFunc(slices.Clone(all), func(c store.Check) bool { return len(c.Unaudited) == 0 })
+	if len(changed) > mostAudited {
+		p.Again()
+		return err, nil
+	}
+	if len(changed) > auditedAtOnce { // That takes seconds, and the next change shouldn't wait.
+		unlock()
+	}
 	if _, failed := desk.Each(changed, func(c store.Check) (any, error) { return nil, p.checks.Audit(ctx, c) }); failed != nil {
 		return err, failed
 	}
