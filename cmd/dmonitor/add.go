@@ -25,13 +25,14 @@ import (
 )
 
 type addCmd struct {
-	Host     string   `arg:"" help:"The host, such as www.example.com, or with a port: www.example.com:8443. Or the URL of a web check: https://shop.example.com/health."`
+	Host     string   `arg:"" help:"The host, such as www.example.com, or with a port: www.example.com:8443. Or the URL of a web check: https://shop.example.com/health. Or - for a list of addresses on standard input."`
 	Tests    []string `arg:"" optional:"" name:"test" help:"What to check, such as https or ping: the name of a plugin without check_. After a URL: the name of its check (default: its path)."`
 	Interval string   `placeholder:"TIME" help:"How often every node runs them, such as 5m (default: DMONITOR_INTERVAL)."`
 	Retries  string   `placeholder:"N" help:"How often a node tries again before it reports DOWN, 0 to 5 (default: 2 for most included tests, 0 for others)."`
 	Note     string   `placeholder:"TEXT" help:"What to do if they are down, shown in each notification."`
 
 	Beat beatFlags `embed:""`
+	List listFlags `embed:""`
 
 	Assert []string `sep:"none" placeholder:"CONDITION" help:"For a URL: it is down unless this holds, such as '$.status == \"UP\"'. May be repeated."`
 	Warn   []string `sep:"none" placeholder:"CONDITION" help:"For a URL: a warning unless this holds, such as 'time < 500ms'. May be repeated."`
@@ -47,6 +48,8 @@ func (addCmd) Help() string {
 	b.WriteString("    dmonitor add www.example.com https ping\n")
 	b.WriteString("    dmonitor add https://www.example.com/\n")
 	b.WriteString("    dmonitor add db.example.com backup --expect \"daily 03:00 Europe/Berlin\"\n")
+	b.WriteString("    dmonitor add - --group acme < sites.txt\n")
+	b.WriteString("\nA list has up to 1,000 addresses. Its checks are stored in the running cluster, like those from the web page.\n")
 	b.WriteString("\nThe command requests a URL once. If the site answers in its own domain, the check demands that from then on.\n")
 	b.WriteString("If it asks for a password, the check accepts that.\n")
 	b.WriteString("\nIncluded tests:\n\n")
@@ -59,6 +62,9 @@ func (addCmd) Help() string {
 
 // Run creates the files of new checks.
 func (c addCmd) Run(a *app) error {
+	if c.Host == "-" || c.List != (listFlags{}) {
+		return c.addList(a)
+	}
 	e, err := a.env()
 	if err != nil {
 		return err

@@ -21,6 +21,8 @@ import (
 func (c addCmd) forURL() (addCmd, error) {
 	u, err := url.Parse(c.Host)
 	switch {
+	case confdir.HasWhiteSpace(c.Host):
+		return c, hintError{fmt.Errorf("%w: the URL has white space", proc.ErrUsage), "write %20 for a space; for several URLs, use: dmonitor add -"}
 	case err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https": // It may have a password, so it isn't repeated.
 		return c, hintError{fmt.Errorf("%w: that is neither a host nor the URL of a web page", proc.ErrUsage), "write for example: dmonitor add https://shop.example.com/health"}
 	case len(c.Tests) > 1:

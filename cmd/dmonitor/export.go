@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/access"
@@ -47,6 +48,11 @@ func (c exportCmd) Run(a *app) error {
 		fmt.Fprintln(a.stdout, "No checks are stored in the cluster: all come from files.")
 		return nil
 	}
+	sources, err := a.contributions()
+	if err != nil {
+		return err
+	}
+	ofFiles := events.Merge(slices.DeleteFunc(sources, func(s events.Contribution) bool { return s.Node == events.StoreName })).Groups
 	differs, stay := false, 0
 	for _, check := range all {
 		file := filepath.Join(c.To, confdir.FileOf(check.Definition))
@@ -56,7 +62,10 @@ func (c exportCmd) Run(a *app) error {
 		}
 		pruned := false
 		differs = differs || !same
-		if same && c.Prune {
+		if check.Group != "" && !ofFiles.Has(check.Group, check.Definition.Host) {
+			list := filepath.Join(c.To, confdir.GroupsDir, check.Group, confdir.HostListFile)
+			fmt.Fprintf(a.stdout, "  the stored copy keeps its host in a group, and stays until %s has the host\n", list)
+		} else if same && c.Prune {
 			if pruned, err = a.prune(e, check); err != nil {
 				return logGone(err)
 			}
@@ -119,7 +128,7 @@ func (a *app) editor() (e *editor.Editor, done func(), err error) {
 		closeBus(b)
 		return nil, nil, hintError{errors.New("credentials don't reach the stored checks"), "run the command as root on a node, without DMONITOR_BUS_CREDS; or use the API"}
 	}
-	return editor.New(editor.Options{Bus: b, Node: env.Node}), func() { closeBus(b) }, nil
+	return editor.New(editor.Options{Bus: b, Node: env.Node, Config: env.Config, Defaults: env.Defaults()}), func() { closeBus(b) }, nil
 }
 
 // admin returns the person who runs a command with the rights of a node.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
@@ -72,6 +73,8 @@ func (c groupsListCmd) Run(a *app) error {
 // sourceOf says where a node has a list from.
 func sourceOf(l events.GroupList) string {
 	switch {
+	case l.Node == events.StoreName:
+		return "stored checks: " + events.Count(l.Hosts, "host")
 	case l.Source == "":
 		return "none"
 	case l.ReplacedBy != "":
@@ -85,7 +88,12 @@ func sourceOf(l events.GroupList) string {
 
 // viewGroups returns the groups of all nodes, by name.
 func viewGroups(c events.Catalog) (all []groupView) {
-	for _, l := range c.Lists {
+	lists := slices.Clone(c.Lists)
+	for name, hosts := range c.Joined {
+		lists = append(lists, events.GroupList{Group: name, Hosts: len(hosts), Node: events.StoreName})
+	}
+	slices.SortStableFunc(lists, func(a, b events.GroupList) int { return strings.Compare(a.Group, b.Group) })
+	for _, l := range lists {
 		if n := len(all); n == 0 || all[n-1].Group != l.Group {
 			all = append(all, groupView{Group: l.Group, Hosts: len(c.Groups[l.Group])})
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -56,6 +57,7 @@ func (d *Dashboard) editPage(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		e = &editData{Form: editor.FormOf(stored.Definition.Check, stored.Text), Revision: stored.Revision, Stored: &stored, Existing: true}
+		e.Group = stored.Group
 	}
 	d.showEditor(w, r, http.StatusOK, e)
 }
@@ -93,7 +95,7 @@ func (d *Dashboard) edit(w http.ResponseWriter, r *http.Request, who access.Pers
 	e := &editData{Form: readForm(r.PostForm, c), Revision: r.PostForm.Get("revision"), Existing: c != events.Check{}}
 	ctx, stop := context.WithTimeout(detached(r), storeWait)
 	defer stop()
-	if fixesName := do == "save" || do == "text"; fixesName && !e.Existing {
+	if fixesName := do == "save" || do == "text"; fixesName && !e.Existing && !e.Many() {
 		e.Form = d.o.Editor.Named(ctx, who, e.Form)
 	}
 	if e.Existing {
@@ -111,8 +113,10 @@ func (d *Dashboard) edit(w http.ResponseWriter, r *http.Request, who access.Pers
 		e.removeRule(i)
 	case do == "condition":
 		e.Rules, e.Focus = append(e.Rules, editor.Rule{Operator: "=="}), fmt.Sprintf("rule-%d", len(e.Rules))
+	case do == "add" && !e.Existing, do != "" && e.Many():
+		err = d.submitList(w, r, who, e)
 	case do == "text":
-		e.Form, e.Focus = editor.Form{Kind: editor.KindText, Host: e.Check().Host, Test: e.Check().Test, Text: e.File()}, "text"
+		e.Form, e.Focus = editor.Form{Kind: editor.KindText, Host: e.Check().Host, Test: e.Check().Test, Text: e.File(), Group: e.Group}, "text"
 	case do == "try", do == "check", do == "save":
 		if err = d.submit(ctx, w, r, who, e); err == nil && do == "save" {
 			d.saved(w, r, who, e)
@@ -133,6 +137,9 @@ func (d *Dashboard) submit(ctx context.Context, w http.ResponseWriter, r *http.R
 	}
 	do := r.PostForm.Get("do")
 	request := editor.Request{Who: who, Check: e.Check(), Match: cmp.Or(e.Revision, editor.None), DryRun: do != "save"}
+	if r.PostForm.Has("group") { // The form of somebody who may not set it has no such field.
+		request.Group = &e.Group
+	}
 	if do == "try" {
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(editor.TryWait + storeWait)) // If that fails, the server's deadline applies.
 		trying, stop := context.WithTimeout(r.Context(), editor.TryWait)
@@ -239,6 +246,8 @@ func (d *Dashboard) showEditor(w http.ResponseWriter, r *http.Request, code int,
 			e.Nodes = append(e.Nodes, n.Node)
 		}
 	})
+	e.MayGroup = editor.MayGroup(d.person(r)) == nil
+	e.Groups = slices.Sorted(maps.Keys(known.Groups))
 	e.Defaults = d.o.Editor.Defaults()
 	e.NodeZone = d.o.Editor.Zone()
 	e.Audience = audienceOf(known, e.Check(), e.Recipients)

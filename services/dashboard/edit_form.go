@@ -26,6 +26,7 @@ type editData struct {
 	Guessed  bool         // see jobAddress
 	NodeZone string       // of a schedule that names none
 
+	List     *listData // nil: no list was sent
 	Tried    *editor.Tried
 	Valid    bool // it could be saved
 	Failure  string
@@ -34,7 +35,9 @@ type editData struct {
 
 	Defaults events.Definition
 	Nodes    []string
+	Groups   []string
 	Audience string // see oncall.Audience
+	MayGroup bool
 }
 
 // editKind is a kind of form, and its tab.
@@ -60,13 +63,16 @@ func readForm(v url.Values, c events.Check) editor.Form {
 	f := editor.Form{
 		Kind: kindOf(v.Get("kind")), Host: get("host"), Test: get("test"), URL: get("url"), Headers: get("headers"), Plugin: get("plugin"), Port: get("port"),
 		Expect: get("expect"), Grace: get("grace"), ID: get("id"), Interval: get("interval"), Agree: get("agree"), Timeout: get("timeout"),
-		Zone: get("zone"), Insecure: get("insecure") != "", Retries: get("retries"),
+		Zone: get("zone"), Insecure: get("insecure") != "", Retries: get("retries"), Group: get("group"),
 		For: get("for"), Recipients: get("recipients"), Note: get("note"), Text: strings.ReplaceAll(v.Get("text"), "\r\n", "\n"),
 	}
 	for i := range min(len(v["field"]), len(v["operator"]), len(v["value"]), len(v["otherwise"])) {
 		f.Rules = append(f.Rules, editor.Rule{
 			Field: strings.TrimSpace(v["field"][i]), Operator: v["operator"][i], Value: strings.TrimSpace(v["value"][i]), Warn: v["otherwise"][i] == "warn",
 		})
+	}
+	if f.IsList() {
+		f.URL = v.Get("url") // Blank lines at its beginning count for the numbers of the others.
 	}
 	f = f.Pasted()
 	if c != (events.Check{}) {
@@ -209,7 +215,15 @@ func fileLines(text string, problems confdir.Problems) (all []fileLine) {
 }
 
 // Lines returns the file that the form stands for.
-func (e *editData) Lines() []fileLine { return fileLines(e.File(), e.Problems) }
+func (e *editData) Lines() []fileLine {
+	if e.Many() {
+		return fileLines(e.Sample().File(), e.Problems)
+	}
+	return fileLines(e.File(), e.Problems)
+}
+
+// Many reports whether the form is about a list of new checks.
+func (e *editData) Many() bool { return !e.Existing && e.IsList() }
 
 // fileData is the data of the page about a check that a file defines.
 type fileData struct {

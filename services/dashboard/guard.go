@@ -16,6 +16,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
+	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
 )
 
 // Limits on the work that strangers can cause at once. A page takes some milliseconds.
@@ -119,7 +120,7 @@ func (d *Dashboard) tokens(next http.Handler) http.Handler {
 func receiveBody(w http.ResponseWriter, r *http.Request) bool {
 	most := int64(mostBody)
 	if strings.HasPrefix(r.URL.Path+"/", editPath+"/") {
-		most += 6 * editor.MaxText // A browser sends the end of a line as %0D%0A.
+		most += 6*editor.MaxText + 3*sitelist.MaxBytes // A browser sends the end of a line as %0D%0A, and a slash as %2F.
 	} else if path.Clean(r.URL.Path) == filePath {
 		most += 6 * confdir.MaxFile
 	} else if path.Clean(r.URL.Path) == changePath {

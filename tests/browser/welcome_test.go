@@ -40,7 +40,7 @@ func pushServer(t *testing.T, pushes *atomic.Int32) string {
 func (b *tab) submit(form, value string) {
 	b.t.Helper()
 	b.until(form+" is there", fmt.Sprintf(`document.querySelector(%q) !== null`, form))
-	eval[bool](b, fmt.Sprintf(`document.querySelector("%[1]s label :is(input, select)").value = %q; document.querySelector("%[1]s button").click(); true`, form, value))
+	eval[bool](b, fmt.Sprintf(`document.querySelector("%[1]s label :is(input, select, textarea)").value = %q; document.querySelector("%[1]s button").click(); true`, form, value))
 }
 
 // inspect photographs a page on a laptop and on a phone. It must fit, and have no topic.
@@ -76,7 +76,7 @@ func TestWelcome(t *testing.T) {
 	b := s.editor(t, 390, 844)
 	home := eval[string](b, `location.origin`)
 	b.open(home)
-	b.says("#first-check", "Address to check")
+	b.says("#first-check", "Addresses to check")
 	b.inspect("empty")
 	if words := eval[string](b, `document.querySelector(".first").innerText`); regexp.MustCompile(`(?m)^\s*[.,]`).MatchString(words) {
 		t.Errorf("on a phone, a line begins with a full stop or a comma:\n%s", words)
@@ -84,8 +84,6 @@ func TestWelcome(t *testing.T) {
 
 	eval[bool](b, `document.querySelector("[name=address]").value = "half"; window.before = document.body.dataset.asked; look(); true`)
 	b.until("what she has typed survives a new look", `document.body.dataset.asked !== before && document.querySelector("[name=address]").value === "half"`)
-	b.submit("#first-check", strings.TrimPrefix(server, "http://"))
-	b.until("the form asks for the scheme", `document.querySelector("#first-check [name=url]")?.validity.patternMismatch === true`)
 	b.submit("#first-check", server)
 	b.says(".first", "Done: 1 check")
 	b.until("loopback isn't suggested", `document.querySelector("[name=page]").value === ""`)

@@ -29,12 +29,12 @@ func (s *Server) checkRoutes() []route {
 	return []route{
 		{method: http.MethodGet, path: path, role: access.Editor, handle: refusing(s.getCheck)},
 		change(http.MethodPut, path, func(ctx context.Context, r editor.Request, c *call) (editor.Outcome, error) {
-			text, paused, err := c.checkFile()
+			sent, err := c.checkFile()
 			if err != nil {
 				return editor.Outcome{}, err
 			}
-			r.Paused = paused
-			return s.o.Editor.Put(ctx, r, text)
+			r.Paused, r.Group = sent.paused, sent.group
+			return s.o.Editor.Put(ctx, r, sent.text)
 		}),
 		change(http.MethodDelete, path, func(ctx context.Context, r editor.Request, _ *call) (editor.Outcome, error) {
 			return s.o.Editor.Delete(ctx, r)
@@ -50,6 +50,7 @@ type storedCheck struct {
 	events.Check
 	File      string    `json:"file"`
 	Paused    bool      `json:"paused"`
+	Group     string    `json:"group"`
 	Revision  string    `json:"revision,omitempty"`
 	ChangedBy string    `json:"changed_by,omitempty"`
 	Changed   time.Time `json:"changed,omitzero"`
@@ -58,7 +59,7 @@ type storedCheck struct {
 }
 
 func storedCheckOf(c store.Check) storedCheck {
-	return storedCheck{Check: c.Definition.Check, File: c.Text, Paused: c.Pause != nil, Revision: c.Revision, ChangedBy: c.By, Changed: c.Changed}
+	return storedCheck{Check: c.Definition.Check, File: c.Text, Paused: c.Pause != nil, Group: c.Group, Revision: c.Revision, ChangedBy: c.By, Changed: c.Changed}
 }
 
 func (s *Server) getCheck(ctx context.Context, c *call) (reply, error) {
@@ -129,18 +130,29 @@ func (c *call) editRequest() (r editor.Request, err error) {
 	return r, err
 }
 
-// checkFile returns the check's file in a request: the body itself, or the field file of what GET returns. No check has such a key.
-func (c *call) checkFile() (text string, paused *bool, err error) {
+// sentCheck is a check in a request. What is nil stays as it is.
+type sentCheck struct {
+	text   string
+	paused *bool
+	group  *string
+}
+
+// checkFile reads the body: the check's file itself, or what GET returns, with the field file. No check has such a key.
+func (c *call) checkFile() (sentCheck, error) {
 	var keys map[string]json.RawMessage
 	_ = json.Unmarshal(c.body, &keys)
 	if keys["file"] == nil { // YAML has none.
-		return string(c.body), nil, nil
+		return sentCheck{text: string(c.body)}, nil
 	}
-	sent, err := decode[storedCheck](c.body)
+	whole, err := decode[storedCheck](c.body)
+	sent := sentCheck{text: whole.File}
 	if keys["paused"] != nil {
-		paused = &sent.Paused
+		sent.paused = &whole.Paused
 	}
-	return sent.File, paused, err
+	if keys["group"] != nil {
+		sent.group = &whole.Group
+	}
+	return sent, err
 }
 
 // triedCheck is what the nodes report about one run.
@@ -168,7 +180,7 @@ func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	text, _, err := c.checkFile()
+	sent, err := c.checkFile()
 	if err != nil {
 		return reply{}, err
 	}
@@ -176,7 +188,7 @@ func (s *Server) tryCheck(ctx context.Context, c *call) (reply, error) {
 	if len(c.body) == 0 {
 		t, err = s.o.Editor.Try(ctx, c.who, check)
 	} else {
-		t, err = s.o.Editor.TryText(ctx, c.who, check, text)
+		t, err = s.o.Editor.TryText(ctx, c.who, check, sent.text)
 	}
 	if err != nil {
 		return reply{}, err

@@ -76,6 +76,17 @@ func TestChecksByAPI(t *testing.T) {
 	})
 }
 
+func TestAGroupByAPI(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		const put = "PUT /checks/web2/ssh"
+		s.expect("web", put, `{"file": "", "group": "acme"}`, http.StatusForbidden, "Groups carry rights")
+		s.expect("editor", put, `{"file": "", "group": "acme"}`, http.StatusCreated, `"group":"acme"`)
+		s.expect("web", put, "interval: 5m", http.StatusOK, `"group":"acme"`)
+		s.expect("editor", put, `{"file": "", "group": ""}`, http.StatusOK, `"group":""`)
+	})
+}
+
 func TestWhatGetReturnsCanBePut(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t)

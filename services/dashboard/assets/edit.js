@@ -14,6 +14,6 @@
   form?.addEventListener("input", () => { clearTimeout(waiting); waiting = setTimeout(preview, 300); });
   form?.addEventListener("submit", (e) => {
     clearTimeout(waiting);
-    if (e.submitter?.value === "try") document.querySelector("#verdict h2").textContent = "Trying from all nodes…";
+    if (e.submitter?.value === "try") document.querySelector("#verdict h2")?.replaceChildren("Trying from all nodes…");
   });
 }

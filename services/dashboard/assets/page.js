@@ -64,7 +64,7 @@ function localise(root) {
 }
 
 // touched tells whether somebody has begun to fill in a form.
-const touched = (el) => [...el.querySelectorAll("input:not([type=hidden]), select")].some((f) =>
+const touched = (el) => [...el.querySelectorAll("input:not([type=hidden]), select, textarea")].some((f) =>
   f.matches("select") ? f.selectedIndex > 0 : f.value !== f.defaultValue);
 
 // Looking again: the page is fetched as it was, and its parts are put in place of the old ones. One in which somebody is

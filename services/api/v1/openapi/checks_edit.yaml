@@ -33,7 +33,7 @@ paths:
         - {name: If-Match, in: header, description: "Only if the check still has one of these ETags; otherwise 412.", schema: {type: string}}
         - {name: If-None-Match, in: header, description: "`*`: only if the check doesn't exist; otherwise 412.", schema: {type: string}}
       requestBody:
-        description: The check's file, as in hosts.d, which may be empty. Or the JSON that GET returns, of which `file` and `paused` count.
+        description: The check's file, as in hosts.d, which may be empty. Or the JSON that GET returns, of which `file`, `paused` and `group` count.
         content:
           application/json:
             schema: {$ref: "#/components/schemas/CheckFile"}
@@ -165,6 +165,7 @@ schemas:
       test: {type: string}
       file: {type: string, description: The text as it was sent.}
       paused: {type: boolean}
+      group: {type: string, description: "The group that the check's host joins; empty: none. Only an editor without `hosts` may change it."}
       revision: {type: string, description: Another one after each change. A dry run has none.}
       changed_by: {type: string}
       changed: {type: string, format: date-time}
