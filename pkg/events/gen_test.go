@@ -354,7 +354,8 @@ func (g gen) month() *events.Month {
 		t.Longest = append(t.Longest, events.MonthOutage{From: from.Add(time.Duration(i) * time.Hour), Until: from.Add(part().Duration()/2 + 4*time.Hour)})
 	}
 	t.Downtimes = some(g, 3, func() events.Downtime { return events.Downtime{From: from, Until: to, Down: part(), Silenced: part()} })
-	t.Pieces = some(g, 3, func() events.MonthPiece { return events.MonthPiece{From: from, Until: to, Up: part(), Down: part()} })
+	whole := func() events.Millis { return events.Millis(part().Duration().Truncate(time.Millisecond)) } // as summary.Within gives them
+	t.Pieces = some(g, 3, func() events.MonthPiece { return events.MonthPiece{From: from, Until: to, Up: whole(), Down: whole()} })
 	return &events.Month{Month: month, Part: events.MonthPart(t.Check), Checks: []events.MonthTotal{t}, By: g.text(300)}
 }
 
