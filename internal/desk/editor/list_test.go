@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
@@ -65,7 +64,6 @@ func TestWhatAListWouldAdd(t *testing.T) {
 }
 
 func TestAddingAList(t *testing.T) {
-	t.Parallel()
 	var requests atomic.Int32
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", func(http.ResponseWriter, *http.Request) { requests.Add(1) })
@@ -77,38 +75,40 @@ func TestAddingAList(t *testing.T) {
 		action := map[string]string{".test": "expiration", ".example": "registration"}[filepath.Ext(r.URL.Path)]
 		fmt.Fprintf(w, `{"events":[{"eventAction":%q,"eventDate":"2100-01-01"}]}`, action)
 	})
-	server := httptest.NewServer(mux)
+	server := httptest.NewServer(mux) // It has a real socket, so it runs outside the fake time.
 	t.Cleanup(server.Close)
-	s := &stage{New(Options{Bus: bustest.New(t, 1).Bus(0), Node: "a", Config: t.TempDir(), Registries: server.URL + "/dns.json"}), t}
-	s.files(nil)
-	s.must(os.WriteFile(filepath.Join(s.o.Config, "editors.yaml"), []byte("networks: [127.0.0.1]"), 0o600))
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		s.o.Registries = server.URL + "/dns.json"
+		s.must(os.WriteFile(filepath.Join(s.o.Config, "editors.yaml"), []byte("networks: [127.0.0.1]"), 0o600))
 
-	r := ListRequest{Who: ann, Form: Form{URL: server.URL + "\n" + server.URL + "/login", Group: "acme", Interval: "5m"}, DryRun: true}
-	if s.list(r); s.published() != "" || requests.Load() > 0 {
-		t.Error("a dry run stores checks, or requests sites")
-	}
-	r.DryRun = false
-	for _, want := range []string{"127.0.0.1/web new; 127.0.0.1/login new", "127.0.0.1/web exists; 127.0.0.1/login exists"} {
-		if got := s.list(r); got != want || requests.Load() != 1 || s.groups() != "map[acme:map[127.0.0.1:true]]" {
-			t.Errorf("%s after %d requests, with the groups %s", got, requests.Load(), s.groups())
+		r := ListRequest{Who: ann, Form: Form{URL: server.URL + "\n" + server.URL + "/login", Group: "acme", Interval: "5m"}, DryRun: true}
+		if s.list(r); s.published() != "" || requests.Load() > 0 {
+			t.Error("a dry run stores checks, or requests sites")
 		}
-	}
-	login, err := s.Get(t.Context(), ann, events.Check{Host: "127.0.0.1", Test: "login"})
-	if err != nil || !strings.HasSuffix(login.Text, "  - status in [2xx, 401]\ninterval: 5m\n") {
-		t.Errorf("%q, %v", login.Text, err)
-	}
+		r.DryRun = false
+		for _, want := range []string{"127.0.0.1/web new; 127.0.0.1/login new", "127.0.0.1/web exists; 127.0.0.1/login exists"} {
+			if got := s.list(r); got != want || requests.Load() != 1 || s.groups() != "map[acme:map[127.0.0.1:true]]" {
+				t.Errorf("%s after %d requests, with the groups %s", got, requests.Load(), s.groups())
+			}
+		}
+		login, err := s.Get(t.Context(), ann, events.Check{Host: "127.0.0.1", Test: "login"})
+		if err != nil || !strings.HasSuffix(login.Text, "  - status in [2xx, 401]\ninterval: 5m\n") {
+			t.Errorf("%q, %v", login.Text, err)
+		}
 
-	hosts := []string{"www.a.test", "a.test", "shop.b.test", "no-date.example", "no-registry.invalid"}
-	for _, host := range hosts { // So they aren't new, and get no request.
-		s.put(host+"/web", "url: https://"+host)
-	}
-	r = ListRequest{Who: ann, Form: Form{URL: strings.Join(hosts, "\n"), Group: "bob"}, Domains: true}
-	for _, fate := range []Fate{FateNew, FateExists} {
-		want := fmt.Sprintf("a.test/domain %s; shop.b.test/domain %[1]s; no-date.example/domain left out; no-registry.invalid/domain left out", fate)
-		if got := s.list(r); !strings.HasSuffix(got, want) || strings.Count(s.published(), "/domain ") != 2 {
-			t.Errorf("%s; in force: %s", got, s.published())
+		hosts := []string{"www.a.test", "a.test", "shop.b.test", "no-date.example", "no-registry.invalid"}
+		for _, host := range hosts { // So they aren't new, and get no request.
+			s.put(host+"/web", "url: https://"+host)
 		}
-	}
+		r = ListRequest{Who: ann, Form: Form{URL: strings.Join(hosts, "\n"), Group: "bob"}, Domains: true}
+		for _, fate := range []Fate{FateNew, FateExists} {
+			want := fmt.Sprintf("a.test/domain %s; shop.b.test/domain %[1]s; no-date.example/domain left out; no-registry.invalid/domain left out", fate)
+			if got := s.list(r); !strings.HasSuffix(got, want) || strings.Count(s.published(), "/domain ") != 2 {
+				t.Errorf("%s; in force: %s", got, s.published())
+			}
+		}
+	})
 }
 
 func TestThereIsRoomForTheLongestList(t *testing.T) {
