@@ -1338,9 +1338,12 @@ type StoredCheck struct {
 	DryRun    *bool      `json:"dry_run,omitempty"`
 
 	// File The text as it was sent.
-	File   string `json:"file"`
-	Host   string `json:"host"`
-	Paused bool   `json:"paused"`
+	File string `json:"file"`
+
+	// Group The group that the check's host joins; empty: none. Only an editor without `hosts` may change it.
+	Group  *string `json:"group,omitempty"`
+	Host   string  `json:"host"`
+	Paused bool    `json:"paused"`
 
 	// Revision Another one after each change. A dry run has none.
 	Revision *string `json:"revision,omitempty"`
