@@ -3,15 +3,27 @@ package view
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// addRulesOfParents says when a check's parents stop suppressing it.
+// addRulesOfParents says for whom a check's parents don't suppress it, and when they stop.
 func (e *Escalation) addRulesOfParents(c events.Catalog) {
 	if len(e.Behind) == 0 || e.NoRecipients {
 		return
+	}
+	if parents := cover.Parents(&c, e.Host, c.Matching); len(parents) > 0 {
+		audience := cover.AudienceOf(&c, e.Check, parents)
+		if len(audience.Others) > 0 {
+			e.Rules = append(e.Rules, fmt.Sprintf("the outages of %s don't go to %s, so no parent suppresses this one for them",
+				strings.Join(e.Behind, ", "), strings.Join(audience.Others, ", ")))
+		}
+		if audience.SparesNobody() {
+			e.Behind = []string{}
+			return
+		}
 	}
 	others := slices.DeleteFunc(cover.Witnesses(&c, e.Host, c.Matching), func(w events.Check) bool { return w == e.Check })
 	if len(others) > 0 {

@@ -21,3 +21,24 @@ func TestWhomSaysWhenAParentStopsSuppressing(t *testing.T) {
 		}
 	}
 }
+
+func TestWhomSaysForWhomAParentSuppressesNothing(t *testing.T) {
+	gw, site := events.Check{Host: "gw", Test: "ping"}, events.Check{Host: "site", Test: "https"}
+	team, owner := events.Recipient{Address: "ann@example.com"}, events.Recipient{Address: "owner@acme.example", Hosts: []string{"site"}}
+	for name, want := range map[string]struct {
+		recipients      []events.Recipient
+		behind, ownRule bool
+	}{
+		"the team":     {[]events.Recipient{team}, true, false},
+		"both":         {[]events.Recipient{team, owner}, true, true},
+		"the customer": {[]events.Recipient{owner}, false, true},
+	} {
+		c := events.Merge([]events.Contribution{{Node: "a", Recipients: want.recipients, Checks: []events.Definition{{Check: gw}, {Check: site}}}})
+		c.Hosts = map[string]events.HostFile{"site": {Parents: []string{"gw"}}}
+		e := Whom(c, nil, site, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC))
+		hasRule := strings.Contains(strings.Join(e.Rules, "\n"), "don't go to owner@acme.example, so")
+		if len(e.Behind) > 0 != want.behind || hasRule != want.ownRule {
+			t.Errorf("%s: behind %v, %q", name, e.Behind, e.Rules)
+		}
+	}
+}

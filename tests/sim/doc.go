@@ -29,6 +29,8 @@
 //     stories, one of these is played, too.
 //   - From seed 120,000,001 on, only one site reaches a private host, or a check's remote prober stops voting (votes.go). For every twenty
 //     other stories, one of these is played, too.
+//   - From seed 130,000,001 on, a server with five sites dies. Two have it as their parent, and a customer gets only their outages
+//     (customer.go). For every ten other stories, one of these is played, too.
 //
 // Stories of another kind have long outages, and teams with gaps (hearing.go). Their judge wants every outage to reach somebody, wait on
 // purpose, or be UNHEARD (hearing_judge.go).

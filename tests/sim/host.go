@@ -14,7 +14,8 @@ type host struct {
 	def       events.Definition
 	waits     []time.Duration // each `for` that it has in the story; nil: that isn't edited
 	parent    *host
-	answers   bool // its parent is named as a host, and another check of its own host stays up
+	answers   bool          // its parent is named as a host, and another check of its own host stays up
+	probe     *events.Probe // of its DOWN votes; nil: they have none
 	down      bool
 	causes    int                  // why it is down: by itself, with its whole host, behind its parent
 	downs     spans                // when it was

@@ -156,7 +156,7 @@ func (j *judge) verdict() {
 		j.nothingInvented, j.lastIsTrue, j.openIsClosed, j.withheldIsSent, j.checksBeforeWaking, j.wordsAreCurrent, j.escalationCounts,
 		j.stepsKeepTheirTime, j.onCallHears, j.fallbackIsOther, j.missedCallsGoOn, j.roundsAreRepeated, j.mergingKeeps,
 		j.nothingLostOrDoubled, j.needlessCorrections, j.nobodyIsFlooded, j.stormsAreFewMessages, j.nobodyHearsTooSoon,
-		j.waitsEndWithTheMajority, j.stayingDownIsNews,
+		j.waitsEndWithTheMajority, j.stayingDownIsNews, j.parentsSpareOnlyTheTeam,
 	} {
 		promise()
 	}
@@ -170,7 +170,7 @@ func (j *judge) broken(promise int, to, topic string, at time.Time, format strin
 // boxes calls do with what each recipient has received about each topic.
 func (j *judge) boxes(do func(b box, lines []*line)) {
 	for _, topic := range j.topics {
-		for _, to := range everybody {
+		for _, to := range slices.Concat(everybody, []string{customer}) {
 			if lines := j.inbox[box{to, topic}]; len(lines) > 0 {
 				do(box{to, topic}, lines)
 			}

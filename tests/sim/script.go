@@ -127,7 +127,11 @@ func (n *node) decide(h *host, last *events.Outage, voters []*node) *events.Outa
 		o.Event, o.Round, voters = events.Removed, "", nil
 	}
 	for _, m := range voters {
-		o.Votes = append(o.Votes, events.NodeVote{Node: m.name, Site: m.name, Vote: status.Vote(), Status: status, Time: o.Time})
+		vote := events.NodeVote{Node: m.name, Site: m.name, Vote: status.Vote(), Status: status, Time: o.Time}
+		if status == events.Fail {
+			vote.Probe = h.probe
+		}
+		o.Votes = append(o.Votes, vote)
 	}
 	o.ID = events.EventID(o.Outage, o.Event)
 	n.w.noteDecision(o.ID)

@@ -117,7 +117,7 @@ func New(seed uint64) *World {
 		w.storm, w.real = true, false
 		w.backlog = hasBacklog(seed)
 	}
-	w.real = w.real || hasOddVotes(seed)
+	w.real = (w.real || hasOddVotes(seed)) && !hasCustomer(seed)
 	if w.chance(0.12) {
 		w.flapping, w.end = quiet.FlapsAfter, w.end.Add(steadyAfter)
 	}
@@ -154,6 +154,9 @@ func New(seed uint64) *World {
 		w.planSleepers()
 	default:
 		w.planTeam()
+	}
+	if hasCustomer(seed) {
+		w.planCustomer()
 	}
 	if w.people.w = w; seed%40 != 19 { // Some relapses come alone, because everything else excuses something.
 		w.planPeople()

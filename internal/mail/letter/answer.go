@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,6 +67,7 @@ func (o Options) named(lines []*outageLine, alone bool) (all []events.Notice) {
 		if !own[x.Outage] && !x.Acknowledged && len(all) < events.MaxBundled { // A longer list can't be stored.
 			other := all[0]
 			other.Outage.Outage, other.Outage.Test = x.Outage, x.Test
+			other.Outage.Host = cmp.Or(x.Host, other.Outage.Host)
 			all = append(all, other)
 		}
 	}

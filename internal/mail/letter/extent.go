@@ -103,7 +103,7 @@ func (o Options) earlier(lines []*outageLine) (all []Open) {
 		own[x.outage] = true
 	}
 	for _, x := range o.Earlier {
-		ofOwnHost := o.Host != nil && x.Host == o.Host.Name // The message has those anyway.
+		ofOwnHost := o.Host.has(x) // The message has those anyway.
 		if x.Escalates && !x.Held && x.SamePeople && !own[x.Outage] && !ofOwnHost {
 			all = append(all, x)
 		}

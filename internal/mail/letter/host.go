@@ -3,6 +3,7 @@ package letter
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -16,10 +17,13 @@ type Host struct {
 	Checks  int          // of which the recipient is notified
 	Down    []HostOutage // the open outages of these checks and of alerts, also those of which the letter says nothing else
 	Running bool         // the other checks are being run, because this is the first outage
+
+	IsServer bool // it stands for several hosts at one address, and only Name and Down are set
 }
 
 // HostOutage is an open outage of one of the host's checks.
 type HostOutage struct {
+	Host         string // only on a server
 	Test, Outage string
 	Title        string // of an alert; empty: it is a check
 	Opened       time.Time
@@ -56,6 +60,14 @@ func (h *Host) threadOf(lines []*outageLine, recipient string) string {
 	return messageID(events.NoticeID(h.Thread(first.outage, opened(first)), events.Opened, recipient))
 }
 
+// has reports whether an outage is one of the host's.
+func (h *Host) has(x Open) bool {
+	if h != nil && h.IsServer {
+		return slices.ContainsFunc(h.Down, func(down HostOutage) bool { return down.Outage == x.Outage })
+	}
+	return h != nil && x.Host == h.Name
+}
+
 // beginsWith reports whether a notice is the first news of the host: about its earliest outage, to somebody who is notified at once, and
 // no retry.
 func (h *Host) beginsWith(n events.Notice) bool {
@@ -68,8 +80,11 @@ func (x HostOutage) name() string {
 	if x.Title != "" {
 		return `"` + brief(x.Title) + `"`
 	}
-	return cleanName(x.Test)
+	return x.key()
 }
+
+// key returns the test, or on a server the whole check.
+func (x HostOutage) key() string { return cleanName(path.Join(x.Host, x.Test)) }
 
 // namesOf returns the names of outages, the checks first, and how many are checks. Equal titles appear once.
 func namesOf(down []HostOutage) (names []string, checks int) {
@@ -89,6 +104,8 @@ func (h *Host) count(down []HostOutage) string {
 	_, checks := namesOf(down)
 	own, alerts := fmt.Sprintf("%d of %d checks", checks, max(h.Checks, checks)), events.Count(len(down)-checks, "alert")
 	switch {
+	case h.IsServer: // Nobody knows what else is there.
+		return events.Count(checks, "check")
 	case checks == len(down):
 		return own
 	case checks == 0:
@@ -144,11 +161,14 @@ func isOrAre(n int) string {
 func (h *Host) down(lines []*outageLine) (all []HostOutage, news bool) {
 	at := map[string]HostOutage{}
 	for _, x := range h.Down {
-		at[cleanName(x.Test)] = x
+		at[x.key()] = x
 	}
 	for _, x := range latest(lines) {
 		_, test, _ := strings.Cut(x.check, "/")
-		again := func(o HostOutage) bool { return cleanName(o.Test) == test && o.Outage != x.outage }
+		if h.IsServer {
+			test = x.check
+		}
+		again := func(o HostOutage) bool { return o.key() == test && o.Outage != x.outage }
 		switch {
 		case !x.hasEnded() && x.alert:
 			at[test] = HostOutage{Test: test, Title: x.opened.Alert.TitleOr(test)}
@@ -192,9 +212,9 @@ func (h *Host) news(lines []*outageLine) string {
 	return fmt.Sprintf("%s: %s %s %sDOWN (%s).", cleanName(h.Name), h.count(down), isOrAre(len(down)), still, list(names))
 }
 
-// ack returns the command that acknowledges all outages of the host; empty if there are none, or for an odd name.
+// ack returns the command that acknowledges all outages of the host; empty if there are none, for a server, or for an odd name.
 func (h *Host) ack(lines []*outageLine) string {
-	if down, _ := h.down(lines); len(down) == 0 || events.ValidateHost(h.Name) != nil {
+	if down, _ := h.down(lines); len(down) == 0 || h.IsServer || events.ValidateHost(h.Name) != nil {
 		return ""
 	}
 	acknowledged := func(x *outageLine) bool { return x.acknowledged != nil }

@@ -11,8 +11,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// pingTest is the test by which a host counts as up or down, if it has it.
-const pingTest = "ping"
+// PingTest is the test by which a host counts as up or down, if it has it.
+const PingTest = "ping"
 
 // Parents lists the checks of a host's parents: the host can't be reached while all of them are down. The list is empty if the host has no
 // parents, if one of them isn't checked, or if one of them is itself behind the host.
@@ -23,14 +23,14 @@ func Parents(catalog *events.Catalog, host string, checksOf func(host string) []
 			return nil // In a circle each would silence the other, and another route may be up.
 		}
 		if !isCheck {
-			test = pingTest
+			test = PingTest
 		}
 		var found []events.Check
 		one := events.Check{Host: name, Test: test}
 		if _, ok := catalog.Checks[one]; ok {
 			found = []events.Check{one}
 		} else if !isCheck {
-			found = checksOf(name)
+			found = slices.DeleteFunc(slices.Clone(checksOf(name)), func(c events.Check) bool { return AsksRegistry(catalog.Checks[c].Run) })
 		}
 		if len(found) == 0 {
 			return nil
@@ -82,8 +82,22 @@ func leadsTo(catalog *events.Catalog, host, by string) bool {
 	return false
 }
 
+// Audience is the recipients of a check that has parents, as configured.
+type Audience struct {
+	Spared []string // they are also recipients of one of the parents, which therefore suppress the check's outages for them
+	Others []string // they are notified even while the parents are down
+}
+
+// SparesNobody reports whether the check has recipients, and the parents suppress its outages for none of them.
+func (a Audience) SparesNobody() bool { return len(a.Spared) == 0 && len(a.Others) > 0 }
+
 // HaveRecipientsOf reports whether each recipient of a check is also a recipient of one of its parents.
 func HaveRecipientsOf(catalog *events.Catalog, c events.Check, parents []events.Check) bool {
+	return len(AudienceOf(catalog, c, parents).Others) == 0
+}
+
+// AudienceOf divides the recipients of a check.
+func AudienceOf(catalog *events.Catalog, c events.Check, parents []events.Check) (a Audience) {
 	recipientsOf := catalog.RecipientsOf
 	if oncall.Orphan(*catalog, c) {
 		// A check without recipients goes to the operators, so they have to hear of a parent. For other checks only the files count:
@@ -96,5 +110,12 @@ func HaveRecipientsOf(catalog *events.Catalog, c events.Check, parents []events.
 			told[strings.ToLower(to)] = true
 		}
 	}
-	return !slices.ContainsFunc(recipientsOf(c), func(to string) bool { return !told[strings.ToLower(to)] })
+	for _, to := range recipientsOf(c) {
+		if told[strings.ToLower(to)] {
+			a.Spared = append(a.Spared, to)
+		} else {
+			a.Others = append(a.Others, to)
+		}
+	}
+	return a
 }

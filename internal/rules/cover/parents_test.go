@@ -55,3 +55,15 @@ func TestAParentCoversAnOrphanOnlyIfTheOperatorsHearOfIt(t *testing.T) {
 		}
 	}
 }
+
+// A registry answers while the host is dead, and must not be asked whenever something behind that host fails.
+func TestDomainCheckIsNoParent(t *testing.T) {
+	web, domain := events.Check{Host: "acme.example", Test: "https"}, events.Check{Host: "acme.example", Test: "domain"}
+	c := events.Merge([]events.Contribution{{
+		Node: "a", Checks: []events.Definition{{Check: web, Plugin: "https"}, {Check: domain, Plugin: "domain"}},
+		Hosts: []events.HostFile{{Host: "shop", Parents: []string{"acme.example"}}},
+	}})
+	if got := Parents(&c, "shop", c.Matching); len(got) != 1 || got[0] != web {
+		t.Errorf("got %v", got)
+	}
+}

@@ -10,12 +10,19 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
+// AsksRegistry reports whether a check asks a registry about a domain. It says nothing about its host, and registries limit the requests.
+func AsksRegistry(r events.Run) bool {
+	r, _ = r.Unwrap()
+	r, _ = r.Unrestricted()
+	return r.Plugin == "domain"
+}
+
 // needsHost reports whether a check is only up if its own host answers. address is that in the host's file, if any.
 func needsHost(r events.Run, address string) bool {
 	r, _ = r.Unwrap()
 	r, _ = r.Unrestricted()
 	wantsNoAnswer := slices.Contains(r.Args, "--closed")
-	if beat.Is(r) || r.Plugin == "domain" || wantsNoAnswer {
+	if beat.Is(r) || AsksRegistry(r) || wantsNoAnswer {
 		return false
 	}
 	isOwn := func(target string) bool {

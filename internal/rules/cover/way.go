@@ -37,7 +37,7 @@ func Witnesses(catalog *events.Catalog, host string, checksOf func(host string) 
 // isWay reports whether a parent is named as a host, or by its ping. Any other check is a dependency, such as a database.
 func isWay(parent string) bool {
 	_, test, isCheck := strings.Cut(parent, "/")
-	return !isCheck || test == pingTest
+	return !isCheck || test == PingTest
 }
 
 // Answer says from when on a host isn't cut off, and which check shows that.

@@ -74,8 +74,9 @@ func (m *incident) due() (people []string) {
 		return m.Recipients
 	}
 	until, _ := m.lasted()
+	spared := m.spared()
 	for _, s := range steps {
-		if !s.Due.After(until) {
+		if !s.Due.After(until) && !slices.Contains(spared, s.Recipient.Address) {
 			people = append(people, s.To...)
 		}
 	}
@@ -109,6 +110,9 @@ func (m *incident) later() string {
 		}
 		parts = append(parts, fmt.Sprintf("%s is notified %s: due %s", nameOf(s), conditions(s), m.moment(s.Due)))
 	}
+	if spared := m.spared(); len(spared) > 0 {
+		parts = append(parts, m.whySpared(spared))
+	}
 	return strings.Join(parts, "; ")
 }
 
@@ -122,9 +126,10 @@ func (m *incident) reasons() string {
 	var parts []string
 	until, _ := m.lasted()
 	start, _ := m.start()
+	spared := m.spared()
 	for _, s := range m.steps() {
 		rota := events.RotaOf(s.Recipient.Address)
-		if s.Due.After(until) {
+		if s.Due.After(until) || slices.Contains(spared, s.Recipient.Address) {
 			continue
 		}
 		ends := oncall.Until(m.Catalog, s.Recipient.Address, s.Due)

@@ -99,7 +99,7 @@ func isChecked(cause events.Cause) bool {
 // parentsOf returns the outage of a check's parents, and whether it may have kept the check's own outage from being notified.
 func (v *covers) parentsOf(c *outageCase) (p parentsOutage, behind bool) {
 	parents := cover.Parents(&v.catalog, c.Host, v.checksOfHost)
-	if len(parents) == 0 || !cover.HaveRecipientsOf(&c.catalog, c.Check, parents) {
+	if len(parents) == 0 || cover.AudienceOf(&c.catalog, c.Check, parents).SparesNobody() {
 		return p, false
 	}
 	for _, parent := range parents {

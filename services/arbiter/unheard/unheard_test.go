@@ -376,6 +376,16 @@ func TestParentsThatCoverNothing(t *testing.T) {
 	})
 }
 
+// The team has heard of the parent, so the outage isn't unheard, although only a program gets it.
+func TestParentCoversForSomeRecipients(t *testing.T) {
+	w := newWorld(t, to(ann), events.Recipient{Address: "webhook/acme", Hosts: []string{"www"}})
+	w.behindGateway()
+	w.down(gw)
+	w.deliver(gw, ann, events.Sent, "")
+	w.down(www)
+	w.want(hour)
+}
+
 func TestMajority(t *testing.T) {
 	w := newWorld(t, to(ann))
 	w.down(www)

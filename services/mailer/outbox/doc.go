@@ -8,10 +8,12 @@
 //	store.go    stores it: first the notices, then the remark. Every mailer may, and the queue accepts each id once.
 //	permit.go   gets the permit to send: a task from the queue, a claim on a record (wait.go), or a turn without the bus (turn.go)
 //	parcel.go   asks the leaders once (check.go), takes along what waits, and keeps the order of the messages about a check
-//	storm.go    makes the parcel wait for the end of a pause, while one sender keeps its recipient busy; host.go, for its host's other checks
+//	storm.go    makes the parcel wait for the end of a pause, while one sender keeps its recipient busy; host.go, for its host's other checks;
+//	            server.go, for the other hosts at an address that takes no connections
 //	backlog.go  leaves the events of a large storm to the consumer; storm_hand.go keeps its notices in hand instead of in records
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
+//	spared.go   leaves out those who are notified of a parent, if the check has other recipients, too
 //	for.go      watches the bus while an outage waits because of `for`, and asks for turns if the majority is lost
 //	age.go      measures for how long a notice has been tried, and says when it gets its last attempt
 //	removed.go  ends the retries early for a channel without its file, and says what it is owed if the file comes back

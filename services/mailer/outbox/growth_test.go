@@ -58,7 +58,7 @@ func TestNothingGrowsForEver(t *testing.T) {
 	for _, n := range w.nodes {
 		left := slices.Concat(filled(reflect.ValueOf(n.State).Elem()), filled(reflect.ValueOf(n.book).Elem()))
 		left = slices.DeleteFunc(left, func(name string) bool {
-			return slices.Contains([]string{"nodes", "lanes", "alarms", "added", "configured", "parents", "sameRecipients"}, name)
+			return slices.Contains([]string{"nodes", "lanes", "alarms", "added", "configured", "parents", "audiences"}, name)
 		})
 		w.expect(len(left) == 0 && len(n.alarms) == 2, "%s has %d alarms, and %q", n.Node, len(n.alarms), left)
 		w.expect(n.busy == 0 && n.waiting == 0 && n.inTurn == 0, "%s: busy %d, waiting %d, in turn %d", n.Node, n.busy, n.waiting, n.inTurn)

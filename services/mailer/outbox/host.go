@@ -24,8 +24,9 @@ const (
 	beingSent = 5 * time.Second
 )
 
-// holdForHost makes a notice from the queue wait for others about the same host, and reports whether it did.
-func (s *State) holdForHost(p *parcel) bool {
+// holdForHost makes a notice from the queue wait for others about the same host, and reports whether it did. others are outages of
+// further hosts that count as well.
+func (s *State) holdForHost(p *parcel, others []batch.Sibling) bool {
 	r := p.rows[0]
 	h := r.hand
 	n := &h.notice
@@ -33,7 +34,6 @@ func (s *State) holdForHost(p *parcel) bool {
 		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || s.isUnanswered(p) || s.isFlood(n) {
 		return false
 	}
-	var others []batch.Sibling
 	known := s.catalog != nil && s.mayGet(n.Outage.Check, r.to) // This node's copy may lack a new recipient.
 	for _, x := range s.book.OfHost(n.Outage.Host) {
 		if x.Check != n.Outage.Check && (!known && !n.Due.IsZero() || known && s.mayGet(x.Check, r.to)) {
@@ -119,11 +119,14 @@ func (s *State) lastAbout(others []batch.Sibling, key string) (at time.Time) {
 	return at
 }
 
-// hostOf returns how the host of these notices is, for their letter; nil if they are about several hosts, or it has only one check or alert.
+// hostOf returns how the host of these notices is, for their letter; nil if it has only one check or alert. For several hosts, see serverOf.
 func (s *State) hostOf(items []letter.Item) *letter.Host {
 	first := &items[0]
-	if s.catalog == nil || slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Host == "" || i.Outage.Host != first.Outage.Host }) {
+	if s.catalog == nil || first.Outage.Host == "" {
 		return nil
+	}
+	if slices.ContainsFunc(items, func(i letter.Item) bool { return i.Outage.Host != first.Outage.Host }) {
+		return s.serverOf(items)
 	}
 	h := &letter.Host{Name: first.Outage.Host}
 	for _, c := range s.book.ChecksOf(h.Name) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/internal/rules/remarkcode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
@@ -136,7 +137,11 @@ func (o *owing) event(n *news) bool {
 		o.remarks = append(o.remarks, *d.Remark)
 	}
 	if d.Notify && !n.ends() {
-		for _, to := range x.atOnce(c, decided) {
+		atOnce := x.atOnce(c, decided)
+		if len(o.book.Spared(o.t.check)) > 0 {
+			atOnce = oncall.AtOnce(*c, o.unspared(x, x.recipients(c)), x.began)
+		}
+		for _, to := range atOnce {
 			w := want{id: x.noticeID(n.step(), to), to: to, story: x, step: n.step(), event: &n.Event, catalog: c, certain: o.certain(n)}
 			w.why = func() string { return x.because(c, to, x.began, moment.Later(x.began, decided)) }
 			if d.Remark != nil {

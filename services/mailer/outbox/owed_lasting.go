@@ -63,6 +63,7 @@ func (o *owing) lasting() {
 		start = o.escalationStart(x, recipients, st.From)
 	}
 	ownStart := moment.Later(start, st.Resumed)
+	recipients = o.delaySpared(x, o.unspared(x, recipients), ownStart)
 	start = start.Add(-o.book.HeadStart(o.t.check, o.now))
 	tried := o.attemptsSince(x, st.Flapping, st.Resumed)
 	people, relief := o.due(x, tried, recipients, moment.Later(start, st.Resumed))
@@ -132,12 +133,15 @@ func (o *owing) escalationStart(x *story, recipients []events.Recipient, from ti
 	start := moment.Later(from, moment.Later(x.seen, x.released)).Add(hanging)
 	for _, r := range o.t.rows {
 		if r.story == x && r.role().opens() {
-			start = moment.Sooner(start, r.tried)
-			start = moment.Sooner(start, r.rang)
-			start = moment.Sooner(start, r.finishedAt())
+			start = moment.Sooner(start, r.firstAttempt())
 		}
 	}
 	return moment.Later(start, from)
+}
+
+// firstAttempt returns when the first attempt to send a row has ended, or its call has rung; the zero time: not yet.
+func (r *row) firstAttempt() time.Time {
+	return moment.Sooner(moment.Sooner(r.tried, r.rang), r.finishedAt())
 }
 
 // due returns who is due now, and who stands in for those who can't be reached.
@@ -148,7 +152,7 @@ func (o *owing) due(x *story, tried attempts, recipients []events.Recipient, sta
 	if def, _ := o.catalog.Definition(o.t.check); len(def.Recipients) > 0 {
 		edited = def.Edited
 	}
-	unheard := x.isUnheard() // Then whoever is due gets it, also if an edit has only just added her.
+	unheard := x.isUnheard() || x.maySpare // Then whoever is due gets it, also if an edit has only just added her.
 	for _, p := range all {
 		r := &p.Recipient
 		isNew := o.editedAfter(start.Add(p.Delay+tooOld), r.Edited, edited) // Nobody is notified of old outages because of a new file.

@@ -79,8 +79,9 @@ func (s *State) prepare(p *parcel) {
 		r.hand.blind = blind
 	}
 	switch {
+	case s.holdForServer(p): // The names of one server fail together.
 	case s.holdForStorm(p): // Hundreds of outages must not be hundreds of messages.
-	case s.holdForHost(p): // The other checks of the same host often fail a moment later.
+	case s.holdForHost(p, nil): // The other checks of the same host often fail a moment later.
 	default:
 		s.enter(p)
 	}

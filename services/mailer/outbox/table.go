@@ -73,6 +73,7 @@ type story struct {
 	began, ended time.Time // by this mailer's clock
 	removed      bool      // it ended because its check was removed
 	inNet        bool      // see oncall.InNet
+	maySpare     bool      // its parents may have kept some recipients from getting its first notice; no edit undoes that
 	seen         time.Time // when this mailer learned that it is committed; before that, when it learned of it at all
 	heard        time.Time // seen, if this mailer has heard its beginning being committed; zero: it has only read that
 	proposedEnd  time.Time // when an arbiter has decided an end that it can't commit

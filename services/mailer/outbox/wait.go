@@ -100,7 +100,7 @@ func (s *State) wait(r *row, record *events.Waiting) {
 	case w.Storm:
 		key, due = s.waitInStorm(r, due, by)
 	case w.Host != "":
-		key, due = groupKey{recipient: r.key, host: unique.Make(w.Host).Value()}, moment.Sooner(due, s.now.Add(s.Timing.Host.Recover))
+		key, due = s.hostGroupOf(r, unique.Make(w.Host).Value()), moment.Sooner(due, s.now.Add(s.Timing.Host.Recover))
 	case w.For == events.ForServer:
 		key, due = groupKey{server: unique.Make(waited.Server).Value()}, moment.Sooner(due, s.now.Add(s.Timing.Longest))
 	case w.For == events.ForRecipient:

@@ -3,38 +3,42 @@ package quiet
 import (
 	"cmp"
 	"maps"
+	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
+	"github.com/dmonitor/dmonitor/internal/rules/server"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Book holds the outages, remarks, silences and configuration that one mailer knows. They may arrive in any order, and more
 // than once. It is not safe for concurrent use.
 type Book struct {
-	by             string        // the author of the remarks
-	flaps          int           // so many outages within FlapsWithin count as flapping; 0: none do
-	none           events.Remark // stands for each remark that an outage doesn't have: most have none
-	catalog        events.Catalog
-	configured     map[string][]events.Check // by host: a cache of ChecksOf
-	parents        map[string][]events.Check // by host: a cache of parentsOf
-	witnesses      map[string][]events.Check // by host: a cache of witnessesOf
-	sameRecipients map[events.Check]bool     // a cache of mayCover: whether each recipient is one of a parent's, too
-	silences       map[string]events.Silence
-	added          map[events.Check]time.Time          // when a check was added to the configuration
-	checks         map[events.Check]map[string]*outage // by id
-	hosts          map[string][]events.Check           // the checks with outages, by host
-	blind          blindness
-	former         cover.Former
+	by         string        // the author of the remarks
+	flaps      int           // so many outages within FlapsWithin count as flapping; 0: none do
+	none       events.Remark // stands for each remark that an outage doesn't have: most have none
+	catalog    events.Catalog
+	configured map[string][]events.Check       // by host: a cache of ChecksOf
+	parents    map[string][]events.Check       // by host: a cache of parentsOf
+	witnesses  map[string][]events.Check       // by host: a cache of witnessesOf
+	audiences  map[events.Check]cover.Audience // a cache of audienceOf
+	silences   map[string]events.Silence
+	added      map[events.Check]time.Time          // when a check was added to the configuration
+	checks     map[events.Check]map[string]*outage // by id
+	hosts      map[string][]events.Check           // the checks with outages, by host
+	servers    server.Index                        // the address of each check's latest outage
+	blind      blindness
+	former     cover.Former
 }
 
 // outage is one outage of a check.
 type outage struct {
 	id             string
-	opened, closed time.Time // zero: not yet, or not known
-	removed        bool      // closed is when it ended because its check was removed
+	opened, closed time.Time  // zero: not yet, or not known
+	removed        bool       // closed is when it ended because its check was removed
+	address        netip.Addr // the first one that took no connections when it began; zero: it has failed in another way
 	steps          map[events.RemarkKind]int
 	withheld       *events.Remark // the last remark on why people are not notified that it is down
 	notified       time.Time      // when people were notified that it is down, or this mailer decided to do so
@@ -56,7 +60,7 @@ type outage struct {
 // New makes an empty book for the mailer on a node. flaps outages within FlapsWithin count as flapping; 0: none do.
 func New(node string, flaps int) *Book {
 	return &Book{
-		by: node, flaps: flaps, parents: map[string][]events.Check{}, sameRecipients: map[events.Check]bool{}, silences: map[string]events.Silence{},
+		by: node, flaps: flaps, parents: map[string][]events.Check{}, audiences: map[events.Check]cover.Audience{}, silences: map[string]events.Silence{},
 		added: map[events.Check]time.Time{}, checks: map[events.Check]map[string]*outage{}, hosts: map[string][]events.Check{},
 		witnesses: map[string][]events.Check{}, former: cover.Former{},
 	}
@@ -75,7 +79,7 @@ func (b *Book) Catalog(c events.Catalog, now time.Time) {
 	b.configured = nil
 	clear(b.parents)
 	clear(b.witnesses)
-	clear(b.sameRecipients)
+	clear(b.audiences)
 }
 
 // Silence adds or replaces a silence. A silence can only get shorter, when it is removed: one that lasts longer is from an
@@ -98,6 +102,10 @@ func (b *Book) event(o events.Outage) *outage {
 	if o.Event.Ends() && !x.removed {
 		x.closed, x.removed = o.Time, o.Event == events.Removed
 	}
+	if dead := server.Dead(&o); o.Event == events.Opened && len(dead) > 0 {
+		x.address = dead[0]
+	}
+	b.noteServer(o.Check)
 	return x
 }
 
@@ -259,6 +267,7 @@ func (b *Book) Forget(c events.Check, now time.Time) {
 		}
 	}
 	maps.DeleteFunc(outages, func(id string, x *outage) bool { return !keep[id] && x.lastActivity().Before(longAgo) })
+	b.noteServer(c)
 	if b.Knows(c) && len(outages) == 0 {
 		b.dropCheck(c)
 	}

@@ -93,6 +93,7 @@ func (b *Book) Latest(c events.Check, outage string) {
 	for id, x := range b.checks[c] {
 		x.latest = id == outage
 	}
+	b.noteServer(c)
 }
 
 // IsGuessed reports whether a remark may be much older than its time in the book says.

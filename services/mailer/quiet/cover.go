@@ -70,6 +70,9 @@ func (b *Book) coverButFor(c events.Check, x *outage, at time.Time, withheld boo
 	if cov, ok := b.coverAlone(c, x, at); ok {
 		return cov, true
 	}
+	if len(b.Spared(c)) > 0 { // The other recipients would not be notified at all.
+		return Cover{}, false
+	}
 	return b.byParents(c, x, at, withheld)
 }
 

@@ -13,7 +13,7 @@
 //     example if a mailer died between the notices and the remark, it isn't. A removal never is.
 //   - Flapping covers a check only after a notification that it flaps, and only for those who got one (Standing).
 //   - Parents cover a check only while all of them are known to be down, only if it failed together with them, and only if each
-//     of its recipients is notified of one of them. A parent that isn't checked is never down, and a host in a circle of
+//     of its recipients is notified of one of them; if only some are, see parents_some.go. A parent that isn't checked is never down, and a host in a circle of
 //     parents has none. A parent that waits covers no check with a shorter `for`. Parents that keep failing while nobody hears
 //     of them don't keep covering a check (blips.go). Those that stand for the way to a host stop covering when it has answered for 10
 //     minutes (parents_answer.go). After their recovery a check waits its `for` again, and an alert gets 6 minutes to resolve.

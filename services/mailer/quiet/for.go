@@ -124,7 +124,7 @@ func (b *Book) waitsUnmarked(c events.Check, x *outage, now time.Time) bool {
 	if covered {
 		return cov.Cause == events.ByParent && b.parentHasBlipped(c)
 	}
-	return b.forOf(c) > 0 || b.parentHasBlipped(c)
+	return b.forOf(c) > 0 || len(b.Spared(c)) == 0 && b.parentHasBlipped(c)
 }
 
 // beginsToWait returns the cover of an open outage that waits without a remark: `for` was added after it began.

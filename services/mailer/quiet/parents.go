@@ -82,21 +82,12 @@ func (b *Book) downSince(parents []events.Check) (since time.Time) {
 	return since
 }
 
-// mayCover lists the parents of a check's host if each recipient of the check is also notified of one of them. Otherwise some
-// people would not be notified at all.
+// mayCover lists the parents of a check's host, unless none of the check's recipients is notified of one of them.
 func (b *Book) mayCover(c events.Check) []events.Check {
-	parents := b.parentsOf(c.Host)
-	all, known := b.sameRecipients[c]
-	if !known && len(parents) > 0 {
-		all = cover.HaveRecipientsOf(&b.catalog, c, parents)
-		if _, configured := b.catalog.Checks[c]; configured { // Alerts have ever new names, and change without the configuration.
-			b.sameRecipients[c] = all
-		}
-	}
-	if !all {
+	if b.audienceOf(c).SparesNobody() {
 		return nil
 	}
-	return parents
+	return b.parentsOf(c.Host)
 }
 
 // ParentCheck collects the results of the nodes that check a parent.

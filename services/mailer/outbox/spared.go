@@ -1,0 +1,59 @@
+package outbox
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// If only some recipients of a check are notified of its parents, the parents suppress its outage only for those (quiet.Book.Spared). While
+// they do, these people are no recipients. Afterwards they are recipients with a longer delay.
+
+// unspared returns some recipients of a story, without those for whom the parents suppress it.
+func (o *owing) unspared(x *story, recipients []events.Recipient) []events.Recipient {
+	spared := o.book.Spared(o.t.check)
+	if len(spared) == 0 {
+		return recipients
+	}
+	x.maySpare = true
+	cover, spares := o.book.Spares(o.t.check, x.id, o.now)
+	if !spares {
+		return recipients
+	}
+	if !x.over() {
+		o.next = moment.Sooner(o.next, cover.Until)
+	}
+	return slices.DeleteFunc(slices.Clone(recipients), func(r events.Recipient) bool { return slices.Contains(spared, r.Address) })
+}
+
+// delaySpared returns some recipients of a story, with delays that count from start. Those of the recipients who were spared it at first
+// count from the first notification of one of them.
+func (o *owing) delaySpared(x *story, recipients []events.Recipient, start time.Time) []events.Recipient {
+	spared := o.book.Spared(o.t.check)
+	if len(spared) == 0 {
+		return recipients
+	}
+	var notified time.Time
+	for _, r := range o.t.rows {
+		isSpared := slices.ContainsFunc(spared, func(name string) bool { return oncall.MayReach(*o.catalog, name, r.to) })
+		if r.story == x && r.role().opens() && isSpared {
+			notified = moment.Sooner(notified, r.firstAttempt())
+		}
+	}
+	freed := o.book.SparedUntil(o.t.check, x.id, cmp.Or(notified, o.now))
+	if !freed.After(start) {
+		return recipients
+	}
+	later := max(moment.Earlier(cmp.Or(notified, freed), o.now).Sub(start), 0)
+	recipients = slices.Clone(recipients)
+	for i := range recipients {
+		if r := &recipients[i]; slices.Contains(spared, r.Address) {
+			r.After += events.Millis(later)
+		}
+	}
+	return recipients
+}
