@@ -14,7 +14,8 @@
 //   - Each problem of the directory, and each check that two nodes define differently, is logged once until it is gone.
 //   - Jobs are published when package plan says that they are due, each to its node, for the nodes that are up. What was due
 //     while no scheduler published is not made up for.
-//   - When a check goes down or up, the host's other checks run at once, on all nodes. plan.Siblings bounds that.
+//   - When a check goes down or up, the host's other checks run at once, on all nodes. So do those of the other hosts at an address
+//     that takes no connections. plan.Siblings bounds that.
 //   - When a second host of a group has an outage of a test, that test runs at once on the group's other hosts (plan.Extent).
 //   - The scheduler for all nodes holds a lease on the bus. It stops before the lease ends, and another takes over within
 //     seconds. For an instant there may be two. They publish the same jobs with the same ids, and a prober runs an id once.

@@ -24,6 +24,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
 const (
@@ -67,6 +68,9 @@ type Scheduler struct {
 	merged      chan struct{}        // the merged configuration has changed
 	rotas       chan *events.Catalog // that configuration, for recordShifts
 	regrouped   chan struct{}        // like merged, for recordMemberships
+
+	siblingsMu sync.Mutex // guards siblings
+	siblings   plan.Siblings
 }
 
 // New returns a Scheduler, or an error if the options are invalid.
@@ -152,7 +156,6 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	group.Go(func() error { return s.keepKnown(ctx) })
 	group.Go(func() error { return s.reportLone(ctx) })
 	group.Go(func() error { return s.formats.Run(ctx) })
-	group.Go(func() error { return s.runFirst(ctx) })
 	group.Go(func() error { return s.recordShifts(ctx) })
 	group.Go(func() error { return s.recordMemberships(ctx) })
 	group.Go(func() error { return s.storeMonths(ctx) })
@@ -175,11 +178,17 @@ func (s *Scheduler) Run(ctx context.Context) error {
 
 // lead does what only one node needs to do: it publishes the jobs, and removes old entries from the logs.
 func (s *Scheduler) lead(ctx context.Context) error {
-	var sweeping sync.WaitGroup
-	defer sweeping.Wait()
+	results, err := bus.Subscribe(s.o.Bus, events.AllResults, s.noteAddress)
+	if err != nil {
+		return fmt.Errorf("subscribe to results: %w", err)
+	}
+	defer results.Stop()
+	var chores sync.WaitGroup
+	defer chores.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	sweeping.Go(func() { store.NewSweeper(s.o.Bus, s.log).Run(ctx, s.o.Clock) })
+	chores.Go(func() { s.runFirst(ctx) })
+	chores.Go(func() { store.NewSweeper(s.o.Bus, s.log).Run(ctx, s.o.Clock) })
 	return s.publisher().run(ctx)
 }
 

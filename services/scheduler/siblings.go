@@ -10,9 +10,8 @@ import (
 )
 
 // runSiblings subscribes to committed events. While this node is the scheduler, it publishes jobs at once: for the host's other checks,
-// and for the other hosts of a group that fails.
+// for the other hosts of a dead server, and for those of a group that fails.
 func (s *Scheduler) runSiblings(ctx context.Context) (*bus.Subscription, error) {
-	var siblings plan.Siblings
 	var extent plan.Extent
 	sampled := s.sampledLog()
 	return bus.Subscribe(s.o.Bus, events.AllOutages, func(o events.Outage) {
@@ -23,11 +22,20 @@ func (s *Scheduler) runSiblings(ctx context.Context) (*bus.Subscription, error) 
 		if !s.leading.Load() {
 			return
 		}
-		jobs := siblings.Jobs(s.state.plan().Plan, &o, time.Now())
+		s.siblingsMu.Lock()
+		jobs := s.siblings.Jobs(s.state.plan().Plan, &o, time.Now())
+		s.siblingsMu.Unlock()
 		jobs = append(jobs, ofGroup...)
 		if len(jobs) > 0 {
 			s.log.Debug().Str("host", o.Host).Int("jobs", len(jobs)).Msgf("%s was %s; running related checks now", o.Check, o.Event)
 		}
 		publishAll(ctx, s.o.Bus, jobs, &sampled)
 	})
+}
+
+// noteAddress records where the check of a result has connected.
+func (s *Scheduler) noteAddress(r events.Result) {
+	s.siblingsMu.Lock()
+	defer s.siblingsMu.Unlock()
+	s.siblings.Note(s.state.plan().Plan, &r)
 }

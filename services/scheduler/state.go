@@ -9,6 +9,9 @@ import (
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
 
+// mostEdits bounds the edited checks that a node remembers. Only the leader takes them.
+const mostEdits = 1000
+
 // state holds the current plan and what it is made of. A change replaces the plan at once, not when jobs are published: a
 // new plan takes some milliseconds for thousands of checks, by which jobs would be late.
 type state struct {
@@ -41,6 +44,7 @@ func (s *state) setChecks(checks []events.Definition) {
 	s.change(func() bool {
 		if s.known { // A start is no edit.
 			s.edited = append(s.edited, plan.Edited(s.checks, checks)...)
+			s.edited = s.edited[max(0, len(s.edited)-mostEdits):]
 		}
 		s.checks, s.known, s.local = checks, true, nil
 		return true

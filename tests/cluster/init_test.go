@@ -109,6 +109,8 @@ func TestInitGrowsToThree(t *testing.T) {
 	n := startWithInit(t, nodes[0])
 	n.save("db/stored", cronJob)
 	n.save("db/wanted", cronJob+"agree: 1\n")
+	rig.Write(t, filepath.Join(n.Etc(), "hosts.d/db/daily"), "plugin: tcp\nargs: [-H, "+n.Addr+", -p, \"8080\"]\ninterval: 24h\n")
+	n.await(`(?m)^db/daily: OK`, "checks", "db/daily")
 	n.awaitAgree("db/stored", "1")
 	shown, _ := n.Run("checks", "db/usual")
 	path := regexp.MustCompile(`/ping/\w+/usual`).FindString(shown)
@@ -128,6 +130,7 @@ func TestInitGrowsToThree(t *testing.T) {
 	for check, agree := range map[string]string{"db/usual": "2", "db/stored": "2", "db/wanted": "1", "db/asked": "1"} {
 		n.awaitAgree(check, agree)
 	}
+	initNode{nodes[2], t}.await(`(?m)^db/daily: OK`, "checks", "db/daily") // Its results were in memory, and its next run is hours away.
 	backup := filepath.Join(t.TempDir(), "backup")
 	run(t, n.Node, "backup", "-o", backup)
 	for _, node := range nodes {

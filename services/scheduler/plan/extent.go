@@ -48,7 +48,7 @@ type measurement struct {
 func (e *Extent) Jobs(p *Plan, groups events.Groups, o *events.Outage, now time.Time) (jobs []events.Job) {
 	delete(e.down, o.Check)
 	d := p.definition(o.Check)
-	if o.Event == events.Removed || d == nil || runsSoon(d) {
+	if o.Event == events.Removed || d == nil || needsNoExtraRun(d) {
 		return nil
 	}
 	if e.down == nil {
@@ -101,7 +101,7 @@ func (w *wave) measure(p *Plan, groups events.Groups, of groupTest, wanted func(
 		if d.Test != of.test || !groups.Has(of.group, d.Host) {
 			continue
 		}
-		if runsSoon(d) || !wanted(d.Check) || w.hasRun(d.Check) {
+		if needsNoExtraRun(d) || !wanted(d.Check) || w.hasRun(d.Check) {
 			continue
 		}
 		m.checks = append(m.checks, d.Check)

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,6 +51,16 @@ func (f *First) Jobs(p *Plan, now time.Time) (jobs []events.Job) {
 	return jobs
 }
 
+// Note records that a node has a result of a check, so that it needs no first run there.
+func (f *First) Note(p *Plan, r *events.Result) {
+	if p != f.plan {
+		f.follow(p)
+	}
+	if ran := f.ran[r.Check]; ran != nil && !slices.Contains(ran.nodes, r.Node) {
+		ran.nodes = append(ran.nodes, r.Node)
+	}
+}
+
 // missingJobs returns a job for each node that hasn't run a check yet.
 func (f *First) missingJobs(d *events.Definition, now time.Time) (jobs []events.Job) {
 	ran := f.ran[d.Check]
@@ -70,13 +81,14 @@ func (f *First) Add(edited []events.Check) {
 }
 
 // Edited returns the checks that one edit has added or changed, unless they run soon anyway. It returns none if there are many, as after
-// an import. before must be sorted.
+// an import. A registry isn't asked again because a check has other recipients, say. before must be sorted.
 func Edited(before, after []events.Definition) (edited []events.Check) {
 	for i := range after {
 		d := &after[i]
 		old := find(before, d.Check)
 		isUnchanged := old != nil && old.Equal(d)
-		if isUnchanged || d.Interval.Duration() <= editedLonger {
+		asksTheSame := old != nil && cover.AsksRegistry(d.Run) && runTheSame(old.Run, d.Run)
+		if isUnchanged || asksTheSame || d.Interval.Duration() <= editedLonger {
 			continue
 		}
 		if len(edited) == mostEdited {
@@ -86,6 +98,8 @@ func Edited(before, after []events.Definition) (edited []events.Check) {
 	}
 	return edited
 }
+
+func runTheSame(a, b events.Run) bool { return a.Plugin == b.Plugin && slices.Equal(a.Args, b.Args) }
 
 // find returns the definition of a check, or nil.
 func find(sorted []events.Definition, c events.Check) *events.Definition {
@@ -106,7 +120,7 @@ func (f *First) follow(p *Plan) {
 			continue
 		}
 		ran := before[d.Check]
-		if ran == nil || ran.run.Plugin != d.Plugin || !slices.Equal(ran.run.Args, d.Args) {
+		if ran == nil || !runTheSame(ran.run, d.Run) {
 			ran = &firstRuns{run: d.Run}
 		}
 		f.ran[d.Check], f.waiting = ran, append(f.waiting, i)
