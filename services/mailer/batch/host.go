@@ -18,6 +18,11 @@ type Waits struct {
 // DefaultWaits are the durations of every mailer outside tests. Follow is longer than a check run with the default timeout.
 var DefaultWaits = Waits{Follow: 15 * time.Second, Recover: 30 * time.Second, Settle: 2 * time.Second}
 
+// OfServer returns the waits for the hosts of a dead server. They have more notices than one host, and those take longer to store.
+func (w Waits) OfServer() Waits {
+	return Waits{Follow: w.Follow * 4 / 3, Recover: w.Recover, Settle: w.Settle * 5 / 2}
+}
+
 // together is how far apart outages of one host may begin that probably have one cause.
 const together = time.Minute
 

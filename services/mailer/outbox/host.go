@@ -34,6 +34,10 @@ func (s *State) holdForHost(p *parcel, others []batch.Sibling) bool {
 		n.Corrects != "" || s.Traits(r.to).Apart || s.waiting > mostWaiting || s.isUnanswered(p) || s.isFlood(n) {
 		return false
 	}
+	waits := s.Timing.Host
+	if len(others) > 0 {
+		waits = waits.OfServer()
+	}
 	known := s.catalog != nil && s.mayGet(n.Outage.Check, r.to) // This node's copy may lack a new recipient.
 	for _, x := range s.book.OfHost(n.Outage.Host) {
 		if x.Check != n.Outage.Check && (!known && !n.Due.IsZero() || known && s.mayGet(x.Check, r.to)) {
@@ -45,9 +49,9 @@ func (s *State) holdForHost(p *parcel, others []batch.Sibling) bool {
 	case r.role() == begins && r.story.wait != nil:
 		until = s.hostWaitAfterFor(r, others)
 	case r.role().opens() && (!n.Due.IsZero() || r.role() == repeats):
-		until = s.Timing.Host.Late(others, s.lastAbout(others, r.key), s.now)
-	case r.role() == ends || r.role() == begins && s.knowsHostIsDown(r, s.peers(n, others)):
-		until = s.Timing.Host.Until(n.Outage, s.peers(n, others), s.now)
+		until = waits.Late(others, s.lastAbout(others, r.key), s.now)
+	case r.role() == ends || r.role() == begins && s.knowsHostIsDown(r, waits.Before(n.Outage, s.peers(n, others))):
+		until = waits.Until(n.Outage, s.peers(n, others), s.now)
 	}
 	if until.IsZero() {
 		return false
@@ -90,8 +94,8 @@ func (s *State) mayGet(check events.Check, recipient string) bool {
 
 // knowsHostIsDown reports whether the notice of an earlier outage of the host was sent to the recipient, or is on its way. In doubt it
 // isn't: the first notification must not wait.
-func (s *State) knowsHostIsDown(r *row, others []batch.Sibling) bool {
-	return slices.ContainsFunc(s.Timing.Host.Before(r.hand.notice.Outage, others), func(x batch.Sibling) bool {
+func (s *State) knowsHostIsDown(r *row, earlier []batch.Sibling) bool {
+	return slices.ContainsFunc(earlier, func(x batch.Sibling) bool {
 		first := s.firstNoticeOf(x, r.to)
 		if first != nil && first.state != owed && first.state != queued {
 			return first.arrived()
