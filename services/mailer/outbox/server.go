@@ -15,7 +15,8 @@ import (
 // name their own hosts: each mailer finds out which of them belong together.
 
 // holdForServer is holdForHost for a notice whose host shares a dead server with others. Without it, fourteen names would be a storm, with a
-// message after each pause. A storm that has begun gathers them anyway.
+// message after each pause. A storm that has begun gathers new outages anyway. Recoveries still wait for each other: the message about all
+// hosts begins a storm, and a server that reboots may be back in its first pause.
 func (s *State) holdForServer(p *parcel) bool {
 	r := p.rows[0]
 	check := r.story.topic.check
@@ -23,7 +24,8 @@ func (s *State) holdForServer(p *parcel) bool {
 	if len(p.rows) > 1 || r.hand.claims() || !address.IsValid() {
 		return false
 	}
-	if storm := s.storms[s.stormOf(r)]; storm != nil && !storm.Until(s.Timing.Storm, s.now).IsZero() {
+	storm := s.storms[s.stormOf(r)]
+	if r.role() != ends && storm != nil && !storm.Until(s.Timing.Storm, s.now).IsZero() {
 		return false
 	}
 	var neighbours []batch.Sibling

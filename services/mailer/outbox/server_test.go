@@ -68,6 +68,19 @@ func TestDeadServerIsOneStory(t *testing.T) {
 	w.wantSettled()
 }
 
+func TestServerIsBackJustAfterTheMailAboutIt(t *testing.T) {
+	w := newWorld(t, 3)
+	sites := w.many(14, "site%d/https")
+	w.fails(noConnection, 5*second, sites[0])
+	w.fails(noConnection, 0, sites[1:]...)
+	w.wait(17 * second)
+	w.up(sites[0])
+	w.wait(6 * second)
+	w.up(sites[1:]...)
+	w.wait(minute)
+	w.wantSubjects(ann, "DOWN https on site1 ", "DOWN 14 checks on 192.0.2.7", "UP 14 checks on 192.0.2.7")
+}
+
 func TestOneLinkAcknowledgesADeadServer(t *testing.T) {
 	w := newWorld(t, 1)
 	sites := w.many(4, "site%d/https")
