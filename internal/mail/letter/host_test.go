@@ -34,7 +34,15 @@ func goldenHosts() map[string]Letter {
 		return WriteGroup(items, o)
 	}
 	one := Host{Name: down.Name, Checks: 7, Down: down.Down[1:2]}
+	sites, _ := web1("http", "https", "imap")
+	server := Host{Name: "192.0.2.7", IsServer: true}
+	for i, host := range []string{"shop.example.com", "www.example.org", "mail.example.net"} {
+		o := &sites[i].Outage
+		o.Host = host
+		server.Down = append(server.Down, HostOutage{Host: host, Test: o.Test, Outage: o.Outage, Opened: o.Opened})
+	}
 	return map[string]Letter{
+		"group-server-down":  write(sites[1:], server, 20*time.Second),
 		"group-host-down":    write(five[1:], *down, 15*time.Second),
 		"group-host-up":      write(ends(five, 12*time.Minute), Host{Name: down.Name, Checks: 7}, 13*time.Minute),
 		"group-host-up-some": write(ends(slices.Concat(five[:1], five[2:]), 12*time.Minute), one, 13*time.Minute),
