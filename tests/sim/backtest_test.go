@@ -79,6 +79,9 @@ var pastsThatFailed = []uint64{
 
 	1329360085, // An outage that was covered late didn't count, so the world began to flap one outage later, and sent one more recovery.
 	1329360711, // Only the world noted a parent's cover before its end, so the rest of that outage didn't add to the next one.
+
+	2024019772, 2024019987, // A mailer that hadn't heard of a parent's outage yet noted `for`, which used up one of the five remarks on covers.
+	2024021017, // By one mailer, flapping ended 2 ms later. Its second remark took most of that outage out of the series.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {

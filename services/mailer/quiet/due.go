@@ -142,7 +142,7 @@ func (b *Book) dueCovered(c events.Check, x *outage, cov Cover, flappedWith *out
 	}
 	nobodyKnows := x.informed().IsZero()
 	if nobodyKnows && (otherCover(x, cov, now) || b.isMoved(c, x, cov) || b.beginsToWaitAgain(c, x, cov)) {
-		if pauseEnds := x.nextCoverAt(); now.Before(pauseEnds) {
+		if pauseEnds := x.nextCoverAt(cov); now.Before(pauseEnds) {
 			return Decision{}, moment.Sooner(pauseEnds, cov.Until)
 		}
 		return b.withhold(c, x, events.Opened, cov, now), cov.Until
@@ -185,6 +185,10 @@ func otherCover(x *outage, cov Cover, now time.Time) bool {
 	if x.withheld.Until.IsZero() {
 		return cov.Cause != x.withheld.Cause && (cov.Until.IsZero() || cov.Until.Sub(now) > ahead) // By another clock it may be over.
 	}
+	stillFlaps := cov.Cause == events.ByFlapping && x.withheld.Cause == events.ByFlapping
+	if stillFlaps && cov.Until.Sub(x.withheld.Until) < ahead {
+		return false // Its end may count from a reminder, which each mailer has dated itself.
+	}
 	return !now.Before(x.withheld.Until) && !cov.Until.Equal(x.withheld.Until)
 }
 
@@ -195,10 +199,18 @@ const (
 	coverPause = 15 * time.Minute
 )
 
+// A mailer may hear of the remark that a check is behind its parent before it hears of that parent's outage. It then sees only the check's
+// `for`. parentNewsLag is how long it waits for that outage before it corrects the remark.
+const parentNewsLag = 5 * time.Second
+
 // nextCoverAt returns from when on another cover of the outage may get its remark; the zero time: at once.
-func (x *outage) nextCoverAt() time.Time {
-	if x.steps[events.Suppressed] < freeCovers {
+func (x *outage) nextCoverAt(cov Cover) time.Time {
+	switch {
+	case x.steps[events.Suppressed] >= freeCovers:
+		return x.withheld.Time.Add(coverPause)
+	case x.withheld.Cause == events.ByParent && cov.Cause == events.ByFor:
+		return x.withheld.Time.Add(parentNewsLag)
+	default:
 		return time.Time{}
 	}
-	return x.withheld.Time.Add(coverPause)
 }
