@@ -44,7 +44,7 @@ var changeActions = []changeWords{
 	},
 	{
 		editor.SetGroup, "Group", "Set the group of", "Set the group of",
-		"A host is in each group that one of its checks names. Status pages, recipients and rights follow the group.", "Group",
+		"Their hosts move there, with all their checks. Status pages, recipients and rights follow the group.", "Group",
 	},
 	{editor.DeleteAll, "Delete", "Delete", "Deleted", "You can’t undo this. Their past outages stay in the history.", ""},
 }

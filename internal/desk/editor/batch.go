@@ -2,6 +2,7 @@ package editor
 
 import (
 	"context"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -26,6 +27,7 @@ type batch struct {
 	room       func() (*room, error)
 
 	stored atomic.Bool // something waits for publish
+	moved  sync.Map    // the group that a change has given each host, by its name in lower case; see moveHosts
 }
 
 // begin reads the configuration for some changes.
@@ -71,8 +73,9 @@ func (b *batch) change(ctx context.Context, r Request, apply edit) (Outcome, err
 		return Outcome{}, err
 	}
 	var action string
+	var before store.Check
 	c, err := b.store.Update(ctx, r.Check, func(c *store.Check) (what store.AuditEntry, err error) {
-		before := *c
+		before = *c
 		var detail string
 		action, detail, err = apply(c)
 		if err == nil {
@@ -88,6 +91,10 @@ func (b *batch) change(ctx context.Context, r Request, apply edit) (Outcome, err
 	})
 	if err == nil && action != "" && !r.DryRun {
 		b.stored.Store(true)
+	}
+	setsGroup := r.Group != nil && c.Exists() && c.Group+before.Group != "" // The same group counts, so a repeated request finishes a move.
+	if err == nil && setsGroup && !r.DryRun {
+		b.moved.Store(strings.ToLower(r.Check.Host), c.Group)
 	}
 	if store.MayBeStored(err) {
 		b.publisher.Again() // If it is stored, it counts. Run finishes the work.

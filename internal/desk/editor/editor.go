@@ -82,7 +82,7 @@ type Request struct {
 	Match  string  // the revisions of which the check must have one, with blanks between them, or Any, or None; empty: no condition
 	Unless string  // the revisions that it must not have
 	Paused *bool   // for Put; nil: it stays as it is
-	Group  *string // for Put: the group that the check's host joins, or "" for none; nil: it stays as it is
+	Group  *string // for Put: the group that the check's host moves to, or "" for none; nil: it stays as it is
 	DryRun bool    // do everything but store
 }
 
@@ -149,7 +149,11 @@ func (e *Editor) one(ctx context.Context, r Request, editOf func(*batch) edit) (
 		return Outcome{}, err
 	}
 	defer b.publish(ctx)
-	return b.change(ctx, r, editOf(b))
+	done, err := b.change(ctx, r, editOf(b))
+	if err != nil {
+		return done, err
+	}
+	return done, b.moveHosts(ctx, r.Who)
 }
 
 // put returns the edit that gives a check what the request says, and a text unless that is nil.

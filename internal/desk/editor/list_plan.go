@@ -73,21 +73,19 @@ func (p *planner) site(s sitelist.Site) Item {
 		it.Fate, it.Note = p.fateOf(other)
 		it.revision = other.Revision
 	}
-	if shared := p.otherGroup(s.Host); shared != "" && it.Fate != FateExists {
-		it.Note = "its host is in the group " + shared + ", too, and both groups get all checks of the host"
+	if former := p.otherGroup(s.Host); former != "" && it.Fate != FateExists {
+		it.Note = "its host leaves the group " + former + ", with all its checks"
 	}
 	return it
 }
 
-// fateOf says what becomes of a check that the list has again. One customer's check is never moved to another customer.
+// fateOf says what becomes of a check that the list has again.
 func (p *planner) fateOf(c store.Check) (fate Fate, note string) {
 	group := p.Form.Group
 	switch {
 	case group == "" || p.cat.Groups.Has(group, c.Definition.Host):
 	case !c.Exists():
 		return FateExists, "a file defines it; to put its host into the group, write it into " + confdir.GroupsDir + "/" + group + "/" + confdir.HostListFile
-	case c.Group != "":
-		return FateExists, "it stays in the group " + c.Group
 	default:
 		return FateJoins, ""
 	}

@@ -42,7 +42,7 @@ func TestWhatAListWouldAdd(t *testing.T) {
 				"a.test/web new; a.test/web-80 new; a.test/web-2 new; a.test/a-b new; a.test/a-b-2 new",
 			},
 			{"a file has the URL, or only the name", "file.test\nfile.test/?x", "file.test/site exists; file.test/web-2 new"},
-			{"a check without a group joins, and another customer's stays", "old.test\nrival.test", "old.test/home joins; rival.test/web exists"},
+			{"a check joins, also from another group", "old.test\nrival.test", "old.test/home joins; rival.test/web joins"},
 			{"an editor's limits apply", "http://127.0.0.1/", "127.0.0.1/web refused"},
 		} {
 			if got := s.list(ListRequest{Who: ann, Form: Form{URL: c.text, Group: "acme"}, DryRun: true}); got != c.want {

@@ -1,7 +1,9 @@
 package editor
 
 import (
+	"cmp"
 	"context"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk"
@@ -42,7 +44,7 @@ func (e *Editor) Many(ctx context.Context, who access.Person, changes []Change, 
 }
 
 func (b *batch) many(ctx context.Context, who access.Person, changes []Change, dryRun bool) ([]Result, error) {
-	return desk.Each(changes, func(c Change) (Result, error) {
+	results, err := desk.Each(changes, func(c Change) (Result, error) {
 		r := Request{Who: who, Check: c.Check, Match: c.Match, Paused: c.Paused, Group: c.Group, DryRun: dryRun}
 		apply := b.put(r, c.Text)
 		if c.Delete {
@@ -54,6 +56,30 @@ func (b *batch) many(ctx context.Context, who access.Person, changes []Change, d
 		}
 		return Result{Name: c.Check, Outcome: done}, err
 	})
+	return results, cmp.Or(err, b.moveHosts(ctx, who))
+}
+
+// moveHosts gives a group that was set to the host's other stored checks that name one. Otherwise the host would stay with its old customer.
+func (b *batch) moveHosts(ctx context.Context, who access.Person) error {
+	groups := map[any]string{}
+	for host, group := range b.moved.Range {
+		groups[host], _ = group.(string)
+	}
+	if len(groups) == 0 || !who.Can(access.Editor, access.Everything) { // A limited editor can only have sent a group back.
+		return nil
+	}
+	stored, err := b.List(ctx)
+	if err != nil {
+		return err
+	}
+	var behind []Request
+	for _, c := range stored {
+		if group, isMoved := groups[strings.ToLower(c.Definition.Host)]; isMoved && c.Group != "" && c.Group != group {
+			behind = append(behind, Request{Who: who, Check: c.Definition.Check, Group: &group})
+		}
+	}
+	_, err = desk.Each(behind, func(r Request) (Outcome, error) { return b.change(ctx, r, b.put(r, nil)) })
+	return err
 }
 
 // MayGroup returns nil if a person may put hosts into groups, or take them out. Groups carry rights, so that needs an editor of all hosts.

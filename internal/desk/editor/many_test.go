@@ -110,3 +110,34 @@ func TestTheLastRoom(t *testing.T) {
 		}
 	}
 }
+
+// A host has two checks that name its group. Whichever way one of them gets another group, the host leaves the old one.
+func TestAHostMovesWithAllItsChecks(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		site := events.Check{Host: "web.test", Test: "web"}
+		put := func(c events.Check, group string, dryRun bool) {
+			_, err := s.Put(t.Context(), Request{Who: ann, Check: c, Group: &group, DryRun: dryRun}, "url: https://web.test/")
+			s.must(err)
+		}
+		want := func(rule, groups string) {
+			if got := s.groups(); got != groups {
+				t.Errorf("%s: %s", rule, got)
+			}
+		}
+		put(events.Check{Host: "WEB.test", Test: "shop"}, "acme", false)
+		put(site, "acme", false)
+		put(site, "beta", true)
+		put(events.Check{Host: "web.test", Test: "new"}, "", false)
+		want("a dry run, and a new check without a group", "map[acme:map[web.test:true]]")
+		put(site, "beta", false)
+		want("one check", "map[beta:map[web.test:true]]")
+		_, err := s.Many(t.Context(), ann, []Change{{Check: site, Group: new("bolt")}}, false)
+		s.must(err)
+		want("many at once", "map[bolt:map[web.test:true]]")
+		s.list(ListRequest{Who: ann, Form: Form{URL: "web.test", Group: "acme"}})
+		want("a list", "map[acme:map[web.test:true]]")
+		put(site, "", false)
+		want("no group", "map[]")
+	})
+}
