@@ -49,8 +49,9 @@ func (e *Editor) Select(ctx context.Context, who access.Person, action Action, f
 	for _, name := range found {
 		c, isStored := stored[name]
 		isPaused := c.Pause != nil
+		setsStoredGroup := action == SetGroup && isStored // The file can't name a group.
 		switch file := fileOf(cat, name); {
-		case file != nil:
+		case file != nil && !setsStoredGroup:
 			s.Files = append(s.Files, file)
 		case !isStored: // Somebody has just deleted it.
 		case !who.Can(access.Editor, name.Host), mayAffect(who, cat, name) != nil:

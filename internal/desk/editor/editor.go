@@ -159,7 +159,8 @@ func (e *Editor) one(ctx context.Context, r Request, editOf func(*batch) edit) (
 // put returns the edit that gives a check what the request says, and a text unless that is nil.
 func (b *batch) put(r Request, text *string) edit {
 	return func(c *store.Check) (action, detail string, err error) {
-		if file := fileOf(b.cat, r.Check); file != nil {
+		onlyGroup := text == nil && r.Paused == nil // A stored copy keeps its host in a group while a file replaces it.
+		if file := fileOf(b.cat, r.Check); file != nil && !onlyGroup {
 			return "", "", file.refusal()
 		}
 		if text != nil {

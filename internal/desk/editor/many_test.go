@@ -141,3 +141,20 @@ func TestAHostMovesWithAllItsChecks(t *testing.T) {
 		want("no group", "map[]")
 	})
 }
+
+func TestAHostLeavesItsGroupAfterAnExport(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, nil)
+		_, err := s.Put(t.Context(), Request{Who: ann, Check: ping("web1"), Group: new("acme")}, "")
+		s.must(err)
+		s.files(map[string]string{"hosts.d/web1/ping": "", "hosts.d/web2/ping": ""})
+		found, err := s.Select(t.Context(), ann, SetGroup, []events.Check{ping("web1"), ping("web2")})
+		if err != nil || len(found.Checks) != 1 || len(found.Files) != 1 {
+			t.Fatalf("%+v, %v", found, err)
+		}
+		_, refused, err := s.Apply(t.Context(), ann, SetGroup, "", []Confirmed{{ping("web1"), found.Checks[0].Revision}})
+		if err != nil || len(refused) > 0 || s.groups() != "map[]" {
+			t.Errorf("%s: %v, %v", s.groups(), refused, err)
+		}
+	})
+}
