@@ -119,36 +119,41 @@ func (p *planner) freeName(host, test, port string) events.Check {
 	return c
 }
 
-// domains returns a check for each registered domain of the sites. It belongs to the domain's own host if the list has that, or else to the
-// first site. Suppose an agency gives each customer a name below its own domain: the agency's host must not join a customer's group.
-// The check names no group, so its host stays in one only as long as its site does.
+// domains returns a check for each registered domain of the sites. It names no group, so its host stays in one only as long as its site does.
 func (p *planner) domains(sites []Item) (all []Item) {
-	at := map[string]int{}
+	sites = slices.DeleteFunc(slices.Clone(sites), func(it Item) bool { return it.Fate == FateRefused })
+	listed, seen := map[string]bool{}, map[string]bool{}
 	for _, site := range sites {
-		host := strings.ToLower(site.Check.Host)
-		domain := sitelist.Domain(host)
-		if domain == "" || site.Fate == FateRefused {
-			continue
-		}
-		it := Item{Line: site.Line, What: domain, Fate: FateNew, Check: events.Check{Host: host}}
-		it.form = Form{Kind: KindHost, Plugin: domainPlugin, Recipients: p.Form.Recipients}
-		if i, seen := at[domain]; !seen {
-			at[domain] = len(all)
-			all = append(all, it)
-		} else if host == domain {
-			all[i] = it
-		}
+		listed[strings.ToLower(site.Check.Host)] = true
 	}
-	for i := range all {
-		it := &all[i]
-		if other, exists := p.existing[it.What]; exists {
-			it.Check, it.Fate = other.Definition.Check, FateExists
+	for _, site := range sites {
+		domain := sitelist.Domain(site.Check.Host)
+		if domain == "" || seen[domain] {
 			continue
 		}
-		it.Check = p.freeName(it.Check.Host, domainPlugin, "")
-		it.form.Test = it.Check.Test
+		seen[domain] = true
+		it := Item{Line: site.Line, What: domain, Fate: FateNew}
+		if other, exists := p.existing[domain]; exists {
+			it.Check, it.Fate = other.Definition.Check, FateExists
+		} else {
+			it.Check = p.freeName(p.hostOfDomain(domain, site.Check.Host, listed), domainPlugin, "")
+			it.form = Form{Kind: KindHost, Test: it.Check.Test, Plugin: domainPlugin, Recipients: p.Form.Recipients}
+		}
+		all = append(all, it)
 	}
 	return all
+}
+
+// hostOfDomain returns the host that gets the check of a domain. Whoever has its www has the domain. Any other name below it may be one
+// that an agency has given a customer, and the check must outlast that customer.
+func (p *planner) hostOfDomain(domain, site string, listed map[string]bool) string {
+	switch {
+	case !listed[domain] && listed["www."+domain]:
+		return "www." + domain
+	case p.Who.Can(access.Editor, domain):
+		return domain
+	}
+	return strings.ToLower(site)
 }
 
 // askRegistries leaves out the new checks of domains that would be blind.

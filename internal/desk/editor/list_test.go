@@ -97,14 +97,15 @@ func TestAddingAList(t *testing.T) {
 			t.Errorf("%q, %v", login.Text, err)
 		}
 
-		hosts := []string{"www.a.test", "a.test", "shop.b.test", "no-date.example", "no-registry.invalid"}
+		hosts := []string{"www.a.test", "a.test", "shop.b.test", "shop.c.test", "www.c.test", "no-date.example", "no-registry.invalid"}
 		for _, host := range hosts { // So they aren't new, and get no request.
 			s.put(host+"/web", "url: https://"+host)
 		}
 		r = ListRequest{Who: ann, Form: Form{URL: strings.Join(hosts, "\n"), Group: "bob"}, Domains: true}
 		for _, fate := range []Fate{FateNew, FateExists} {
-			want := fmt.Sprintf("a.test/domain %s; shop.b.test/domain %[1]s; no-date.example/domain left out; no-registry.invalid/domain left out", fate)
-			if got := s.list(r); !strings.HasSuffix(got, want) || strings.Count(s.published(), "/domain ") != 2 {
+			want := fmt.Sprintf("a.test/domain %s; b.test/domain %[1]s; www.c.test/domain %[1]s; ", fate) +
+				"no-date.example/domain left out; no-registry.invalid/domain left out"
+			if got := s.list(r); !strings.HasSuffix(got, want) || strings.Count(s.published(), "/domain ") != 3 {
 				t.Errorf("%s; in force: %s", got, s.published())
 			}
 		}
