@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/idna"
@@ -27,24 +28,36 @@ type Site struct {
 
 var (
 	schemeAndSlashes = regexp.MustCompile(`^[^/?]*://`)
-	hostAndPort      = regexp.MustCompile(`^(?:[\pL\pN\pM._-]+\.(\pL[\pL\pN-]+)|[\pL\pN._-]*[\pL.][\pL\pN._-]*:\d+)(?::\d+)?(?:[/?#]|$)`)
+	hostAndPort      = regexp.MustCompile(`^(?:[\pL\pN\pM._-]+\.\pL[\pL\pN-]+|[\pL\pN._-]*[\pL.][\pL\pN._-]*:\d+)(?::\d+)?(?:[/?#]|$)`)
 )
 
 func hasScheme(word string) bool { return schemeAndSlashes.MatchString(word) }
 
-// looksLikeHost reports whether a word without a scheme is meant as an address. Dates, prices and mail addresses are not. Nor is "Co.KG" among
-// other words.
-func looksLikeHost(word string, isAlone bool) bool {
+// looksLikeHost reports whether a word without a scheme has the form of an address. Dates, prices and mail addresses don't.
+func looksLikeHost(word string) bool {
 	host, _, _ := strings.Cut(word, "/")
 	if _, err := netip.ParseAddr(host); err == nil {
 		return strings.Contains(host, ".")
 	}
-	found := hostAndPort.FindStringSubmatch(word)
-	if found == nil {
+	return hostAndPort.MatchString(word)
+}
+
+// privateEndings are usual in names that nobody can register.
+var privateEndings = []string{"corp", "example", "home", "internal", "intranet", "invalid", "lan", "local", "localdomain", "localhost", "private", "test"}
+
+// isDoubtful reports whether a word that looks like a host is more likely a person or a file: "J.Smith", "Contract.pdf", or "Co.KG" unless
+// it is alone in its line.
+func isDoubtful(word string, isAlone bool) bool {
+	name := word[:strings.IndexAny(word+"/", "/?#")]
+	if _, err := netip.ParseAddr(name); err == nil || strings.Contains(name, ":") {
 		return false
 	}
-	ending := found[1]
-	return isAlone || ending == strings.ToLower(ending) || host == strings.ToUpper(host)
+	ending := name[strings.LastIndex(name, ".")+1:]
+	ascii, _ := idna.ToASCII(strings.ToLower(name)) // Parse says what is wrong with it.
+	suffix, isPublic := publicsuffix.PublicSuffix(ascii)
+	isKnown := isPublic || strings.Contains(suffix, ".") || slices.Contains(privateEndings, strings.ToLower(ending))
+	hasCapital := ending != strings.ToLower(ending) && name != strings.ToUpper(name)
+	return !isKnown || hasCapital && !isAlone
 }
 
 // Parse reads one URL, or a host with or without a path, which gets https. Its errors never repeat a password.

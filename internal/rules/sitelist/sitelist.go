@@ -1,7 +1,7 @@
 // Package sitelist finds the addresses of websites in a text that somebody has pasted from a spreadsheet or a mail. It is pure.
 //
 // Each line that isn't blank has a site, repeats one, or is returned as skipped. Words beside an address, such as a customer's name, are
-// ignored, unless they could be the rest of a URL with white space.
+// ignored, unless they could be the rest of a URL with white space. Those that look like a host, as J.Smith does, are returned as skipped.
 package sitelist
 
 import (
@@ -28,7 +28,7 @@ type List struct {
 	Skipped []Skipped
 }
 
-// Skipped is a line from which no site was taken.
+// Skipped is a line from which no site was taken, or a word that only looks like a host.
 type Skipped struct {
 	Line  int
 	Text  string // its beginning, without a login
@@ -54,7 +54,10 @@ func Read(text string) (List, error) {
 		if !strings.ContainsFunc(line, isAlphanumeric) { // such as an empty row: ;;;
 			continue
 		}
-		sites, err := sitesIn(line, cell)
+		sites, doubtful, err := sitesIn(line, cell)
+		for _, word := range doubtful {
+			list.Skipped = append(list.Skipped, Skipped{Line: i + 1, Text: events.Excerpt(word), Why: "probably no host; if it is one, write https:// before it"})
+		}
 		if err != nil {
 			shown := events.Excerpt(login.ReplaceAllString(strings.Join(strings.Fields(line), " "), "://"+events.Masked+"@"))
 			isText := errors.Is(err, errNoAddress) || errors.Is(err, errComment)
@@ -102,51 +105,58 @@ func cellPattern(text string) *regexp.Regexp {
 	return regexp.MustCompile(`"[^"]*"|<[^>]*>|[^"<` + separators + `]+`)
 }
 
-// sitesIn returns the sites of a line, or none and why.
-func sitesIn(line string, cell *regexp.Regexp) (all []Site, err error) {
+// sitesIn returns the sites of a line and its doubtful words, or none and why.
+func sitesIn(line string, cell *regexp.Regexp) (all []Site, doubtful []string, err error) {
 	if strings.HasPrefix(strings.TrimSpace(line), "#") {
-		return nil, errComment
+		return nil, nil, errComment
 	}
-	for _, text := range cell.FindAllString(pause.ReplaceAllString(line, "\t"), -1) {
-		sites, err := sitesAmong(strings.Fields(text))
+	cells := cell.FindAllString(pause.ReplaceAllString(line, "\t"), -1)
+	for _, text := range cells {
+		words := strings.Fields(text)
+		sites, others, err := sitesAmong(words, len(cells) == 1 && len(words) == 1)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		all = append(all, sites...)
+		doubtful = append(doubtful, others...)
 	}
-	if len(all) == 0 {
-		return nil, errNoAddress
+	if len(all)+len(doubtful) == 0 {
+		return nil, nil, errNoAddress
 	}
 	hasURL := map[string]bool{}
 	for _, s := range all {
 		hasURL[s.Host] = hasURL[s.Host] || !s.isBare
 	}
 	isLabel := func(s Site) bool { return s.isBare && hasURL[s.Host] } // Mails have links as: a.example<http://a.example/>
-	return slices.DeleteFunc(all, isLabel), nil
+	return slices.DeleteFunc(all, isLabel), doubtful, nil
 }
 
 // sitesAmong returns the sites among the words of one cell.
-func sitesAmong(words []string) (all []Site, err error) {
+func sitesAmong(words []string, isAlone bool) (all []Site, doubtful []string, err error) {
 	mayGoOn := false // the last word is an address, and the next one could belong to it
 	for _, word := range words {
 		address := trimmed(word)
 		isRemark := strings.IndexAny(word, "(-–—#") == 0
 		if mayGoOn && !isRemark && !hasScheme(address) {
-			return nil, errors.New("the URL has white space; write %20 for a space, or put the other words into brackets")
+			return nil, nil, errors.New("the URL has white space; write %20 for a space, or put the other words into brackets")
 		}
 		mayGoOn = false
-		if !hasScheme(address) && !looksLikeHost(address, len(words) == 1) {
+		if !hasScheme(address) && !looksLikeHost(address) {
+			continue
+		}
+		if !hasScheme(address) && isDoubtful(address, isAlone) {
+			doubtful = append(doubtful, address)
 			continue
 		}
 		site, err := Parse(address)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		all = append(all, site)
 		hasPath := strings.ContainsAny(strings.Replace(address, "://", "", 1), "/?")
 		mayGoOn = strings.HasSuffix(word, address) && (hasPath || !strings.Contains(site.Host, "."))
 	}
-	return all, nil
+	return all, doubtful, nil
 }
 
 // trimmed returns a word without the bullets, quotes, brackets and punctuation around it.
