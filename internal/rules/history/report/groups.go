@@ -1,10 +1,12 @@
 package report
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/base/phrase"
 	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
@@ -100,6 +102,26 @@ func (l *Ledger) cut(t events.MonthTotal, in spans) (events.MonthTotal, bool) {
 	}
 	isStray := sum.Monitored().Duration() < lag && sum.Monitored() <= elsewhere
 	return part, !isStray
+}
+
+// omitted has the checks that ran in a piece of the month for which a report doesn't have them, by that time in words.
+type omitted map[string][]string
+
+func (o omitted) add(t events.MonthTotal, in spans) {
+	for _, p := range t.Pieces {
+		if ran := (p.Up + p.Down + p.Silenced + p.Blind).Duration() >= lag; ran && !in.contain(p.From) {
+			when := p.From.UTC().Format(minute) + " to " + p.Until.UTC().Format(minute)
+			o[when] = append(o[when], t.Check.String())
+		}
+	}
+}
+
+// notes keeps a part of a month from looking like the whole.
+func (o omitted) notes() (all []string) {
+	for _, when := range slices.Sorted(maps.Keys(o)) {
+		all = append(all, when+" UTC, when the group didn't have "+phrase.Few(o[when], 3))
+	}
+	return all
 }
 
 // outagesIn returns the parts of a check's outages that lay in some spans, with their times.

@@ -109,11 +109,13 @@ new/http up 468h0m0s down 0s in 0
 old/http up 251h50m0s down 10m0s in 1
 moved/http 2026-11-03 01:00 to 02:00 down for 1 h, 2 lines of proof
 moved/http 2026-11-11 11:30 to 12:00 down for 30 min, 1 lines of proof
-old/http 2026-11-02 00:00 to 00:10 down for 10 min, 2 lines of proof`
+old/http 2026-11-02 00:00 to 00:10 down for 10 min, 2 lines of proof
+2026-11-11 12:00 to 2026-12-01 00:00 UTC, when the group didn't have moved/http`
 	boltsNovember = `moved/bolt-login up 468h0m0s down 0s in 0
 moved/http up 462h0m0s down 6h0m0s in 2
 moved/http 2026-11-11 12:00 to 14:00 down for 2 h, 1 lines of proof
-moved/http 2026-11-20 00:00 to 04:00 down for 4 h, 2 lines of proof`
+moved/http 2026-11-20 00:00 to 04:00 down for 4 h, 2 lines of proof
+2026-11-01 00:00 to 2026-11-11 12:00 UTC, when the group didn't have moved/http`
 )
 
 // Each customer gets her hosts for her time, and nothing of the other's: no outage, no part of one, and no name of a check.
@@ -122,7 +124,8 @@ func TestAGroupHasItsHostsForTheTimeThatTheyWereInIt(t *testing.T) {
 	for name, l := range map[string]*report.Ledger{"from the days": l, "from the totals": a.stored(t, l.Totals(a.cat, "fra"))} {
 		for pattern, want := range map[string]string{
 			"@acme": acmesNovember, "@bolt": boltsNovember,
-			"@acme/cert": "moved/cert up 243h0m0s down 9h0m0s in 1\nmoved/cert 2026-11-05 00:00 to 09:00 down for 9 h, 2 lines of proof",
+			"@acme/cert": "moved/cert up 243h0m0s down 9h0m0s in 1\nmoved/cert 2026-11-05 00:00 to 09:00 down for 9 h, 2 lines of proof\n" +
+				"2026-11-11 12:00 to 2026-12-01 00:00 UTC, when the group didn't have moved/cert",
 		} {
 			if got := gist(l.Report(a.cat, report.Matching(a.cat, pattern))); got != want {
 				t.Errorf("%s, %s:\n%s\nwant\n%s", name, pattern, got, want)
@@ -221,6 +224,7 @@ func TestCustomersGetATotalAndNoneOfOurColumns(t *testing.T) {
 	for _, want := range []string{
 		"CHECK             AVAILABLE  DOWN  OUTAGES\n", "Total             99.35 %    6 h   2\n", `Total</td><td data-name="Available">99.35 %`,
 		",,99.35,,21600,3348000,2,\n", "down for 2 h, maintenance for 1 min", "the measurements of 1 check for up to 3 h",
+		"2026-11-01 00:00 to 2026-11-11 12:00 UTC, when the group didn't have moved/http",
 	} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("want %q in\n%s", want, shown)

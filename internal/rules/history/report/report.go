@@ -40,6 +40,7 @@ func (l *Ledger) Report(cat events.Catalog, which Selection) Report {
 	r := Report{Month: l.month, From: l.from, Until: l.until, Over: l.Over(), Checks: []Line{}, Outages: []Outage{}, Notes: []string{}}
 	outages := l.outagesByCheck()
 	known := map[events.Check]bool{}
+	outside := omitted{}
 	var forgotten, uncut int
 	for _, c := range l.Checks() {
 		in := l.selected(which, c)
@@ -58,6 +59,7 @@ func (l *Ledger) Report(cat events.Catalog, which Selection) Report {
 			if !ran {
 				continue
 			}
+			outside.add(total, in)
 			total = part
 			total.Outages = len(listed)
 		}
@@ -77,6 +79,7 @@ func (l *Ledger) Report(cat events.Catalog, which Selection) Report {
 		}
 	})
 	r.Notes = append(r.Notes, l.notes(r, forgotten)...)
+	r.Notes = append(r.Notes, outside.notes()...)
 	if note := l.groupsNote(which.groups(), cat); note != "" {
 		r.Notes = append(r.Notes, note)
 	}
