@@ -126,10 +126,10 @@ func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]cu
 	return slices.SortedFunc(maps.Values(o.byID), func(a, b customer.Outage) int { return cmp.Compare(a.ID, b.ID) }), nil
 }
 
-// Shows reports whether a check is on a page.
+// Shows reports whether a check may be on a page.
 func Shows(cat events.Catalog, check events.Check) bool {
 	return slices.ContainsFunc(cat.Pages, func(p events.StatusPage) bool {
-		return slices.ContainsFunc(p.Components, func(c events.Component) bool { return customer.Has(cat, c, check) })
+		return slices.ContainsFunc(p.Components, func(c events.Component) bool { return customer.Matches(cat, c, check) })
 	})
 }
 

@@ -87,7 +87,7 @@ func (m *maker) resume(c *tracked, settings events.Component) {
 		_, p := m.openWith(c)
 		for _, o := range m.Outages {
 			until := stamp(o.Until)
-			if until.After(m.now) && !until.After(c.Since) && !p.has(o.ID) && Has(m.Catalog, settings, o.Check) {
+			if until.After(m.now) && !until.After(c.Since) && !p.has(o.ID) && m.hasCheck(settings, o.Check) {
 				told[o.ID] = until
 			}
 		}

@@ -263,7 +263,7 @@ func (f *Facts) SetCatalog(cat events.Catalog) {
 }
 
 func (f *Facts) resolve(page *events.StatusPage, c events.Component) resolved {
-	checks := ChecksOf(f.Catalog, c)
+	checks := f.checksOf(c)
 	texts := append(slices.Clone(c.Checks), page.After.Duration().String())
 	for _, one := range checks {
 		texts = append(texts, one.String())
@@ -272,21 +272,35 @@ func (f *Facts) resolve(page *events.StatusPage, c events.Component) resolved {
 }
 
 // ChecksOf returns the checks that count for a component, sorted.
-func ChecksOf(cat events.Catalog, c events.Component) (all []events.Check) {
+func ChecksOf(cat events.Catalog, c events.Component) []events.Check {
+	return (&Facts{Catalog: cat}).checksOf(c)
+}
+
+func (f *Facts) checksOf(c events.Component) (all []events.Check) {
 	for _, pattern := range c.Checks {
 		one, err := events.ParseCheck(pattern)
-		if _, ok := cat.Checks[one]; ok && err == nil { // Most patterns are one check, and there may be 100,000 others.
+		if _, ok := f.Catalog.Checks[one]; ok && err == nil { // Most patterns are one check, and there may be 100,000 others.
 			all = append(all, one)
 		} else {
-			isLeftOut := func(check events.Check) bool { return !uptime.Counts(&cat, pattern, check) }
-			all = append(all, slices.DeleteFunc(cat.Matching(pattern), isLeftOut)...)
+			isLeftOut := func(check events.Check) bool { return !f.counts(pattern, check) }
+			all = append(all, slices.DeleteFunc(f.Catalog.Matching(pattern), isLeftOut)...)
 		}
 	}
 	slices.SortFunc(all, events.Check.Compare)
 	return slices.Compact(all)
 }
 
-// Has reports whether a component has a check, or had it before the check was removed.
-func Has(cat events.Catalog, c events.Component, check events.Check) bool {
-	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return uptime.Match(&cat, pattern, check) })
+// counts reports whether a check counts for a pattern that matches it.
+func (f *Facts) counts(pattern string, check events.Check) bool {
+	return f.CountsExpiry || uptime.Counts(&f.Catalog, pattern, check)
+}
+
+// hasCheck reports whether a component has a check, or had it before the check was removed.
+func (f *Facts) hasCheck(c events.Component, check events.Check) bool {
+	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return f.Catalog.Groups.Match(pattern, check) && f.counts(pattern, check) })
+}
+
+// Matches reports whether a pattern of a component matches a check, which may not count for it.
+func Matches(cat events.Catalog, c events.Component, check events.Check) bool {
+	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return cat.Groups.Match(pattern, check) })
 }

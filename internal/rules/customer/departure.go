@@ -29,7 +29,7 @@ func (m *maker) within(o Outage, known *tracked, c events.Component) (_ Outage, 
 	if m.first && known.hadMember(o.Check) {
 		return known.whileMember(o)
 	}
-	if Has(m.Catalog, c, o.Check) {
+	if m.hasCheck(c, o.Check) {
 		return o, !m.neverHad(known, o.Check)
 	}
 	for _, d := range m.Departures[o.ID] {

@@ -32,3 +32,19 @@ func TestDeletingACertificatesCheckOpensNoIncident(t *testing.T) {
 	w.up(21, tls)
 	w.want(30, "operational operational")
 }
+
+func TestBesideAnOlderNodeACertificateCounts(t *testing.T) {
+	w := newWorld(t)
+	cert := events.Check{Host: "pay", Test: "cert"}
+	w.Catalog.Checks[cert] = events.Definition{}
+	w.component(1).Checks = []string{"pay"}
+	w.CountsExpiry = true
+	w.page(-60)
+	w.down(0, cert)
+	w.want(10, "operational partial; open detected@2")
+	w.CountsExpiry = false
+	w.page(20)
+	if p := w.page(30); p.State != Operational || p.Incidents[0].Open() {
+		t.Errorf("after the upgrade: %s, %+v", p.State, p.Incidents)
+	}
+}

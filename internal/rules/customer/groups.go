@@ -8,7 +8,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
-	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -50,12 +49,12 @@ func (m *maker) pastMembers(c events.Component) (all []member) {
 	for _, o := range m.Outages {
 		checks = append(checks, o.Check)
 	}
-	checks = slices.DeleteFunc(checks, func(check events.Check) bool { return !m.Regrouped(check.Host) && !Has(m.Catalog, c, check) })
+	checks = slices.DeleteFunc(checks, func(check events.Check) bool { return !m.Regrouped(check.Host) && !m.hasCheck(c, check) })
 	slices.SortFunc(checks, events.Check.Compare)
 	for _, check := range slices.Compact(checks) {
 		var times []interval
 		for _, p := range history.Periods(check.Host) {
-			counts := func(pattern string) bool { return p.Groups.Match(pattern, check) && uptime.Counts(&m.Catalog, pattern, check) }
+			counts := func(pattern string) bool { return p.Groups.Match(pattern, check) && m.counts(pattern, check) }
 			if p.Until.After(m.firstDay()) && slices.ContainsFunc(c.Checks, counts) {
 				times = extended(times, interval{p.From, p.Until})
 			}

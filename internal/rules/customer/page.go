@@ -102,11 +102,11 @@ func (m *maker) isPaused(c *tracked) bool {
 		return false
 	}
 	for off := range m.Catalog.Off {
-		if Has(m.Catalog, m.page.Components[i], off) {
+		if m.hasCheck(m.page.Components[i], off) {
 			return true
 		}
 	}
-	return slices.ContainsFunc(m.Catalog.Paused, func(p events.Pause) bool { return Has(m.Catalog, m.page.Components[i], p.Check) })
+	return slices.ContainsFunc(m.Catalog.Paused, func(p events.Pause) bool { return m.hasCheck(m.page.Components[i], p.Check) })
 }
 
 // Overall returns the state of some components together: the worst, but a major outage only if all have one. Somebody may pause a check for
