@@ -13,6 +13,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -79,7 +80,7 @@ func (c changeData) IsTicked(stored store.Check) bool {
 	if c.ticked != nil {
 		return c.ticked[stored.Definition.Check]
 	}
-	return c.Action != editor.SetInterval || stored.Definition.Plugin != "domain"
+	return c.Action != editor.SetInterval || !cover.AsksRegistry(stored.Definition.Run)
 }
 
 // readChange returns the action and the search of a request. If it has none, readChange answers it and returns false.

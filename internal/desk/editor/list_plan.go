@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/confdir"
+	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -44,7 +45,7 @@ func newPlanner(r ListRequest, cat events.Catalog, stored []store.Check) *planne
 func (p *planner) note(c store.Check) {
 	p.taken[inLowerCase(c.Definition.Check)] = true
 	run, _ := c.Definition.Unwrap()
-	if run.Plugin == domainPlugin {
+	if cover.AsksRegistry(run) {
 		p.existing[sitelist.Domain(run.Host)] = c
 	}
 	if site, err := sitelist.Parse(urlOf(run)); err == nil && events.SameHost(site.Host, run.Host) {
