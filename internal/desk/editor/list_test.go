@@ -6,12 +6,14 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -142,4 +144,21 @@ func TestAURLWithWhiteSpaceIsRefused(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Each request to a site that hangs takes 3 s, so these would take 15 s. The sockets are real, and so is the time.
+func TestFirstRequestsEnd(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	t.Cleanup(server.Close)
+	b := &batch{Editor: &Editor{o: Options{Config: t.TempDir()}}, nodes: func() ([]feature.Node, error) { return nil, nil }}
+	if err := os.WriteFile(filepath.Join(b.o.Config, "editors.yaml"), []byte("networks: [127.0.0.1]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b.allowed = b.readEditors
+	sites := slices.Repeat([]Item{{Fate: FateNew, form: Form{Kind: KindURL, URL: server.URL}}}, 5*requestsAtOnce)
+	b.requestSites(t.Context(), sites)
+	if last := sites[len(sites)-1]; last.Fate != FateNew || !strings.Contains(last.Note, "the time for first requests was over") {
+		t.Errorf("the last site is %s: %s", last.Fate, last.Note)
+	}
 }

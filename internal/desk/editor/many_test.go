@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
+	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -157,4 +158,17 @@ func TestAHostLeavesItsGroupAfterAnExport(t *testing.T) {
 			t.Errorf("%s: %v, %v", s.groups(), refused, err)
 		}
 	})
+}
+
+func TestNoGroupBesideAnOlderNode(t *testing.T) {
+	t.Parallel()
+	for _, isProber := range []bool{false, true} {
+		b := &batch{nodes: func() ([]feature.Node, error) {
+			return []feature.Node{{Name: "new", Format: events.Format}, {Name: "old", Format: feature.LastFormat, Prober: isProber}}, nil
+		}}
+		_, err := b.join(&store.Check{}, Request{Who: ann, Group: new("acme")})
+		if (err == nil) != isProber || err != nil && status(err) != http.StatusConflict {
+			t.Errorf("it is a remote prober: %t; %v", isProber, err)
+		}
+	}
 }
