@@ -107,3 +107,12 @@ func TestHowAListInTextFormIsRead(t *testing.T) {
 		}
 	}
 }
+
+// If no member can be read, people still read the sender's own words and the values, but no headings and no empty values.
+func TestAListWithoutMembersBecomesTheDescription(t *testing.T) {
+	t.Parallel()
+	const text = "Alerts Firing:\nThe disk is full.\nAnnotations:\n - summary = Full\n - runbook =\nSource:\n"
+	if got := readList(text, "").described(); got != "The disk is full.\nsummary: Full\n" {
+		t.Errorf("%q", got)
+	}
+}

@@ -48,3 +48,18 @@ func TestMissingRotaFollowsTheHandOver(t *testing.T) {
 		t.Errorf("looks again at %v", next)
 	}
 }
+
+// Two operators are steps of ann, who is away. Her phone is skipped, but the whole team may read the chat.
+func TestMissingRotaReachesTheChatOfSomebodyWhoIsAway(t *testing.T) {
+	t.Parallel()
+	now := at(t, "2026-11-03 03:00")
+	folder := events.Contribution{Node: "a", Absences: []events.Absence{{Person: "ann", From: now, Until: now.AddDate(0, 0, 1)}}}
+	folder.Logins.People = []events.Person{{Name: "ann", Steps: []events.PersonStep{{To: "ntfy/ann"}, {To: "slack/ops"}}}}
+	for _, address := range []string{"boss@example.com", "ntfy/ann", "slack/ops"} {
+		folder.Recipients = append(folder.Recipients, events.Recipient{Address: address, Operator: true})
+	}
+	got, _ := People(events.Merge([]events.Contribution{folder}), "rota/dbb", now)
+	if !slices.Equal(got, []string{"boss@example.com", "slack/ops"}) {
+		t.Errorf("%v are notified", got)
+	}
+}

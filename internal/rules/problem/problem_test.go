@@ -2,6 +2,7 @@ package problem
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -91,5 +92,16 @@ func TestCauseLacksWhatDiffersBetweenAttempts(t *testing.T) {
 		if got := New(MailboxRefused, events.Problem{Subject: "ann", Cause: cause}).Cause; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
+	}
+}
+
+// A busy disk is no lost majority, however its error is wrapped. Any other error stays.
+func TestOnlySlownessIsExcused(t *testing.T) {
+	t.Parallel()
+	if err := UnlessSlow(fmt.Errorf("ask the log: %w", ErrSlow)); err != nil {
+		t.Errorf("a slow bus: %v", err)
+	}
+	if err := UnlessSlow(ErrNoLeader); !errors.Is(err, ErrNoLeader) {
+		t.Errorf("a bus without a leader: %v", err)
 	}
 }

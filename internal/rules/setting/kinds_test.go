@@ -54,6 +54,7 @@ func (w *written) Names(_ int, _ string, valid func(string) error) []string {
 func TestReadingASetting(t *testing.T) {
 	t.Parallel()
 	const noCount, noTarget = "not a number of sites; write 1 to 64", "not an availability; write for example 99.9%"
+	const noRetries = `not a number from 0 to 5; write for example 2, or 0 to try only once; to wait for minutes, write "for: 2m"`
 	for _, c := range []struct{ key, value, shown, mistake string }{
 		{"interval", "90s", "1m30s", ""},
 		{"interval", "60s", "1m", ""},
@@ -68,6 +69,12 @@ func TestReadingASetting(t *testing.T) {
 		{"agree", "65", "2", noCount},
 		{"agree", "all", "2", noCount},
 		{"agree", "1 3", "2", "not one value; write one"},
+		{"retries", "0", "0", ""},
+		{"retries", "5", "5", ""},
+		{"retries", "-1", "", noRetries},
+		{"retries", "6", "", noRetries},
+		{"retries", "2m", "", noRetries},
+		{"retries", "1 3", "", "not one value; write one"},
 		{"target", "99.9%", "99.9%", ""},
 		{"target", "100", "100%", ""},
 		{"target", "1", "99%", noTarget},

@@ -131,3 +131,19 @@ func TestAJobThatNeverReportedIsNotLookedAt(t *testing.T) {
 		}
 	}
 }
+
+func TestUnusualCheckHasTheLatestResultOfEachNode(t *testing.T) {
+	s := probedState()
+	round.Apply(s, probed("1", "b", events.OK, nil), start)
+	round.Apply(s, probed("2", "a", events.OK, nil), start)
+	round.Apply(s, probed("3", "b", events.Fail, nil), start)
+	var got []string
+	for r := range round.Unusual(s, func(events.Check) bool { return false }) {
+		for _, v := range r.Results {
+			got = append(got, v.Node+" "+string(v.Vote))
+		}
+	}
+	if want := []string{"a up", "b down"}; !slices.Equal(got, want) {
+		t.Errorf("the results are %q, want %q", got, want)
+	}
+}
