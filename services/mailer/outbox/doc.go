@@ -13,7 +13,8 @@
 //	backlog.go  leaves the events of a large storm to the consumer; storm_hand.go keeps its notices in hand instead of in records
 //	compose.go  chooses the words, at the moment of sending (send.go)
 //	settle.go   records what happened (record.go), and then gives up the permit
-//	spared.go   leaves out those who are notified of a parent, if the check has other recipients, too
+//	spared.go   leaves out those who are notified of a parent, if the check has other recipients, too. They hear of what outlasts the
+//	            parent, even if one of the others has acknowledged it
 //	for.go      watches the bus while an outage waits because of `for`, and asks for turns if the majority is lost
 //	age.go      measures for how long a notice has been tried, and says when it gets its last attempt
 //	removed.go  ends the retries early for a channel without its file, and says what it is owed if the file comes back

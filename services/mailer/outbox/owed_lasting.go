@@ -54,6 +54,9 @@ func (o *owing) lasting() {
 	}
 	o.next = moment.Sooner(o.next, st.Until) // Of an outage that was too short, that moment would stay in the past.
 	o.acknowledgement(x, st.ForGood)
+	if st.Acknowledged != nil && !o.hasLostSender(o.t) {
+		o.firstForSpared(x, st.Acknowledged)
+	}
 	if !st.Wakes || o.hasLostSender(o.t) {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
+	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
 // If only some recipients of a check are notified of its parents, the parents suppress its outage only for those (quiet.Book.Spared). While
@@ -37,13 +38,7 @@ func (o *owing) delaySpared(x *story, recipients []events.Recipient, start time.
 	if len(spared) == 0 {
 		return recipients
 	}
-	var notified time.Time
-	for _, r := range o.t.rows {
-		isSpared := slices.ContainsFunc(spared, func(name string) bool { return oncall.MayReach(*o.catalog, name, r.to) })
-		if r.story == x && r.role().opens() && isSpared {
-			notified = moment.Sooner(notified, r.firstAttempt())
-		}
-	}
+	notified := o.firstAttemptAt(x, spared)
 	freed := o.book.SparedUntil(o.t.check, x.id, cmp.Or(notified, o.now))
 	if !freed.After(start) {
 		return recipients
@@ -56,4 +51,47 @@ func (o *owing) delaySpared(x *story, recipients []events.Recipient, start time.
 		}
 	}
 	return recipients
+}
+
+// firstAttemptAt returns when the first attempt to notify one of the spared recipients of a story has ended; the zero time: not yet.
+func (o *owing) firstAttemptAt(x *story, spared []string) (notified time.Time) {
+	for _, r := range o.t.rows {
+		isSpared := slices.ContainsFunc(spared, func(name string) bool { return oncall.MayReach(*o.catalog, name, r.to) })
+		if r.story == x && r.role().opens() && isSpared {
+			notified = moment.Sooner(notified, r.firstAttempt())
+		}
+	}
+	return notified
+}
+
+// firstForSpared adds the first notification of those who were spared an outage that was acknowledged before any of them heard of it.
+// Otherwise their last message would say that the parent is up. It goes to whoever is due first, and doesn't escalate: nobody could stop that.
+func (o *owing) firstForSpared(x *story, acknowledged *events.Remark) {
+	spared := o.book.Spared(o.t.check)
+	if len(spared) == 0 || o.mayHaveExpired(x.began) { // Then no row says whether they have heard.
+		return
+	}
+	notified := o.firstAttemptAt(x, spared)
+	if !notified.IsZero() && notified.Before(acknowledged.Time) {
+		return
+	}
+	if until, isQuiet := o.book.QuietForSpared(o.t.check, x.id, o.now); isQuiet {
+		o.next = moment.Sooner(o.next, until)
+		return
+	}
+	at := moment.Sooner(notified, o.now)
+	freed := o.book.SparedUntil(o.t.check, x.id, at)
+	if freed.IsZero() {
+		return
+	}
+	recipients := slices.DeleteFunc(slices.Clone(x.recipients(o.catalog)), func(r events.Recipient) bool { return !slices.Contains(spared, r.Address) })
+	people, next := oncall.DueNow(*o.catalog, recipients, freed, at)
+	if notified.IsZero() {
+		o.next = moment.Sooner(o.next, next)
+	}
+	for _, p := range people {
+		if !o.missedWhileRemoved(x, p.Address, false) { // She would get a reminder.
+			o.latestWord(x, person{to: p.Address, timed: true}, &quiet.Standing{}, recipients, freed)
+		}
+	}
 }

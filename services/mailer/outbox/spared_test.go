@@ -97,3 +97,48 @@ func TestEditLosesNoNotificationOfASparedRecipient(t *testing.T) {
 		})
 	}
 }
+
+// Nobody of the team has heard of the site, so its last message would say UP. The acknowledgement still ends reminders and escalation.
+func TestAcknowledgementLosesNoNotificationOfASparedRecipient(t *testing.T) {
+	for name, c := range map[string]struct {
+		meanwhile func(*world)
+		want      []string
+	}{
+		"nothing else happens": {func(*world) {}, []string{"1h1m10s DOWN " + www + " (acknowledged)", "UP " + www}},
+		"the mailers restart":  {(*world).restartAll, []string{"1h1m10s DOWN " + www + " (acknowledged)", "UP " + www}},
+		"the site recovers":    {func(w *world) { w.up(www) }, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := withCustomer(t)
+			w.remind(20 * minute)
+			w.down(gateway, www)
+			w.acknowledge(gateway)
+			w.wait(minute)
+			w.acknowledge(www)
+			w.wait(30 * minute)
+			c.meanwhile(w)
+			w.wait(noon.Add(hour).Sub(w.now))
+			w.up(gateway)
+			w.wait(hour)
+			w.restartAll()
+			w.wait(hour)
+			if c.want != nil {
+				w.up(www)
+			}
+			w.wait(minute)
+			w.want(ann, append([]string{"DOWN gw/ping", "UP gw/ping"}, c.want...)...)
+			w.want(boss)
+			w.want(customer, "0s DOWN "+www, "UP "+www)
+		})
+	}
+}
+
+func TestAcknowledgementCountsForAllIfNobodyWasSpared(t *testing.T) {
+	w := newWorld(t, 3, after(5*minute, boss), customerOf("www"))
+	w.behindGateway()
+	w.down(www)
+	w.wait(minute)
+	w.acknowledge(www)
+	w.wait(hour)
+	w.want(boss)
+}

@@ -42,6 +42,20 @@ func (b *Book) Spares(c events.Check, id string, now time.Time) (Cover, bool) {
 	return b.byParents(c, unknownToThem, moment.Sooner(x.closed, now), back.After(x.opened))
 }
 
+// QuietForSpared reports whether something besides an acknowledgement keeps the Spared recipients from being notified of an open outage,
+// and until when; zero: that isn't known. If it was acknowledged while it was suppressed for everybody, it stays quiet.
+func (b *Book) QuietForSpared(c events.Check, id string, now time.Time) (until time.Time, isQuiet bool) {
+	x := b.checks[c][id]
+	if x == nil || x.informed().IsZero() && x.withheld.Cause != events.ByFlapping {
+		return until, true
+	}
+	cov, covered := b.coverAlone(c, x, now)
+	if !covered {
+		cov, covered = b.Spares(c, id, now)
+	}
+	return cov.Until, covered
+}
+
 // SparedUntil returns when the parents had stopped sparing those recipients an outage, by what was known at a given time. It returns the
 // zero time if they hadn't begun, or hadn't stopped.
 func (b *Book) SparedUntil(c events.Check, id string, at time.Time) time.Time {
