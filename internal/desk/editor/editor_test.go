@@ -54,6 +54,7 @@ func (s *stage) files(files map[string]string) {
 	s.must(problems.Err())
 	c := events.Contribution{Node: "fra", Time: time.Now(), Checks: read.Checks, Hosts: read.Hosts, Off: read.Off, Recipients: read.Recipients, Pages: read.Pages}
 	c.Cluster = read.Cluster
+	c.Lists = read.Lists()
 	testkit.Eventually(s.t, "the files are published", func() bool { return s.o.Bus.PutContribution(s.t.Context(), c) == nil })
 }
 

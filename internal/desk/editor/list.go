@@ -1,7 +1,6 @@
 package editor
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -144,7 +143,7 @@ func (b *batch) requestSites(ctx context.Context, sites []Item) {
 		requests.Go(func() error {
 			var doubt string
 			it.form, doubt = b.previewed(ctx, it.form)
-			it.Note = cmp.Or(it.Note, doubt)
+			it.addNotes(doubt)
 			return nil
 		})
 	}

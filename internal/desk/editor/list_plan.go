@@ -74,8 +74,8 @@ func (p *planner) site(s sitelist.Site) Item {
 		it.Fate, it.Note = p.fateOf(other)
 		it.revision = other.Revision
 	}
-	if former := p.otherGroup(s.Host); former != "" && it.Fate != FateExists {
-		it.Note = "its host leaves the group " + former + ", with all its checks"
+	if p.Form.Group != "" {
+		it.addNotes(otherGroups(&p.cat, s.Host, p.Form.Group, it.Fate != FateExists)...)
 	}
 	return it
 }
@@ -96,14 +96,33 @@ func (p *planner) fateOf(c store.Check) (fate Fate, note string) {
 	return FateExists, ""
 }
 
-// otherGroup returns a group besides the list's that stored checks have given a host; empty if there is none, or the list has no group.
-func (p *planner) otherGroup(host string) string {
-	for _, group := range slices.Sorted(maps.Keys(p.cat.Joined)) {
-		if p.Form.Group != "" && group != p.Form.Group && p.cat.Joined.Has(group, host) {
-			return group
+// otherGroups says what becomes of a host's other groups when a check gives it a group. It leaves those that stored checks name, if it
+// moves. A file's list keeps it. The catalog can't tell whether a host that has joined a group is in that group's file, too.
+func otherGroups(cat *events.Catalog, host, group string, moves bool) (notes []string) {
+	for _, other := range slices.Sorted(maps.Keys(cat.Groups)) {
+		file := confdir.GroupsDir + "/" + other + "/"
+		list := slices.IndexFunc(cat.Lists, func(l events.GroupList) bool { return l.Group == other && l.Source != "" })
+		if list >= 0 {
+			file += cat.Lists[list].Source
+		}
+		leaves := "its host leaves the group " + other + ", with all its checks"
+		switch {
+		case other == group || !cat.Groups.Has(other, host):
+		case !cat.Joined.Has(other, host):
+			notes = append(notes, "its host stays in the group "+other+" until you remove it from "+file)
+		case !moves:
+		case list >= 0:
+			notes = append(notes, leaves+", unless "+file+" lists it")
+		default:
+			notes = append(notes, leaves)
 		}
 	}
-	return ""
+	return notes
+}
+
+// addNotes adds to what the person should know.
+func (it *Item) addNotes(notes ...string) {
+	it.Note = strings.Trim(it.Note+"; "+strings.Join(notes, "; "), "; ")
 }
 
 // freeName returns a name that no other check of the host has, and takes it. The port, or else a number, tells checks of one path apart.

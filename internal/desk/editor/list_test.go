@@ -162,3 +162,25 @@ func TestFirstRequestsEnd(t *testing.T) {
 		t.Errorf("the last site is %s: %s", last.Fate, last.Note)
 	}
 }
+
+func TestAListSaysWhatBecomesOfOtherGroups(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, map[string]string{"groups.d/acme/hosts": "file.test\nboth.test", "groups.d/acme/ssh": ""})
+		for host, group := range map[string]string{"both.test": "acme", "stored.test": "rival"} {
+			_, err := s.Put(t.Context(), Request{Who: ann, Check: events.Check{Host: host, Test: "web"}, Group: &group}, "url: https://"+host)
+			s.must(err)
+		}
+		for host, want := range map[string]string{
+			"file.test":   "its host stays in the group acme until you remove it from groups.d/acme/hosts",
+			"both.test":   "its host leaves the group acme, with all its checks, unless groups.d/acme/hosts lists it",
+			"stored.test": "its host leaves the group rival, with all its checks",
+			"new.test":    "",
+		} {
+			l, err := s.AddList(t.Context(), ListRequest{Who: ann, Form: Form{Kind: KindURL, URL: host, Group: "bob"}, DryRun: true})
+			s.must(err)
+			if got := l.Items()[0].Note; got != want {
+				t.Errorf("%s: %q, want %q", host, got, want)
+			}
+		}
+	})
+}
