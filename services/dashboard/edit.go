@@ -158,6 +158,7 @@ func (d *Dashboard) submit(ctx context.Context, w http.ResponseWriter, r *http.R
 	e.Valid, e.Focus = err == nil, "verdict"
 	if e.Valid && !request.DryRun {
 		e.Stored = &done.Check
+		e.moved = done.Groups
 	}
 	return err
 }
@@ -173,6 +174,9 @@ func (d *Dashboard) saved(w http.ResponseWriter, r *http.Request, who access.Per
 		to, text = editPath+"/"+c.String(), "Saved "+c.String()+". Let the job request the address below."
 	case r.PostForm.Get("back") == "/": // The first steps go on there.
 		to = "/"
+	}
+	if len(e.moved) > 0 {
+		text += " Note that " + strings.Join(e.moved, "; ") + "."
 	}
 	d.awaitBoard(r.Context(), c, e.Stored.Pause == nil)
 	r.PostForm.Set("back", to)

@@ -38,6 +38,7 @@ type editData struct {
 	Groups   []string
 	Audience string // see oncall.Audience
 	MayGroup bool
+	moved    []string // see editor.Outcome.Groups
 }
 
 // editKind is a kind of form, and its tab.

@@ -38,3 +38,22 @@ func TestAPastedList(t *testing.T) {
 		expect(s.post(editPath, form, admin), http.StatusUnprocessableEntity, "has white space")
 	})
 }
+
+func TestOneCheckSaysThatItMovesItsHost(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, _, sessions := filesStage(t)
+		admin := sessions[access.Admin]
+		if body := s.with(editPath, admin).body; !strings.Contains(body, "leaves its former group") {
+			t.Errorf("the form doesn't say it:\n%s", body)
+		}
+		for _, c := range []struct{ url, group, want string }{
+			{"http://nas/", "acme", "Every node soon runs it.<"},
+			{"http://nas/shop", "bob", "its host leaves the group acme, with all its checks."},
+		} {
+			res := s.post(editPath, url.Values{"do": {"save"}, "url": {c.url}, "group": {c.group}}, admin)
+			if body := s.with("/", admin).body; !strings.Contains(body, c.want) {
+				t.Errorf("%s: %d, and then no %q in\n%s", c.url, res.code, c.want, body)
+			}
+		}
+	})
+}

@@ -102,7 +102,11 @@ func (b *batch) change(ctx context.Context, r Request, apply edit) (Outcome, err
 	if _, refused := refusal.As(err); err != nil && !refused {
 		return Outcome{}, err
 	}
-	return Outcome{c, action}, err
+	done := Outcome{Check: c, Action: action}
+	if setsGroup && c.Group != before.Group {
+		done.Groups = otherGroups(&b.cat, r.Check.Host, c.Group, true)
+	}
+	return done, err
 }
 
 // publish puts in force what the batch has stored.

@@ -95,7 +95,8 @@ const (
 // Outcome is a check after a change.
 type Outcome struct {
 	store.Check
-	Action string // added, changed, paused, resumed or removed; empty: nothing had to change
+	Action string   // added, changed, paused, resumed or removed; empty: nothing had to change
+	Groups []string // if the check has got another group: what becomes of its host's other groups
 }
 
 // Get returns a stored check. If a file defines it instead, FileIn finds that file in the refusal.
