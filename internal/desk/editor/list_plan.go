@@ -157,7 +157,10 @@ func (p *planner) domains(sites []Item) (all []Item) {
 			it.Check, it.Fate = other.Definition.Check, FateExists
 		} else {
 			it.Check = p.freeName(p.hostOfDomain(domain, site.Check.Host, listed), domainPlugin, "")
-			it.form = Form{Kind: KindHost, Test: it.Check.Test, Plugin: domainPlugin, Recipients: p.Form.Recipients}
+			it.form = Form{Kind: KindHost, Test: it.Check.Test, Plugin: domainPlugin}
+			if listed[it.Check.Host] { // Otherwise customers may share the domain, and its check outlasts this one.
+				it.form.Recipients = p.Form.Recipients
+			}
 		}
 		all = append(all, it)
 	}

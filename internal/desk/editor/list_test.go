@@ -184,3 +184,15 @@ func TestAListSaysWhatBecomesOfOtherGroups(t *testing.T) {
 		}
 	})
 }
+
+func TestASharedDomainGetsNoRecipientsOfACustomer(t *testing.T) {
+	t.Parallel()
+	const owner = "owner@acme.example"
+	for host, want := range map[string]string{"acme.test": owner, "www.acme.test": owner, "acme.agency.test": ""} {
+		p := newPlanner(ListRequest{Who: ann, Form: Form{Recipients: owner}}, events.Catalog{}, nil)
+		domain := p.domains([]Item{{Check: events.Check{Host: host, Test: "web"}}})[0]
+		if domain.form.Recipients != want {
+			t.Errorf("%s gives %s the recipients %q, want %q", host, domain.Check, domain.form.Recipients, want)
+		}
+	}
+}
