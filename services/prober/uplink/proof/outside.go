@@ -109,7 +109,7 @@ type Memory struct {
 	NeededFor time.Duration `json:"needed_for_ns"` // within this time, one of these checks runs again
 }
 
-// Changes returns a higher number whenever Memory has changed.
+// Changes returns a higher number whenever Memory is worth storing again.
 func (s *State) Changes() int { return s.changes }
 
 // Memory returns what to pass to New after a restart.
