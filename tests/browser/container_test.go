@@ -27,6 +27,7 @@ type home struct {
 	image, name   string
 	address, port string // at which the web page is published
 	shop, topic   string // URLs
+	options       string // further ones for docker run
 	shopIsDown    atomic.Bool
 }
 
@@ -116,7 +117,7 @@ func (h *home) awaitPush(title string) (push string) {
 func (h *home) run() {
 	h.t.Helper()
 	line := strings.NewReplacer(
-		"--name dmonitor", "--name "+h.name+" --network "+h.name, "-v dmonitor", "-v "+h.name, "-p 127.0.0.1:8080", "-p "+h.address+":"+h.port,
+		"--name dmonitor", "--name "+h.name+" --network "+h.name+" "+h.options, "-v dmonitor", "-v "+h.name, "-p 127.0.0.1:8080", "-p "+h.address+":"+h.port,
 		"dmonitor run", h.image+" run", `\`, "",
 	).Replace(h.inGuide(`docker run .*\n.*`))
 	rig.Docker(h.t, strings.Fields(line)[1:]...)
