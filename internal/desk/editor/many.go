@@ -52,7 +52,7 @@ func (b *batch) many(ctx context.Context, who access.Person, changes []Change, d
 		}
 		done, err := b.change(ctx, r, apply)
 		if _, refused := refusal.As(err); refused {
-			return Result{Name: c.Check, Outcome: Outcome{Check: done.Check}, Refused: err}, nil
+			return Result{Name: c.Check, Check: done.Check, Refused: err}, nil
 		}
 		return Result{Name: c.Check, Outcome: done}, err
 	})

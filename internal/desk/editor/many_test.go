@@ -106,7 +106,7 @@ func TestTheLastRoom(t *testing.T) {
 		host string
 		fits bool
 	}{{"last", true}, {"more", false}, {"LAST", true}} {
-		if err := r.take(confdir.CheckText{Definition: events.Definition{Check: ping(c.host)}}, ""); (err == nil) != c.fits {
+		if err := r.take(confdir.CheckText{Check: ping(c.host)}, ""); (err == nil) != c.fits {
 			t.Errorf("%s: %v", c.host, err)
 		}
 	}

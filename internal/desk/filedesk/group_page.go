@@ -47,11 +47,12 @@ func (g GroupPage) File(cat events.Catalog) (File, error) {
 		return File{}, err
 	}
 	text := fmt.Sprintf("title: %q\ncomponents:\n  Websites: %q\n", title, events.GroupPrefix+g.Group)
-	if len(recipients) > 0 {
-		text += "recipients:\n"
+	lines := make([]string, len(recipients))
+	for i, to := range recipients {
+		lines[i] = "  - " + strconv.Quote(to) + "\n"
 	}
-	for _, to := range recipients {
-		text += "  - " + strconv.Quote(to) + "\n"
+	if len(lines) > 0 {
+		text += "recipients:\n" + strings.Join(lines, "")
 	}
 	if g.Monthly {
 		text += "report: " + string(events.ReportsMonthly) + "\n"

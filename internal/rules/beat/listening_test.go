@@ -15,7 +15,7 @@ func TestWhichSpansAnAnswerMayHave(t *testing.T) {
 		"it has all that are kept":  {keptSpans, false, true},
 		"it has more than that":     {keptSpans + 1, false, false},
 	} {
-		a := Answer{Node: "a", Note: Note{Check: backup}, Listening: Listening{Spans: make([]Span, c.spans), Now: c.listens}}
+		a := Answer{Node: "a", Check: backup, Listening: Listening{Spans: make([]Span, c.spans), Now: c.listens}}
 		if err := a.Validate(); (err == nil) != c.valid {
 			t.Errorf("%s: %v", situation, err)
 		}

@@ -96,13 +96,13 @@ var (
 // cellPattern returns what matches one cell of a line. A URL may have commas and semicolons. So they separate cells only if some line has
 // one where no path or query can be meant, as in "Customer;URL" or "https://a.example/,Acme".
 func cellPattern(text string) *regexp.Regexp {
-	separators := `\t`
+	separators := []string{`\t`}
 	for _, s := range []string{",", ";", "|"} {
 		if regexp.MustCompile(`(?m)^([^/?\n]*(//[^/?\n]*)?/?[` + s + `]\S|[^?\n]*[` + s + `]https?://)`).MatchString(text) {
-			separators += s
+			separators = append(separators, s)
 		}
 	}
-	return regexp.MustCompile(`"[^"]*"|<[^>]*>|[^"<` + separators + `]+`)
+	return regexp.MustCompile(`"[^"]*"|<[^>]*>|[^"<` + strings.Join(separators, "") + `]+`)
 }
 
 // sitesIn returns the sites of a line and its doubtful words, or none and why.
