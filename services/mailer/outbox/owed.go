@@ -126,8 +126,15 @@ func (o *owing) event(n *news) bool {
 			d = o.book.FlappingOrDown(o.t.check, x.id, o.now)
 		}
 	}
-	if len(d.Parents) > 0 {
+	spared := o.book.Spared(o.t.check)
+	if len(spared) > 0 && d.Notify && !n.ends() && !n.looked {
+		d.Parents = o.book.ParentsUp(o.t.check)
+	}
+	looks := len(d.Parents) > 0
+	if looks {
 		o.parents = append(o.parents, parentsOf{n, d.Parents})
+	}
+	if looks && (!d.Notify || d.Remark != nil) { // Otherwise those who don't hear of the parents needn't wait for them.
 		return false
 	}
 	if d.Remark != nil && d.Remark.Cause == events.BySilence && !n.ends() && o.doubtsSilence() {
@@ -138,7 +145,9 @@ func (o *owing) event(n *news) bool {
 	}
 	if d.Notify && !n.ends() {
 		atOnce := x.atOnce(c, decided)
-		if len(o.book.Spared(o.t.check)) > 0 {
+		if looks {
+			atOnce = oncall.AtOnce(*c, without(spared, x.recipients(c)), x.began)
+		} else if len(spared) > 0 {
 			atOnce = oncall.AtOnce(*c, o.unspared(x, x.recipients(c)), x.began)
 		}
 		for _, to := range atOnce {
@@ -152,8 +161,10 @@ func (o *owing) event(n *news) bool {
 			}
 		}
 	}
-	o.decided = append(o.decided, n)
-	return true
+	if !looks {
+		o.decided = append(o.decided, n)
+	}
+	return !looks
 }
 
 // beganFlapping reports whether somebody surely hears that the check began to flap with a story, and not with a later one, too.

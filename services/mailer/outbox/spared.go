@@ -28,6 +28,10 @@ func (o *owing) unspared(x *story, recipients []events.Recipient) []events.Recip
 	if !x.over() {
 		o.next = moment.Sooner(o.next, cover.Until)
 	}
+	return without(spared, recipients)
+}
+
+func without(spared []string, recipients []events.Recipient) []events.Recipient {
 	return slices.DeleteFunc(slices.Clone(recipients), func(r events.Recipient) bool { return slices.Contains(spared, r.Address) })
 }
 

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestParentSuppressesForThoseWhoHearOfIt(t *testing.T) {
 			w.wait(hour)
 			w.want(ann, "DOWN gw/ping", "UP gw/ping")
 			w.want(boss)
-			w.want(customer, "1s DOWN "+www, "STILL DOWN "+www, "UP "+www)
+			w.want(customer, fmt.Sprint(slices.Index(first, www), "s DOWN ", www), "STILL DOWN "+www, "UP "+www)
 			w.wantSettled()
 		})
 	}

@@ -2,7 +2,6 @@ package quiet
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
@@ -32,14 +31,7 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 	if x.withheld.ID != "" || !moment.Later(x.reminded, x.flapped).IsZero() {
 		return Decision{Check: o.Check} // It was delivered again, or so late that a reminder came first.
 	}
-	var look []events.Check
-	if !looked {
-		look = slices.DeleteFunc(slices.Clone(b.mayCover(o.Check)), b.Down)
-	}
 	if !x.notified.IsZero() { // People who have not been notified yet are now, whatever covers the check since.
-		if len(look) > 0 && len(b.Spared(o.Check)) > 0 { // A customer's notice may overtake the news that the parent is down.
-			return Decision{Check: o.Check, Parents: look}
-		}
 		return Decision{Check: o.Check, Notify: true}
 	}
 	if _, isOff := b.catalog.Stopped[o.Check]; isOff { // Its `for` is gone with it, and its outage is about to end.
@@ -48,7 +40,7 @@ func (b *Book) Judge(o events.Outage, looked bool, now time.Time) Decision {
 	if cov, ok := b.coverButFor(o.Check, x, now, false); ok {
 		return b.withhold(o.Check, x, events.Opened, cov, now)
 	}
-	if len(look) > 0 {
+	if look := b.ParentsUp(o.Check); len(look) > 0 && !looked && len(b.Spared(o.Check)) == 0 {
 		return Decision{Check: o.Check, Parents: look}
 	}
 	if cov, waits := b.byFor(o.Check, x, now); waits {

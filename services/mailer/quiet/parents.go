@@ -24,6 +24,11 @@ func (b *Book) parentsOf(host string) []events.Check {
 // Parents returns the checks whose outages may cover a check's.
 func (b *Book) Parents(c events.Check) []events.Check { return b.mayCover(c) }
 
+// ParentsUp returns those of them that aren't known to be down.
+func (b *Book) ParentsUp(c events.Check) []events.Check {
+	return slices.DeleteFunc(slices.Clone(b.mayCover(c)), b.Down)
+}
+
 // Definition returns the definition of a check, and whether it is configured.
 func (b *Book) Definition(c events.Check) (def events.Definition, ok bool) {
 	def, ok = b.catalog.Checks[c]
