@@ -8,7 +8,7 @@ func TestStoriesWithACustomer(t *testing.T) {
 		return // TestStories shows it.
 	}
 	sum := Stats{}
-	stories := []uint64{customerSeeds + 51} // The customer's notice overtook the parent's outage, and the team got one, too.
+	stories := []uint64{customerSeeds + 51, customerSeeds + 83} // The customer's notice overtook an event, and the team got one, too.
 	for i := range uint64(max(*seeds/10, 10)) {
 		stories = append(stories, customerSeeds+(*first+i)%crews)
 	}

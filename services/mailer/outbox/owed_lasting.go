@@ -66,7 +66,7 @@ func (o *owing) lasting() {
 		start = o.escalationStart(x, recipients, st.From)
 	}
 	ownStart := moment.Later(start, st.Resumed)
-	recipients = o.delaySpared(x, o.unspared(x, recipients), ownStart)
+	recipients = o.delaySpared(x, o.unspared(x, o.leaveToEvent(x, recipients)), ownStart)
 	start = start.Add(-o.book.HeadStart(o.t.check, o.now))
 	tried := o.attemptsSince(x, st.Flapping, st.Resumed)
 	people, relief := o.due(x, tried, recipients, moment.Later(start, st.Resumed))

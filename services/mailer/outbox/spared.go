@@ -31,6 +31,18 @@ func (o *owing) unspared(x *story, recipients []events.Recipient) []events.Recip
 	return without(spared, recipients)
 }
 
+// leaveToEvent returns some recipients of a story, without those who may be spared it, while its event is on its way here. A customer's notice
+// may overtake that event, and only the event makes a mailer check the parents.
+func (o *owing) leaveToEvent(x *story, recipients []events.Recipient) []events.Recipient {
+	spared := o.book.Spared(o.t.check)
+	until := x.began.Add(quiet.ParentTimeout)
+	if len(spared) == 0 || !x.heard.IsZero() || !o.now.Before(until) {
+		return recipients
+	}
+	o.next = moment.Sooner(o.next, until)
+	return without(spared, recipients)
+}
+
 func without(spared []string, recipients []events.Recipient) []events.Recipient {
 	return slices.DeleteFunc(slices.Clone(recipients), func(r events.Recipient) bool { return slices.Contains(spared, r.Address) })
 }
