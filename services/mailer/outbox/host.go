@@ -100,7 +100,11 @@ func (s *State) knowsHostIsDown(r *row, earlier []batch.Sibling) bool {
 		if first != nil && first.state != owed && first.state != queued {
 			return first.arrived()
 		}
-		return s.now.Sub(x.Opened) < beingSent
+		patience := beingSent
+		if len(s.book.Spared(x.Check)) > 0 { // That notice may have waited for the parents, together with this one.
+			patience += quiet.ParentTimeout
+		}
+		return s.now.Sub(x.Opened) < patience
 	})
 }
 
