@@ -98,6 +98,8 @@ var kindsOfChange = []kindOfChange{
 	{from: fullEditor, api: "DELETE /checks/db.test/ssh", page: "/edit/db.test/ssh"},
 	{from: fullEditor, api: "POST /checks/db.test/ssh/pause"},
 	{from: fullEditor, api: "POST /checks/db.test/ssh/resume"},
+	{from: fullEditor, page: "/change"},
+	{from: fullAdmin, page: "/customer-page"},
 	{from: fullAdmin, api: "PUT /config/git"},
 	{from: fullAdmin, api: "POST /subscribers/shop {}"},
 	{from: fullAdmin, api: "POST /subscribers/shop/remove {}"},
@@ -169,7 +171,9 @@ func formsOfThePage(t *testing.T) (all []string) {
 	t.Helper()
 	code, err := os.ReadFile("../../services/dashboard/routes.go")
 	succeeds(t, err)
-	asPath := strings.NewReplacer(`"`, "", " + ", "", "editPath", "/edit", "filePath", "/files/edit")
+	asPath := strings.NewReplacer(
+		`"`, "", " + ", "", "editPath", "/edit", "filePath", "/files/edit", "changePath", "/change", "customerPagePath", "/customer-page",
+	)
 	for _, row := range regexp.MustCompile(`\{post, ([^,]+), (\w+),`).FindAllStringSubmatch(string(code), -1) {
 		if row[2] != "anybody" && row[2] != "strangers" {
 			all = append(all, asPath.Replace(row[1]))

@@ -95,7 +95,7 @@ func (u usual) samples(t *testing.T) map[events.RecordKind][]sample {
 		repliesKind.name:     {sampleOf(repliesKind, u.id(16), replies)},
 		shiftsKind.name:      {sampleOf(shiftsKind, u.id(32), u.shifts())},
 		servedKind.name:      {sampleOf(servedKind, "2026-03", u.served())},
-		pageKind.name:        {sampleOf(pageKind, "shop", u.page(t))},
+		pageKind.name:        {sampleOf(pageKind, "shop", u.page(t, events.MaxComponents, customer.Days)), sampleOf(pageKind, "acme", u.page(t, 1, 12))},
 		updateKind.name:      {sampleOf(updateKind, u.id(17), update)},
 		maintenanceKind.name: {sampleOf(maintenanceKind, planned.ID, planned)},
 		departureKind.name:   {sampleOf(departureKind, u.id(32), customer.Departure{Outage: u.id(16), Group: "web", Host: usualCheck(0).Host})},
@@ -256,12 +256,15 @@ func (u usual) served() shifts.Report {
 	return r
 }
 
-// page returns a page with as many components as it may have, and an incident each day. Only JSON can make the parts of a customer.Record.
-func (u usual) page(t *testing.T) (r customer.Record) {
+// page returns a page with some components, and an incident on each of some days. Only JSON can make the parts of a customer.Record.
+func (u usual) page(t *testing.T, parts, badDays int) (r customer.Record) {
 	t.Helper()
 	var components, days, incidents []string
 	for i := range customer.Days {
 		days = append(days, fmt.Sprintf(`%q:{"up_ms":86400000}`, sampleTime.AddDate(0, 0, i).Format(time.DateOnly)))
+		if i >= badDays {
+			continue
+		}
 		var entries []string
 		for range 4 {
 			entries = append(entries, fmt.Sprintf(`{"id":%q,"time":%q,"status":"identified","title":"The shop is down","states":["major"]}`,
@@ -269,7 +272,7 @@ func (u usual) page(t *testing.T) (r customer.Record) {
 		}
 		incidents = append(incidents, fmt.Sprintf(`{"id":%q,"title":"The shop is down","entries":[%s]}`, u.id(8), strings.Join(entries, ",")))
 	}
-	for i := range events.MaxComponents {
+	for i := range parts {
 		components = append(components, fmt.Sprintf(`{"id":"part%d","key":"part%[1]d","patterns":%q,"meaning":%q,"days":{%s}}`,
 			i, u.id(16), u.id(16), strings.Join(days, ",")))
 	}

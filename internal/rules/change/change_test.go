@@ -192,6 +192,7 @@ func TestTheTableKnowsEveryField(t *testing.T) {
 		"Alerts",            // from events, not from files
 		"Swaps", "Absences", // stored in the cluster, or part of a person's file
 		"Sources", // where the files are
+		"Joined",  // a part of Groups
 		"Known",   // no file; the checks have what follows from it
 	}
 	for _, k := range kinds {
