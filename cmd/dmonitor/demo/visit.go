@@ -35,7 +35,10 @@ func (s *stage) visit(ctx context.Context) error {
 	jar, _ := cookiejar.New(nil) // It never fails.
 	browser := &http.Client{Jar: jar, Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
 	login, form, _ := strings.Cut(link, "?")
-	if err := find(ctx, browser, http.MethodPost, login, form, "web10.shop.example"); err != nil {
+	if err := find(ctx, browser, http.MethodPost, login, form, "Log out"); err != nil {
+		return err
+	}
+	if err := find(ctx, browser, http.MethodGet, s.page+"/?find=web10", "", "web10.shop.example"); err != nil { // The overview folds its group.
 		return err
 	}
 	if u, err := url.Parse(s.page); err != nil || len(jar.Cookies(u)) == 0 {
