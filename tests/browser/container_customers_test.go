@@ -43,9 +43,7 @@ func TestContainerForSixCustomers(t *testing.T) {
 	b.tap("#confirm")
 	b.says(".done", "Paused 7 checks.")
 
-	if all := h.command(`(?s).*`, "checks"); strings.Count(all, ".test/web") != 40 || !strings.Contains(all, "xn--bcker-gra.test/web") {
-		t.Error("want 40 web checks, with the name that has an umlaut")
-	}
+	h.command(`(?s)xn--bcker-gra\.test/web.*\n40 checks: .*7 paused`, "checks")
 	files := rig.Docker(t, "exec", h.name, "sh", "-c", "cat /etc/dmonitor/status.d/*/page")
 	if n := strings.Count(files, "report: monthly"); n != len(customers) {
 		t.Errorf("%d pages have a monthly mail:\n%s", n, files)
