@@ -146,7 +146,7 @@ func (o *owing) event(n *news) bool {
 	if d.Notify && !n.ends() {
 		atOnce := x.atOnce(c, decided)
 		if looks {
-			atOnce = oncall.AtOnce(*c, without(spared, x.recipients(c)), x.began)
+			atOnce = oncall.AtOnce(*c, x.without(spared, x.recipients(c)), x.began)
 		} else if len(spared) > 0 {
 			atOnce = oncall.AtOnce(*c, o.unspared(x, x.recipients(c)), x.began)
 		}

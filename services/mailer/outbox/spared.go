@@ -28,7 +28,7 @@ func (o *owing) unspared(x *story, recipients []events.Recipient) []events.Recip
 	if !x.over() {
 		o.next = moment.Sooner(o.next, cover.Until)
 	}
-	return without(spared, recipients)
+	return x.without(spared, recipients)
 }
 
 // leaveToEvent returns some recipients of a story, without those who may be spared it, while its event is on its way here. A customer's notice
@@ -40,11 +40,16 @@ func (o *owing) leaveToEvent(x *story, recipients []events.Recipient) []events.R
 		return recipients
 	}
 	o.next = moment.Sooner(o.next, until)
-	return without(spared, recipients)
+	return x.without(spared, recipients)
 }
 
-func without(spared []string, recipients []events.Recipient) []events.Recipient {
-	return slices.DeleteFunc(slices.Clone(recipients), func(r events.Recipient) bool { return slices.Contains(spared, r.Address) })
+// without returns the recipients who aren't spared. That others are spared makes nobody the last resort whose hours are over.
+func (x *story) without(spared []string, recipients []events.Recipient) []events.Recipient {
+	rest := slices.DeleteFunc(slices.Clone(recipients), func(r events.Recipient) bool { return slices.Contains(spared, r.Address) })
+	if oncall.Over(rest, x.began) && !oncall.Over(recipients, x.began) {
+		return nil
+	}
+	return rest
 }
 
 // delaySpared returns some recipients of a story, with delays that count from start. Those of the recipients who were spared it at first

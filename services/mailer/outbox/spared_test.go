@@ -79,6 +79,21 @@ func TestHealthyParentSparesNobody(t *testing.T) {
 	w.want(customer, "0s DOWN "+www)
 }
 
+func TestSparingWakesNobodyWhoseHoursAreOver(t *testing.T) {
+	for name, down := range map[string][]string{"the parent is up": {www}, "the parent is down": {gateway, www}} {
+		t.Run(name, func(t *testing.T) {
+			former := customerOf("www")
+			former.When = []events.Window{between(-2*hour, -hour)}
+			w := newWorld(t, 3, to(ann), former)
+			w.behindGateway()
+			w.down(down...)
+			w.wait(hour)
+			w.want(ann, "DOWN "+check(down[0]).String())
+			w.want(customer)
+		})
+	}
+}
+
 func TestEditLosesNoNotificationOfASparedRecipient(t *testing.T) {
 	for name, edit := range map[string]func(*events.Contribution){
 		"the parent is dropped": func(c *events.Contribution) { c.Hosts = nil },
