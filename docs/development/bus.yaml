@@ -914,7 +914,7 @@ components:
         hosts: {type: array, items: {$ref: '#/components/schemas/HostFile'}, description: Settings of whole hosts.}
         off: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'Checks that hosts have from their groups, and that their own folders switch off.'}
         paused: {type: array, items: {$ref: '#/components/schemas/Pause'}, description: 'Stored checks that don''t run. Only dmonitor-api has them.'}
-        jobs: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: The heartbeat checks among paused.}
+        jobs: {type: array, items: {$ref: '#/components/schemas/OffCheck'}, description: 'The heartbeat checks among paused, and those that watch an expiry.'}
         pieces: {type: array, maxItems: 16384, items: {$ref: '#/components/schemas/Piece'}, description: 'Where checks, hosts and off are, if they don''t fit into this message.'}
         inbound: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/Inbound'}, description: The files in inbound.d.}
         lists: {type: array, items: {$ref: '#/components/schemas/GroupList'}, description: 'The groups of hosts whose files the node has.'}
@@ -1173,6 +1173,7 @@ components:
         edited: {type: string, format: date-time}
         id: {type: string, description: The hash of a heartbeat check's id.}
         methods: {type: string}
+        expiry: {type: boolean, description: A paused check watches a certificate or a domain.}
     Recipient:
       type: object
       required: [address, operator, edited]

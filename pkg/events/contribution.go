@@ -21,7 +21,7 @@ type Contribution struct {
 	Hosts      []HostFile   `json:"hosts,omitempty"`
 	Off        []OffCheck   `json:"off,omitempty"`      // checks that hosts have from their groups, and that their own folders switch off
 	Paused     []Pause      `json:"paused,omitempty"`   // only StoreName has them
-	PausedJobs []OffCheck   `json:"jobs,omitempty"`     // the heartbeat checks among Paused
+	PausedJobs []OffCheck   `json:"jobs,omitempty"`     // the heartbeat checks among Paused, and those that watch an expiry
 	Pieces     []Piece      `json:"pieces,omitempty"`   // where checks, hosts and off are, if they don't fit into this message
 	Lists      []GroupList  `json:"lists,omitempty"`    // the node's groups
 	Secrets    []Secret     `json:"secrets,omitempty"`  // the files in secrets.d

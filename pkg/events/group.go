@@ -73,6 +73,8 @@ type OffCheck struct {
 	// A heartbeat check goes on receiving beats.
 	ID      string `json:"id,omitempty"`      // the hash of its id
 	Methods string `json:"methods,omitempty"` // the only HTTP methods that count, with commas between them
+
+	Expiry bool `json:"expiry,omitempty"` // a paused check watches a certificate or a domain, so its outages were no downtime
 }
 
 // MaxGroupHosts is how many hosts the list of a group may have.

@@ -30,6 +30,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -239,8 +240,9 @@ func contribution(all []store.Check, cat events.Catalog) events.Contribution {
 		case !c.Exists() || replaced[lower(c.Definition.Check)]:
 		case c.Pause != nil:
 			want.Paused = append(want.Paused, *c.Pause)
-			if beat.Is(c.Definition.Run) {
-				want.PausedJobs = append(want.PausedJobs, beat.WhilePaused(c.Definition.Run, c.Pause.Since))
+			job := beat.WhilePaused(c.Definition.Run, c.Pause.Since)
+			if job.Expiry = uptime.RunsExpiry(c.Definition.Run); job.Expiry || beat.Is(c.Definition.Run) {
+				want.PausedJobs = append(want.PausedJobs, job)
 			}
 		default:
 			c.Definition.Editor = c.By
@@ -297,7 +299,8 @@ func isPublished(want events.Contribution, cat events.Catalog) bool {
 	}
 	samePause := func(a, b events.Pause) bool {
 		job, wantedJob := cat.Stopped[a.Check], wanted.Stopped[b.Check]
-		return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) && job.ID == wantedJob.ID && job.Methods == wantedJob.Methods
+		return a.Check == b.Check && a.By == b.By && a.Since.Equal(b.Since) &&
+			job.ID == wantedJob.ID && job.Methods == wantedJob.Methods && job.Expiry == wantedJob.Expiry
 	}
 	absences := slices.DeleteFunc(slices.Clone(cat.Absences), func(a events.Absence) bool { return a.ID == "" }) // Those are in files.
 	return has == len(wanted.Checks) && slices.Equal(cat.Swaps, wanted.Swaps) && slices.Equal(absences, wanted.Absences) &&

@@ -22,12 +22,17 @@ func Counts(cat *events.Catalog, pattern string, c events.Check) bool {
 	return namesTest || !WatchesExpiry(cat, c)
 }
 
-// WatchesExpiry reports whether a check is named cert or domain, or runs one of these plugins. For a check that is no longer in the catalog,
-// only its name tells.
+// WatchesExpiry reports whether a check is named cert or domain, or runs one of these plugins. For a check that has been removed, only its
+// name tells.
 func WatchesExpiry(cat *events.Catalog, c events.Check) bool {
 	run, _ := cat.Checks[c].Unwrap()
+	return isExpiry(c.Test) || RunsExpiry(run) || cat.Stopped[c].Expiry
+}
+
+// RunsExpiry reports whether a run has the plugin cert or domain.
+func RunsExpiry(run events.Run) bool {
 	run, _ = run.Unrestricted()
-	return isExpiry(c.Test) || isExpiry(run.Plugin)
+	return isExpiry(run.Plugin)
 }
 
 func isExpiry(name string) bool { return name == "cert" || name == "domain" }
