@@ -176,6 +176,11 @@ func (p *process) write(frame []byte) error {
 func (p *process) cancel(r *run) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.abandon(r)
+}
+
+// abandon removes a run, and tells the worker. The caller holds the lock.
+func (p *process) abandon(r *run) {
 	if p.removeRun(r.number) != nil {
 		_ = p.write(frames.End(frames.Begin(nil, r.number, frames.Cancel))) // if it can't read this, it will be replaced
 	}
@@ -279,7 +284,7 @@ func (p *process) handle(f frames.Frame) error {
 	return nil
 }
 
-// watch checks the worker while it has something to do, until it has ended. It kills one that is frozen, or that has lost a run. It counts checks, not time:
+// watch checks the worker while it has something to do, until it has ended. It kills one that is frozen. It counts checks, not time:
 // if this process was frozen, too, the worker has had no time to reply.
 func (p *process) watch() {
 	timer := time.NewTimer(checkEvery)
@@ -312,21 +317,18 @@ func (p *process) watch() {
 	}
 }
 
-// ask sends a ping if the worker has something to do, and reports whether it has.
+// ask gives up the runs that are too late. It sends a ping if the worker has something to do, and reports whether it has.
 func (p *process) ask(now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	lost := false
 	for _, r := range p.runs {
 		r.mostLate = max(r.mostLate, p.patience())
 		if now.After(r.end) {
 			r.late++
-			lost = lost || r.late > r.mostLate
 		}
-	}
-	if lost {
-		p.frozen = true
-		p.os.Kill()
+		if r.late > r.mostLate {
+			p.giveUp(r)
+		}
 	}
 	if len(p.runs) > 0 {
 		_ = p.write(frames.End(frames.Begin(nil, 0, frames.Ping))) // a full pipe is noticed as silence
@@ -339,6 +341,16 @@ func (p *process) ask(now time.Time) bool {
 	default:
 	}
 	return false
+}
+
+// giveUp ends a run whose result is far too late. The other runs go on: a worker that still replies is rather starved than frozen. The caller
+// holds the lock.
+func (p *process) giveUp(r *run) {
+	if len(p.runs) < manyRuns { // Then it has lost the run.
+		p.spent.Store(true)
+	}
+	p.abandon(r)
+	r.done <- answer{err: &FaultError{"was too slow"}}
 }
 
 // freezeAfter kills a worker that hasn't responded for too many checks.

@@ -3,6 +3,7 @@ package worker
 import (
 	"os"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/plugins/frames"
@@ -64,6 +65,34 @@ func TestACrowdedWorkerMayBeSlow(t *testing.T) {
 		err := p.handle(frames.Frame{Kind: frames.Overdue, Body: make([]byte, frames.ReplyHead)})
 		if err != nil || p.frozen == kept || p.spent.Load() == kept {
 			t.Errorf("with %d runs, it is killed: %v, and replaced: %v; %v", runs, p.frozen, p.spent.Load(), err)
+		}
+	}
+}
+
+// A starved worker is seconds behind with some runs. To kill it would cost all its results, and the next one would be as slow.
+func TestALateRunEndsAlone(t *testing.T) {
+	t.Parallel()
+	for runs, replaced := range map[uint32]bool{2: true, 700: false} {
+		_, requests, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer requests.Close()
+		p := &process{os: large{}, runs: map[uint32]*run{}}
+		if p.pipe, err = requests.SyscallConn(); err != nil {
+			t.Fatal(err)
+		}
+		now := time.Now()
+		for number := range runs {
+			p.runs[number] = &run{number: number, done: make(chan answer, 1), end: now.Add(time.Second)}
+		}
+		late := p.runs[0]
+		late.end = now.Add(-time.Second)
+		for range p.patience() + 1 {
+			p.ask(now)
+		}
+		if len(late.done) != 1 || (<-late.done).err == nil || len(p.runs) != int(runs)-1 || p.frozen || p.spent.Load() != replaced {
+			t.Errorf("of %d runs, %d go on; the worker is killed: %v, and replaced: %v", runs, len(p.runs), p.frozen, p.spent.Load())
 		}
 	}
 }
