@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
+	"github.com/dmonitor/dmonitor/internal/rules/history/summary"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -119,27 +120,20 @@ func (t *tally) blame(incident string, down events.Millis) {
 	t.Incidents[incident] += down
 }
 
-// clipped returns the part of a summary that lies in an interval. A summary says when a check was down, but not when it was up.
+// clipped returns the part of a summary that lies in an interval in which the check ran. A summary says when a check was down, but not when
+// it was up. Outside the interval it may have been paused, so as much of that time counts as fits in.
 func (m *maker) clipped(s *events.Summary, in interval) *events.Summary {
 	whole := interval{s.From, s.From.Add(s.Period.Length())}
 	if !in.from.After(whole.from) && !in.until.Before(whole.until) {
 		return s
 	}
-	whole = interval{moment.Later(s.From, s.First), moment.Earlier(whole.until, m.now)}
-	share := func(of events.Millis, part, all time.Duration) events.Millis {
-		return events.Millis(time.Duration(float64(of) * min(1, float64(max(part, 0))/float64(max(all, 1)))).Round(time.Millisecond))
+	in = in.within(interval{moment.Later(s.From, s.First), moment.Earlier(whole.until, m.now)})
+	out := &events.Summary{Period: s.Period, From: s.From, Downtimes: summary.DowntimesWithin(s.AllDowntimes(), in.from, in.until)}
+	for _, d := range out.Downtimes {
+		out.Down += d.Down
+		out.Silenced += d.Silenced
 	}
-	out, up, upInside := &events.Summary{Period: s.Period, From: s.From}, whole.length(), whole.within(in).length()
-	for _, d := range s.AllDowntimes() {
-		all := interval{d.From, d.Until}
-		i := all.within(in)
-		up, upInside = up-all.length(), upInside-i.length()
-		if !i.empty() {
-			d = events.Downtime{From: i.from, Until: i.until, Down: share(d.Down, i.length(), all.length()), Silenced: share(d.Silenced, i.length(), all.length())}
-			out.Down, out.Silenced, out.Downtimes = out.Down+d.Down, out.Silenced+d.Silenced, append(out.Downtimes, d)
-		}
-	}
-	out.Up = share(s.Up, upInside, up)
+	out.Up = max(min(s.Up, events.Millis(in.length())-out.Down-out.Silenced), 0)
 	return out
 }
 

@@ -356,6 +356,27 @@ func TestPausedComponent(t *testing.T) {
 	}
 }
 
+// The time of a pause is neither up nor down, however long it lasts.
+func TestPauseLeavesAvailabilityAlone(t *testing.T) {
+	w := newWorld(t)
+	down := events.Downtime{From: at(0), Until: at(60), Down: events.Millis(time.Hour)}
+	want := func(minute int, up time.Duration, percent float64) {
+		t.Helper()
+		today := events.Summary{Period: events.Day, From: start.Truncate(day), Up: events.Millis(up), Down: down.Down, Downtimes: []events.Downtime{down}}
+		w.Summaries = map[events.Check][]events.Summary{www1: nil, www2: nil, card: {today}}
+		if got := *w.page(minute).Components[1].Available; got != percent {
+			t.Errorf("at minute %d: %v %%, want %v", minute, got, percent)
+		}
+	}
+	delete(w.Catalog.Checks, card)
+	w.Catalog.Paused = []events.Pause{{Check: card}}
+	want(60, 3*time.Hour, 75)
+	want(600, 3*time.Hour, 75)
+	w.Catalog.Checks[card], w.Catalog.Paused = events.Definition{}, nil
+	want(600, 3*time.Hour, 75)
+	want(660, 4*time.Hour, 80)
+}
+
 // A check with "off: true" is paused, too.
 func TestComponentThatIsOff(t *testing.T) {
 	w := newWorld(t)
