@@ -236,3 +236,13 @@ func TestCustomersGetATotalAndNoneOfOurColumns(t *testing.T) {
 		}
 	}
 }
+
+// A site that is paused in its first hour has no stored figures yet, so the arbiters are asked.
+func TestPausedCheckHasACurrentHour(t *testing.T) {
+	t.Parallel()
+	paused := events.Check{Host: "new", Test: "web"}
+	got := open(t, noon).Current(events.Catalog{Stopped: map[events.Check]events.OffCheck{paused: {}}})
+	if len(got) != 1 || got[0] != paused {
+		t.Errorf("they are asked about %v", got)
+	}
+}

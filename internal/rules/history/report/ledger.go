@@ -153,7 +153,7 @@ func (l *Ledger) Checks() []events.Check {
 // while ago, as far as their summaries or outages show.
 func (l *Ledger) Current(cat events.Catalog) []events.Check {
 	recently := l.until.Add(-3 * time.Hour)
-	all := slices.Collect(maps.Keys(cat.Checks))
+	all := slices.AppendSeq(slices.Collect(maps.Keys(cat.Checks)), maps.Keys(cat.Stopped))
 	for c, a := range l.accounts {
 		if a.last.to.After(recently) {
 			all = append(all, c)
