@@ -80,6 +80,6 @@ func (c addCmd) printList(a *app, list editor.Listed, group string) error {
 	if group != "" {
 		group = " to the group " + group
 	}
-	fmt.Fprintf(a.stdout, "%s %s%s.\n", verb, events.Count(list.Count(editor.FateNew), "stored check"), group)
+	fmt.Fprintf(a.stdout, "%s %s%s.\n", verb, events.Count(list.Count(editor.FateNew)+list.Count(editor.FateJoins), "stored check"), group)
 	return exitIf(list.HasMistakes())
 }

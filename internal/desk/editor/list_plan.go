@@ -2,6 +2,7 @@ package editor
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/url"
 	"os"
@@ -74,9 +75,16 @@ func (p *planner) site(s sitelist.Site) Item {
 		it.Fate, it.Note = p.fateOf(other)
 		it.revision = other.Revision
 	}
-	if p.Form.Group != "" {
-		it.addNotes(otherGroups(&p.cat, s.Host, p.Form.Group, it.Fate != FateExists)...)
+	if p.Form.Group == "" {
+		return it
 	}
+	for other := range p.cat.Joined { // One wrong line would put a customer's site on another one's page, and into her report for good.
+		if it.Fate != FateExists && p.cat.Joined.Has(other, s.Host) && !p.cat.Joined.Has(p.Form.Group, s.Host) {
+			it.refuse(fmt.Errorf(`its host is in the group %s; to move it, search the overview for it, and choose "Change these"`, other))
+			return it
+		}
+	}
+	it.addNotes(otherGroups(&p.cat, s.Host, p.Form.Group, false)...)
 	return it
 }
 

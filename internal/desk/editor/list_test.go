@@ -44,7 +44,7 @@ func TestWhatAListWouldAdd(t *testing.T) {
 				"a.test/web new; a.test/web-80 new; a.test/web-2 new; a.test/a-b new; a.test/a-b-2 new",
 			},
 			{"a file has the URL, or only the name", "file.test\nfile.test/?x", "file.test/site exists; file.test/web-2 new"},
-			{"a check joins, also from another group", "old.test\nrival.test", "old.test/home joins; rival.test/web joins"},
+			{"a check joins, but not from another group", "old.test\nrival.test", "old.test/home joins; rival.test/web refused"},
 			{"an editor's limits apply", "http://127.0.0.1/", "127.0.0.1/web refused"},
 		} {
 			if got := s.list(ListRequest{Who: ann, Form: Form{URL: c.text, Group: "acme"}, DryRun: true}); got != c.want {
@@ -163,7 +163,7 @@ func TestFirstRequestsEnd(t *testing.T) {
 	}
 }
 
-func TestAListSaysWhatBecomesOfOtherGroups(t *testing.T) {
+func TestAListTakesNoHostFromAnotherGroup(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newStage(t, map[string]string{"groups.d/acme/hosts": "file.test\nboth.test", "groups.d/acme/ssh": ""})
 		for host, group := range map[string]string{"both.test": "acme", "stored.test": "rival"} {
@@ -171,14 +171,15 @@ func TestAListSaysWhatBecomesOfOtherGroups(t *testing.T) {
 			s.must(err)
 		}
 		for host, want := range map[string]string{
-			"file.test":   "its host stays in the group acme until you remove it from groups.d/acme/hosts",
-			"both.test":   "its host leaves the group acme, with all its checks, unless groups.d/acme/hosts lists it",
-			"stored.test": "its host leaves the group rival, with all its checks",
-			"new.test":    "",
+			"file.test":        "new: its host stays in the group acme until you remove it from groups.d/acme/hosts",
+			"both.test":        "refused: its host is in the group acme; to move it",
+			"stored.test":      "refused: its host is in the group rival; to move it",
+			"stored.test/shop": "refused: its host is in the group rival; to move it",
+			"new.test":         "new: ",
 		} {
 			l, err := s.AddList(t.Context(), ListRequest{Who: ann, Form: Form{Kind: KindURL, URL: host, Group: "bob"}, DryRun: true})
 			s.must(err)
-			if got := l.Items()[0].Note; got != want {
+			if got := string(l.Items()[0].Fate) + ": " + l.Items()[0].Note; !strings.HasPrefix(got, want) {
 				t.Errorf("%s: %q, want %q", host, got, want)
 			}
 		}

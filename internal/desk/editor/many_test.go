@@ -137,7 +137,7 @@ func TestAHostMovesWithAllItsChecks(t *testing.T) {
 		s.must(err)
 		want("many at once", "map[bolt:map[web.test:true]]")
 		s.list(ListRequest{Who: ann, Form: Form{URL: "web.test", Group: "acme"}})
-		want("a list", "map[acme:map[web.test:true]]")
+		want("a list moves nothing", "map[bolt:map[web.test:true]]")
 		put(site, "", false)
 		want("no group", "map[]")
 	})
