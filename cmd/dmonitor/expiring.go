@@ -32,7 +32,7 @@ func (c expiringCmd) Run(a *app) error {
 	}
 	catalog := events.Merge(contributions)
 	if c.Pattern != "*" && len(catalog.Matching(c.Pattern)) == 0 {
-		return fmt.Errorf("no check matches %s", c.Pattern)
+		return fmt.Errorf("no running check matches %s", c.Pattern)
 	}
 	answer, err := view.Expiring(ctx, b, func(check events.Check) bool {
 		_, isConfigured := catalog.Checks[check]

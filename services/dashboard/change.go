@@ -45,7 +45,7 @@ var changeActions = []changeWords{
 	},
 	{
 		editor.SetGroup, "Group", "Set the group of", "Set the group of",
-		"Their hosts move there, with all their checks. Status pages, recipients and rights follow the group. " +
+		"Their hosts move there, with all their checks. They leave the status pages, recipients and rights that name their old group. " +
 			"A host that a file in groups.d lists also stays in that group, until you remove it from the file.", "Group",
 	},
 	{editor.DeleteAll, "Delete", "Delete", "Deleted", "You can’t undo this. Their past outages stay in the history.", ""},

@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/desk/incident"
@@ -55,6 +56,14 @@ func (d incidentsData) Shown() []customer.Incident {
 		}
 	}
 	return shown
+}
+
+// TitleOf returns the title of an incident's page, if there are several. Each customer may have a "Problem with Websites".
+func (d incidentsData) TitleOf(page string) string {
+	if i := slices.IndexFunc(d.Pages, func(p customer.Page) bool { return p.Name == page }); i >= 0 && len(d.Pages) > 1 {
+		return d.Pages[i].Title
+	}
+	return ""
 }
 
 // Audience returns who gets the updates of a page; nil if it sends no mail.

@@ -50,6 +50,14 @@ func TestIncidentForms(t *testing.T) {
 			strings.Contains(body, "Publish update") || strings.Contains(body, "Withdraw this incident") {
 			t.Errorf("a withdrawn incident:\n%s", body)
 		}
+
+		must(t, s.bus.PutContribution(t.Context(), events.Contribution{Node: "more", Time: time.Now(), Pages: []events.StatusPage{{
+			Name: "blog", Title: "Blog", Components: []events.Component{{Name: "Posts"}},
+		}}}))
+		time.Sleep(time.Second)
+		if body = s.with(incidentsPath, cookie).body; !strings.Contains(body, "<h2>Shop: &lt;b&gt;Slow") {
+			t.Errorf("with two pages, the incident doesn't name its own:\n%s", body)
+		}
 	})
 }
 
