@@ -29,8 +29,8 @@ import (
 	"github.com/dmonitor/dmonitor/internal/desk"
 	"github.com/dmonitor/dmonitor/internal/rules/beat"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
-	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/rules/uptime"
+	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
