@@ -38,7 +38,7 @@ func (b *Bus) WriteBackup(ctx context.Context, w io.Writer, secrecy Secrecy) (Ba
 		return info, ErrNeedsKey
 	}
 	var err error
-	if info.Streams, err = streamsToBackUp(ctx, b.js); err != nil {
+	if info.Streams, err = streamsAfterElection(ctx, b.js); err != nil {
 		return info, err
 	}
 	contributions, err := b.Contributions(ctx)
@@ -77,6 +77,21 @@ func writeStream(ctx context.Context, b *Bus, out *frameWriter, name string, edi
 	r := repack(name, edit, func(piece []byte) error { return out.frame(framePiece, piece) })
 	err := snapshotWithRetry(ctx, b.stores, name, func(p packed) error { return out.json(frameStream, p) }, r.add)
 	return cmp.Or(err, r.finish())
+}
+
+// electionWait is how long the members may need to elect a leader, if the first attempt fails.
+const electionWait = 20 * time.Second
+
+// streamsAfterElection is streamsToBackUp, but waits for an election. Only the leader of all members lists the streams, and that may still be
+// missing when each log has one.
+func streamsAfterElection(ctx context.Context, js jetstream.JetStream) ([]string, error) {
+	noLeader := &jetstream.APIError{ErrorCode: 10008} // "JetStream system temporarily unavailable"
+	for until := time.Now().Add(electionWait); ; time.Sleep(time.Second) {
+		names, err := streamsToBackUp(ctx, js)
+		if !errors.Is(err, noLeader) || time.Now().After(until) {
+			return names, err
+		}
+	}
 }
 
 // streamsToBackUp returns the names of the streams, in the order in which a notification passes through them. Streams change while
