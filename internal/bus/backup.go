@@ -12,6 +12,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/bus/embed"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -86,9 +87,10 @@ const electionWait = 20 * time.Second
 // missing when each log has one.
 func streamsAfterElection(ctx context.Context, js jetstream.JetStream) ([]string, error) {
 	noLeader := &jetstream.APIError{ErrorCode: 10008} // "JetStream system temporarily unavailable"
-	for until := time.Now().Add(electionWait); ; time.Sleep(time.Second) {
+	until := time.Now().Add(electionWait)
+	for {
 		names, err := streamsToBackUp(ctx, js)
-		if !errors.Is(err, noLeader) || time.Now().After(until) {
+		if !errors.Is(err, noLeader) || time.Now().After(until) || !sleep.For(ctx, time.Second) {
 			return names, err
 		}
 	}
