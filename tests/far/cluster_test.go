@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,17 +74,27 @@ func startCluster(t testing.TB, program string, env ...string) *cluster {
 // farthest returns the node with the longest ways to the others. It has no configuration files.
 func (c *cluster) farthest() *rig.Node { return c.nodes[2] }
 
-// awaitCalm waits for a window with little traffic, and returns its bytes per second.
+// elections returns how often a log has got a new leader.
+func (c *cluster) elections() (count int) {
+	for _, n := range c.nodes {
+		count += strings.Count(n.Log(), "new stream leader")
+	}
+	return count
+}
+
+// awaitCalm waits for a window with little traffic, and returns its bytes per second. No election may end in it: a log without a leader sends
+// nothing, and its copies catch up only afterwards.
 func (c *cluster) awaitCalm() (rate float64, err error) {
 	var ratios []float64
 	for range calmWindows {
+		before := c.elections()
 		rate = c.lines.Rate(window)
-		if rate <= calmRatio*c.idle {
+		if rate <= calmRatio*c.idle && c.elections() == before {
 			return rate, nil
 		}
 		ratios = append(ratios, rate/c.idle)
 	}
-	return rate, fmt.Errorf("the cluster doesn't calm down: in windows of %v it has sent %.1f times as much as when idle", window, ratios)
+	return rate, fmt.Errorf("the cluster doesn't calm down: in windows of %v it has elected leaders, or sent %.1f times as much as when idle", window, ratios)
 }
 
 // awaitWell waits until a node says that all is OK.
