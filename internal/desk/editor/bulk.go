@@ -2,9 +2,12 @@ package editor
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
+	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -87,6 +90,15 @@ func (e *Editor) Apply(ctx context.Context, who access.Person, action Action, va
 	if err != nil {
 		return nil, nil, err
 	}
+	if action == SetGroup {
+		cat, err := e.o.Bus.Catalog(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		if why := vetPages(cat, checks, value); why != nil {
+			return nil, []Result{{Name: checks[0].Check, Refused: why}}, nil
+		}
+	}
 	var changes []Change
 	for _, c := range checks {
 		change, err := e.changeOf(action, value, c, stored[c.Check])
@@ -110,6 +122,41 @@ func (e *Editor) Apply(ctx context.Context, who access.Person, action Action, va
 		}
 	}
 	return done, refused, err
+}
+
+// vetPages refuses to move all hosts out of a group that a status page shows, unless that page shows their new group, too. Somebody who renames
+// a group would blank her customer's page.
+func vetPages(cat events.Catalog, checks []Confirmed, group string) error {
+	moves := map[string]bool{}
+	for _, c := range checks {
+		moves[strings.ToLower(c.Host)] = true
+	}
+	for _, page := range cat.Pages {
+		shown := groupsOn(page)
+		for _, old := range shown {
+			left := maps.Clone(cat.Groups[old])
+			maps.DeleteFunc(left, func(host string, _ bool) bool { return moves[host] && cat.Joined.Has(old, host) })
+			isEmptied := len(left) == 0 && len(cat.Groups[old]) > 0
+			if isEmptied && !slices.Contains(shown, group) {
+				return refusal.Newf(refusal.Conflict, "the status page %q shows @%s, which would have no hosts; first add the new group to its file %s/%s/page, or remove that page",
+					page.Title, old, confdir.StatusDir, page.Name)
+			}
+		}
+	}
+	return nil
+}
+
+// groupsOn returns the groups that a page's components name.
+func groupsOn(page events.StatusPage) (all []string) {
+	for _, c := range page.Components {
+		for _, pattern := range c.Checks {
+			hosts, _, _ := strings.Cut(pattern, "/")
+			if group := events.GroupOf(hosts); group != "" {
+				all = append(all, group)
+			}
+		}
+	}
+	return all
 }
 
 // changeOf returns what an action does to one check.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
@@ -156,6 +157,37 @@ func TestAHostLeavesItsGroupAfterAnExport(t *testing.T) {
 		_, refused, err := s.Apply(t.Context(), ann, SetGroup, "", []Confirmed{{ping("web1"), found.Checks[0].Revision}})
 		if err != nil || len(refused) > 0 || s.groups() != "map[]" {
 			t.Errorf("%s: %v, %v", s.groups(), refused, err)
+		}
+	})
+}
+
+func TestARenamedGroupKeepsItsPage(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, map[string]string{"status.d/acme/page": "components: {Websites: '@acme'}\n"})
+		for _, host := range []string{"web1", "web2", "web3"} {
+			_, err := s.Put(t.Context(), Request{Who: ann, Check: ping(host), Group: new("acme")}, "")
+			s.must(err)
+		}
+		move := func(group string, checks ...events.Check) (refused []Result) {
+			found, err := s.Select(t.Context(), ann, SetGroup, checks)
+			s.must(err)
+			var ticked []Confirmed
+			for _, c := range found.Checks {
+				ticked = append(ticked, Confirmed{c.Definition.Check, c.Revision})
+			}
+			_, refused, err = s.Apply(t.Context(), ann, SetGroup, group, ticked)
+			s.must(err)
+			return refused
+		}
+		if refused := move("bolt", ping("web3")); len(refused) > 0 {
+			t.Errorf("one of three hosts can't move: %v", refused)
+		}
+		if refused := move("acme-ltd", ping("web1"), ping("web2")); len(refused) != 1 || !strings.Contains(refused[0].Refused.Error(), "status.d/acme/page") {
+			t.Errorf("the last hosts leave the page: %v", refused)
+		}
+		s.files(map[string]string{"status.d/acme/page": "components: {Websites: ['@acme', '@acme-ltd']}\n"})
+		if refused := move("acme-ltd", ping("web1"), ping("web2")); len(refused) > 0 {
+			t.Errorf("they can't move to a group that the page shows: %v", refused)
 		}
 	})
 }
