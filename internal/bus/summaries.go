@@ -2,14 +2,15 @@ package bus
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/klauspost/compress/gzip"
 	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -90,13 +91,17 @@ func squeeze(data []byte) ([]byte, error) {
 	return out.Bytes(), err
 }
 
+// unzippers has readers, each of which takes 40 kB.
+var unzippers = sync.Pool{New: func() any { return new(gzip.Reader) }}
+
 // body returns the message as it was published, uncompressed.
 func (m stored) body() ([]byte, error) {
 	if m.header.Get(headerEncoding) != encodingGzip {
 		return m.data, nil
 	}
-	r, err := gzip.NewReader(bytes.NewReader(m.data))
-	if err != nil {
+	r, _ := unzippers.Get().(*gzip.Reader)
+	defer unzippers.Put(r)
+	if err := r.Reset(bytes.NewReader(m.data)); err != nil {
 		return nil, fmt.Errorf("uncompress a message: %w", err)
 	}
 	data, err := io.ReadAll(io.LimitReader(r, events.MaxMessage+1)) // Decode refuses what is longer.

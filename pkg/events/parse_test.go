@@ -13,7 +13,7 @@ import (
 func TestDecodeAsEncodingJSON(t *testing.T) {
 	eachSeed(t, 30, func(t *testing.T, g gen) {
 		for _, m := range g.messages() {
-			if m.name == "job" || m.name == "result" {
+			if m.name == "job" || m.name == "result" || m.name == "summaries" {
 				data, err := events.Encode(m.message)
 				if err != nil {
 					t.Fatal(err)
@@ -46,9 +46,12 @@ func sameAsEncodingJSON(t *testing.T, m events.Message, data []byte) {
 	t.Helper()
 	var got any
 	var err error
-	if _, isJob := m.(*events.Job); isJob {
+	switch m.(type) {
+	case *events.Job:
 		got, err = events.Decode[events.Job](m.Subject(), data)
-	} else {
+	case *events.Summaries:
+		got, err = events.Decode[events.Summaries](m.Subject(), data)
+	default:
 		got, err = events.Decode[events.Result](m.Subject(), data)
 	}
 	want := reflect.New(reflect.TypeOf(got))
