@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"maps"
 	"os/user"
+	"slices"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
@@ -74,16 +76,11 @@ func (a *app) do(b *bus.Bus, o events.Order, answer func(events.Result)) (bus.Do
 func whatIsDown(ctx context.Context, b *bus.Bus) string {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	last, err := b.LastOutages(ctx)
+	open, err := b.OpenOutages(ctx)
 	if err != nil {
 		return "the other outages can't be read right now; see dmonitor status"
 	}
-	var down []events.Check
-	for c, o := range last {
-		if o.Event == events.Opened {
-			down = append(down, c)
-		}
-	}
+	down := slices.Collect(maps.Keys(open))
 	if len(down) == 0 {
 		return ""
 	}

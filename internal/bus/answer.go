@@ -63,19 +63,18 @@ func (b *Bus) FindOutage(ctx context.Context, id string) (Answered, error) {
 }
 
 func (b *Bus) findOutage(ctx context.Context, id string) (a Answered, err error) {
-	last, err := b.LastOutages(ctx)
-	if err != nil {
-		return a, err
-	}
-	for _, o := range last {
-		if o.Outage.Outage == id {
-			a.Committed = o
+	var last map[events.Check]Committed
+	for _, read := range []func(context.Context) (map[events.Check]Committed, error){b.OpenOutages, b.LastOutages} { // Mostly it is open.
+		if last, err = read(ctx); err != nil {
+			return a, err
+		}
+		for _, o := range last {
+			if o.Outage.Outage == id {
+				return b.withRemarks(ctx, o)
+			}
 		}
 	}
-	if a.Seq == 0 {
-		return b.findEarlier(ctx, id, last)
-	}
-	return b.withRemarks(ctx, a.Committed)
+	return b.findEarlier(ctx, id, last)
 }
 
 // withRemarks reads how an outage is acknowledged.

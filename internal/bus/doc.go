@@ -56,7 +56,7 @@
 //
 // If the member that leads a log dies, nothing can be written to that log until the others have elected a new leader: 5 s median,
 // 4 to 9 s measured. Close hands over within 0.1 s. When a member is connected again, there may be another election. Meanwhile
-// calls fail, or time out after 5 s; callers try again. LastOutage, LastOutages, Outages, Deliveries and
+// calls fail, or time out after 5 s; callers try again. LastOutage, LastOutages, OpenOutages, Outages, Deliveries and
 // Contributions work even without a majority. Then the longest copy within reach answers, which may lack the last writes.
 //
 // Without a majority of members nothing can be written. Majority reports that, and names the members that are down. Publish and

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+	"time"
 )
 
 // A mirror has what a process has read of some messages that it needs again and again, so that the next reading costs only what is
@@ -19,13 +20,14 @@ type reflection[T any] struct {
 // A reading says how to read some messages. Their headers aren't kept.
 type reading[T any] struct {
 	stream, pattern string
+	patience        time.Duration                         // as in a Bookmark; for a long log, in which even the first reading sets the bookmark
 	whole           func(handle func(stored) error) error // passes at least the messages that matter, oldest first
 	add             func(all []T, more []stored) []T      // may change all
 }
 
 // read returns the present state. Nobody may change it.
 func (m *mirror[T]) read(ctx context.Context, b *Bus, r reading[T]) ([]T, error) {
-	next := reflection[T]{mark: Bookmark{Stream: r.stream, Pattern: r.pattern}}
+	next := reflection[T]{mark: Bookmark{Stream: r.stream, Pattern: r.pattern, Patience: r.patience, used: r.patience > 0}}
 	if last := m.last.Load(); last != nil {
 		next = *last
 	}
@@ -49,6 +51,18 @@ func (m *mirror[T]) read(ctx context.Context, b *Bus, r reading[T]) ([]T, error)
 	}
 	m.last.Store(&next)
 	return next.all, nil
+}
+
+// each returns a function that passes some messages to handle.
+func each(messages []stored) func(handle func(stored) error) error {
+	return func(handle func(stored) error) error {
+		for _, m := range messages {
+			if err := handle(m); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 // replacing returns all with more at its end. Of those with the same key it keeps the last, in the place of the first.

@@ -124,6 +124,7 @@ type Bus struct {
 	farHours chan struct{} // one for each answer that is on its way from a far arbiter
 	silences mirror[events.Silence]
 	troubles mirror[stored] // the last of each subject
+	openings mirror[stored] // of the outages that are open
 
 	recentOutages, recentDeliveries recent
 	decoded                         decodedOutages

@@ -34,7 +34,7 @@ var ErrNoStates = errors.New("no node knows the states of all checks")
 
 // AnswerStates answers each AskStates with the parts that states sends, if any. With thousands of checks that takes a while, so it should send
 // the first part at once. The last one has no more after it.
-func (b *Bus) AnswerStates(states func(r events.StatesRequest, send func(part *events.States, more bool) error) error) (*Subscription, error) {
+func (b *Bus) AnswerStates(states statesSender) (*Subscription, error) {
 	return b.subscribe(events.SubjectStates, func(msg *nats.Msg) error {
 		var r events.StatesRequest
 		if err := json.Unmarshal(msg.Data, &r); err != nil {
@@ -46,15 +46,26 @@ func (b *Bus) AnswerStates(states func(r events.StatesRequest, send func(part *e
 		if b.isForAnother(msg) {
 			return nil
 		}
-		if b.isFromFar(msg) {
-			err := states(r, func(*events.States, bool) error { return errEnough }) // A first part shows that there is an answer.
-			if errors.Is(err, errEnough) {
-				return b.offer(msg)
-			}
-			return err
+		if r.Open { // Reading the log may take long, and status must not wait for that. After an error, the asker reads it herself.
+			b.background(func() { _ = b.answerStates(msg, r, b.sendOpen) })
+			return nil
 		}
-		return states(r, func(part *events.States, more bool) error { return sendStates(msg, part, more) })
+		return b.answerStates(msg, r, states)
 	})
+}
+
+// statesSender sends the parts of an answer.
+type statesSender = func(r events.StatesRequest, send func(part *events.States, more bool) error) error
+
+func (b *Bus) answerStates(question *nats.Msg, r events.StatesRequest, states statesSender) error {
+	if b.isFromFar(question) {
+		err := states(r, func(*events.States, bool) error { return errEnough }) // A first part shows that there is an answer.
+		if errors.Is(err, errEnough) {
+			return b.offer(question)
+		}
+		return err
+	}
+	return states(r, func(part *events.States, more bool) error { return sendStates(question, part, more) })
 }
 
 // sendStates sends a part of an answer in as many messages as it needs. None is empty: that would be the last one that the server lets

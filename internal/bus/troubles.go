@@ -51,14 +51,7 @@ func (b *Bus) LastTroubles(ctx context.Context) (map[events.TroubleKey]Committed
 	if err != nil {
 		return nil, err
 	}
-	last, newest, err := troubleLog.lastOf(b, func(handle func(stored) error) error {
-		for _, m := range messages {
-			if err := handle(m); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	last, newest, err := troubleLog.lastOf(b, each(messages))
 	for key, seq := range newest {
 		if _, ok := last[key]; !ok {
 			last[key] = CommittedTrouble{TroubleKey: key, Seq: seq}

@@ -133,15 +133,13 @@ func (s Diagnoses) Prune(ctx context.Context) error {
 }
 
 func (s Diagnoses) prune(ctx context.Context, records, bytes int) error {
-	last, err := s.bus.LastOutages(ctx)
+	outages, err := s.bus.OpenOutages(ctx)
 	if err != nil {
 		return fmt.Errorf("read which outages are open: %w", err)
 	}
 	isOpen := map[string]bool{}
-	for c, o := range last {
-		if o.Event == events.Opened {
-			isOpen[s.record(c, o.Outage.Outage).subject()] = true
-		}
+	for c, o := range outages {
+		isOpen[s.record(c, o.Outage.Outage).subject()] = true
 	}
 	type record struct {
 		seq  uint64

@@ -23,7 +23,12 @@ func AddAlerts(ctx context.Context, b *bus.Bus, c *events.Catalog) {
 func AddAlertsSince(ctx context.Context, b *bus.Bus, c *events.Catalog, since time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, alertsWait)
 	defer cancel()
-	last, _ := b.LastOutages(ctx)
+	var last map[events.Check]bus.Committed
+	if since.IsZero() {
+		last, _ = b.OpenOutages(ctx)
+	} else {
+		last, _ = b.LastOutagesSince(ctx, since)
+	}
 	found, _ := b.Findings(ctx)
 	all := board.Reports{}
 	for check, o := range last {

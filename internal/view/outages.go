@@ -61,12 +61,12 @@ func Outages(ctx context.Context, b *bus.Bus, f OutageFilter) ([]Outage, error) 
 	}
 	var log []bus.Committed
 	if f.State != OutageEnded {
-		last, err := b.LastOutages(ctx)
+		open, err := b.OpenOutages(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("read the outages: %w", err)
 		}
-		for c, o := range last {
-			if o.Event == events.Opened && matches(c) {
+		for c, o := range open {
+			if matches(c) {
 				log = append(log, o)
 			}
 		}

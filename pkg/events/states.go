@@ -12,6 +12,7 @@ type StatesRequest struct {
 	Blind   int    `json:"blind,omitempty"`   // of the blind ones, only so many, those with a DOWN vote first; 0: all
 	List    bool   `json:"list,omitempty"`    // name the others, instead of only counting them
 	Wrong   bool   `json:"wrong,omitempty"`   // name none that is OK
+	Open    bool   `json:"open,omitempty"`    // instead of all that: the open outages, as the log has them
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -51,6 +52,16 @@ type States struct {
 
 	// Suggested are entries for check_from, if the unusual checks are described: only these nodes have ever reached these private hosts.
 	Suggested []CheckFrom `json:"suggested,omitempty"`
+
+	Open    []LoggedOutage `json:"open,omitempty"`
+	HasOpen bool           `json:"has_open,omitempty"` // Open is complete; a node of format 9 doesn't know that request
+}
+
+// LoggedOutage is an event with its place in the log.
+type LoggedOutage struct {
+	Outage
+	Seq    uint64    `json:"seq"`
+	Stored time.Time `json:"stored"`
 }
 
 // Outlier is a node or a remote prober that fails most of its checks, or abstains from them, while other nodes pass them.
@@ -129,6 +140,8 @@ func (s *States) Add(part *States) {
 	s.Extents = append(s.Extents, part.Extents...)
 	s.Outliers = append(s.Outliers, part.Outliers...)
 	s.Suggested = append(s.Suggested, part.Suggested...)
+	s.Open = append(s.Open, part.Open...)
+	s.HasOpen = s.HasOpen || part.HasOpen
 	for state, n := range part.Others {
 		if s.Others == nil {
 			s.Others = map[CheckState]int{}

@@ -80,7 +80,7 @@ func (w *watcher) readAlerts(ctx context.Context) {
 
 // read passes to the board what the logs contain about the last day, and about older outages that are still open. If a log can't be
 // read, the page shows the rest, and read tries again later.
-func (w *watcher) read(ctx context.Context) {
+func (w *watcher) read(ctx context.Context, lastOutages func(context.Context) (map[events.Check]bus.Committed, error)) {
 	since := w.now().Add(-board.ShownFor)
 	update := func(f func(*board.Board)) {
 		w.update(func(b *board.Board) bool { f(b); return false })
@@ -96,7 +96,7 @@ func (w *watcher) read(ctx context.Context) {
 	}
 	oldest := since
 	try("the outages", func(ctx context.Context) error {
-		last, err := w.bus.LastOutages(ctx)
+		last, err := lastOutages(ctx)
 		update(func(b *board.Board) {
 			for _, o := range last {
 				if o.Event == events.Opened || o.Time.After(since) {

@@ -59,7 +59,7 @@ func (m *Mailer) readForgotten(ctx context.Context, now time.Time, c *events.Cat
 func (m *Mailer) readAcknowledged(ctx context.Context, c *events.Catalog) (all []digest.Finding, _ error) {
 	var remarks []events.Remark
 	m.ask(func(s *outbox.State, _ time.Time) { remarks = s.Acknowledgements() })
-	readLast := sync.OnceValues(func() (map[events.Check]bus.Committed, error) { return m.bus.LastOutages(ctx) })
+	readLast := sync.OnceValues(func() (map[events.Check]bus.Committed, error) { return m.bus.OpenOutages(ctx) })
 	opened := map[string]*events.Outage{}
 	for _, r := range remarks {
 		o := m.warned.opened[r.Outage]

@@ -23,11 +23,10 @@ func (m *Mailer) remindOfTurns(ctx context.Context, now time.Time, c events.Cata
 		return next, nil
 	}
 	down := "\nWhat is down now can't be read.\n" // A reminder without it is better than none.
-	if last, err := m.bus.LastOutages(ctx); err == nil {
+	if outages, err := m.bus.OpenOutages(ctx); err == nil {
 		var open []string
-		for check, o := range last {
+		for check, o := range outages {
 			switch _, configured := c.Checks[check]; {
-			case o.Event != events.Opened:
 			case configured:
 				open = append(open, check.String())
 			case o.Alert != nil:

@@ -124,7 +124,7 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 	if err != nil {
 		return nil, err
 	}
-	last, err := d.bus.LastOutages(ctx)
+	outages, err := d.bus.OpenOutages(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -133,9 +133,9 @@ func (d *Desk) matching(ctx context.Context, pattern string) (open []Closed, _ e
 		return nil, err
 	}
 	none := "No open alert matches " + pattern + "."
-	for c, o := range last {
+	for c, o := range outages {
 		switch {
-		case o.Event != events.Opened || !matches(c):
+		case !matches(c):
 		case o.Alert != nil:
 			open = append(open, Closed{c, o.Alert.Title, o.ReportedBy, o.Alert.Manual})
 		default:

@@ -30,7 +30,7 @@ type Logs interface {
 	Summaries(ctx context.Context, p events.Period, since time.Time, handle func(events.Summaries) error) error
 	HoursNow(ctx context.Context, checks []events.Check, handle func(events.Summary)) error
 	Outages(ctx context.Context, since time.Time, handle func(bus.Committed) error) error
-	LastOutages(ctx context.Context) (map[events.Check]bus.Committed, error)
+	OpenOutages(ctx context.Context) (map[events.Check]bus.Committed, error)
 	Silences(ctx context.Context) ([]events.Silence, error)
 	Remarks(ctx context.Context, since time.Time, handle func(events.Remark) error) error
 	Memberships(ctx context.Context) (membership.History, error)
@@ -152,14 +152,12 @@ func (r *reader) summaries(ctx context.Context, cat events.Catalog) error {
 // outages reads the events since the beginning of the month, the outages that were open before and still are, and the openings of those that
 // ended since.
 func (r *reader) outages(ctx context.Context) error {
-	last, err := r.LastOutages(ctx)
+	open, err := r.OpenOutages(ctx)
 	if err != nil {
 		return err
 	}
-	for _, o := range last {
-		if o.Event == events.Opened {
-			r.ledger.AddOutage(o.Outage)
-		}
+	for _, o := range open {
+		r.ledger.AddOutage(o.Outage)
 	}
 	from := r.ledger.From()
 	err = r.Outages(ctx, from, func(o bus.Committed) error {

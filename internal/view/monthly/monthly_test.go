@@ -64,11 +64,12 @@ func (l *logs) Outages(_ context.Context, since time.Time, handle func(bus.Commi
 	return nil
 }
 
-func (l *logs) LastOutages(context.Context) (map[events.Check]bus.Committed, error) {
+func (l *logs) OpenOutages(context.Context) (map[events.Check]bus.Committed, error) {
 	last := map[events.Check]bus.Committed{}
 	for _, o := range l.outages {
 		last[o.Check] = o
 	}
+	maps.DeleteFunc(last, func(_ events.Check, o bus.Committed) bool { return o.Event != events.Opened })
 	return last, nil
 }
 

@@ -69,11 +69,11 @@ func withPruned(t *shifts.Tally, pruned []store.Pruned) shifts.Report {
 }
 
 func count(ctx context.Context, b *bus.Bus, t *shifts.Tally) error {
-	last, err := b.LastOutages(ctx)
+	open, err := b.OpenOutages(ctx)
 	if err != nil {
 		return err
 	}
-	for _, o := range last {
+	for _, o := range open {
 		t.AddOutage(&o.Outage)
 	}
 	since := t.From().Add(-events.MaxFor) // The time of an outage just before the month may add up with that of the first one in it.

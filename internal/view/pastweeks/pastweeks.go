@@ -58,13 +58,13 @@ func (r *reader) outages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	last, err := r.bus.LastOutages(ctx)
+	open, err := r.bus.OpenOutages(ctx)
 	if err != nil {
 		return err
 	}
 	var lasting []bus.Committed
-	for _, c := range last {
-		if c.Event == events.Opened && c.Stored.Before(r.start) {
+	for _, c := range open {
+		if c.Stored.Before(r.start) {
 			lasting = append(lasting, c)
 		}
 	}

@@ -1,0 +1,89 @@
+package bus
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// After a year, the log has the last events of 20,000 alerts, and reading them takes a second. Most questions need only the outages that are
+// open. So a node remembers those, and reads what the log has got since before each answer. A command asks a node.
+
+// ExpiredFor is how long a reader may go on knowing events that the log has removed. Old events are removed all day, and to learn which
+// ones takes a reading of the last event of every check and alert.
+const ExpiredFor = 12 * time.Hour
+
+// OpenOutages returns the event that opened each present outage. It is as current as the log, and needs no majority. To propose an event, use
+// LastOutage.
+func (b *Bus) OpenOutages(ctx context.Context) (map[events.Check]Committed, error) {
+	if !b.o.embeds() {
+		if s, err := b.AskStates(ctx, events.StatesRequest{Open: true}); err == nil && s.HasOpen {
+			open := make(map[events.Check]Committed, len(s.Open))
+			for _, o := range s.Open {
+				open[o.Check] = Committed(o)
+			}
+			return open, nil
+		}
+	}
+	return b.readOpen(ctx)
+}
+
+// LastOutagesSince is OpenOutages, and adds the last event of each check whose outage has ended since a time.
+func (b *Bus) LastOutagesSince(ctx context.Context, since time.Time) (map[events.Check]Committed, error) {
+	last, err := b.OpenOutages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return last, b.Outages(ctx, since, func(c Committed) error {
+		if c.Seq > last[c.Check].Seq {
+			last[c.Check] = c
+		}
+		return nil
+	})
+}
+
+func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) {
+	openings, err := b.openings.read(ctx, b, reading[stored]{
+		stream: events.StreamOutages, pattern: events.AllPropose, patience: ExpiredFor, add: stillOpen,
+		whole: func(handle func(stored) error) error { return b.readLast(ctx, events.StreamOutages, events.AllPropose, handle) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	open, _, err := outageLog.lastOf(b, each(openings))
+	return open, err
+}
+
+// stillOpen returns the openings that no end has followed. Their subjects tell that, so nothing is decoded.
+func stillOpen(openings, more []stored) []stored {
+	open := map[events.Check]stored{}
+	for _, m := range slices.Concat(openings, more) {
+		switch event, check, err := events.ParseOutageSubject(m.subject); {
+		case err != nil:
+		case event == events.Opened:
+			m.header = nil
+			open[check] = m
+		case event.Ends():
+			delete(open, check)
+		}
+	}
+	return slices.Collect(maps.Values(open))
+}
+
+// sendOpen answers a StatesRequest with Open. It sends nothing if it can't read the log.
+func (b *Bus) sendOpen(_ events.StatesRequest, send func(part *events.States, more bool) error) error {
+	ctx, stop := context.WithTimeout(b.closing, callWait)
+	defer stop()
+	open, err := b.readOpen(ctx)
+	if err != nil {
+		return err
+	}
+	answer := events.States{Node: b.o.Node, HasOpen: true}
+	for _, c := range open {
+		answer.Open = append(answer.Open, events.LoggedOutage(c))
+	}
+	return send(&answer, false)
+}

@@ -1,0 +1,90 @@
+package bus_test
+
+import (
+	"maps"
+	"reflect"
+	"testing"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/dmonitor/dmonitor/internal/bus"
+	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// wantOpen compares OpenOutages with what the whole log says.
+func wantOpen(t *testing.T, b *bus.Bus, count int) {
+	t.Helper()
+	want, err := b.LastOutages(within(t))
+	must(t, err)
+	maps.DeleteFunc(want, func(_ events.Check, c bus.Committed) bool { return c.Event != events.Opened })
+	if got, err := b.OpenOutages(within(t)); err != nil || len(got) != count || !reflect.DeepEqual(got, want) {
+		t.Errorf("%v; %d outages are open, want %d:\n%+v\nwant\n%+v", err, len(got), count, got, want)
+	}
+}
+
+func TestOpenOutagesAreNeverOld(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 1)
+	node, command := c.Bus(0), c.Client(t)
+	sub, err := node.AnswerStates(nil)
+	must(t, err)
+	defer sub.Stop()
+	both := func(count int) {
+		t.Helper()
+		wantOpen(t, command, count)
+		wantOpen(t, node, count)
+	}
+	both(0)
+	www, db := opened(check("www.example.com"), "n0"), opened(check("db.example.com"), "n0")
+	seq := propose(t, node, www, 0)
+	propose(t, node, db, 0)
+	both(2)
+	seq = propose(t, node, closed(www), seq)
+	both(1)
+	www.Outage = events.OutageID(www.Check, "another round")
+	www.ID = events.EventID(www.Outage, events.Opened)
+	propose(t, node, www, seq)
+	both(2)
+
+	reads := requestsDuring(t, node, events.JetStreamAPI+"DIRECT.GET.>", func() {
+		_, err := command.OpenOutages(within(t))
+		must(t, err)
+	})
+	if len(reads) > 2 {
+		t.Errorf("one more question takes %d reads of the log", len(reads))
+	}
+}
+
+// A node of format 9 takes the request for one about the checks. Its answer doesn't mean that nothing is open.
+func TestOpenOutagesWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 1)
+	node, command := c.Bus(0), c.Client(t)
+	propose(t, node, opened(check("www.example.com"), "n0"), 0)
+	wantOpen(t, command, 1)
+	sub, err := node.Conn().Subscribe(events.SubjectStates, func(m *nats.Msg) { _ = m.Respond([]byte(`{"node":"n0"}`)) })
+	must(t, err)
+	defer sub.Unsubscribe()
+	wantOpen(t, command, 1)
+}
+
+func TestLastOutagesSince(t *testing.T) {
+	t.Parallel()
+	b := bustest.New(t, 1).Bus(0)
+	end := func(host string) bus.Committed {
+		o := opened(check(host), "n0")
+		propose(t, b, closed(o), propose(t, b, o, 0))
+		last, err := b.LastOutage(within(t), o.Check)
+		must(t, err)
+		return last
+	}
+	open := opened(check("open.example.com"), "n0")
+	propose(t, b, open, 0)
+	end("old.example.com")
+	recent := end("recent.example.com")
+	got, err := b.LastOutagesSince(within(t), recent.Stored)
+	if err != nil || len(got) != 2 || got[open.Check].Event != events.Opened || got[recent.Check].Event != events.Closed {
+		t.Errorf("%v; %+v", err, got)
+	}
+}
