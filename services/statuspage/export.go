@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -90,7 +91,8 @@ func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer
 	if err != nil {
 		return f, err
 	}
-	summaries, err := new(incident.History).Read(ctx, b, &f)
+	err = new(incident.History).Read(ctx, b, &f)
+	summaries := f.Summaries
 	if err == nil { // That may have taken long.
 		f, err = desk.Logs(ctx, cat)
 	}
@@ -122,8 +124,12 @@ func Export(dir string, files map[string][]byte) error {
 	return nil
 }
 
-// replace writes a file that a web server of another user can read.
+// replace writes a file that a web server of another user can read. One that is unchanged keeps its time, so that a tool which copies the
+// folder skips it, too.
 func replace(file string, data []byte) error {
+	if old, err := os.ReadFile(file); err == nil && bytes.Equal(old, data) {
+		return nil
+	}
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil { //nolint:gosec // They are public.
 		return err
 	}

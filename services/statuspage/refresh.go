@@ -48,9 +48,9 @@ func (s *Service) refresh(ctx context.Context, cat events.Catalog) (next time.Du
 		err = errors.Join(err, step(ctx, func(ctx context.Context) error { return s.spread(ctx, f) }))
 	}
 
-	// The availability takes longest, and nobody waits for it. It is read once a minute.
+	// The availability takes longest, and nobody waits for it. It is read once a minute, and for a new page.
 	minute := f.Now.Truncate(time.Minute)
-	if r.logsErr == nil && !minute.Equal(s.summed) {
+	if r.logsErr == nil && (!minute.Equal(s.summed) || f.SummariesFrom().Before(s.unsummed)) {
 		err = errors.Join(err, step(ctx, func(ctx context.Context) error { return s.readSummaries(ctx, f) }))
 		if r.statesErr == nil {
 			s.summed = minute
@@ -96,6 +96,7 @@ func (s *Service) read(ctx context.Context, cat events.Catalog) *reading {
 	}
 	f.Summaries = s.summaries
 	f.Summed = s.whole
+	f.Unsummed = s.unsummed
 	return r
 }
 
@@ -106,9 +107,9 @@ func lacksRecord(f *customer.Facts, pages []events.StatusPage) bool {
 
 // readSummaries reads what the availability is computed from, for these facts and for the next refreshes. After an error some may be missing.
 func (s *Service) readSummaries(ctx context.Context, f *customer.Facts) error {
-	summaries, err := s.history.Read(ctx, s.o.Bus, f)
-	s.summaries = summaries
-	f.Summaries = summaries
+	err := s.history.Read(ctx, s.o.Bus, f)
+	s.summaries = f.Summaries
+	s.unsummed = f.Unsummed
 	if err != nil {
 		s.whole = time.Time{}
 		return err

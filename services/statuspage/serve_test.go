@@ -154,6 +154,11 @@ func TestExport(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(dir, "badge/new.svg")); err != nil || info.Mode().Perm() != 0o644 || len(badges) != 1 {
 		t.Errorf("%v, %v, %v", err, info, badges)
 	}
+	before, _ := os.Stat(filepath.Join(dir, "index.html"))
+	err := Export(dir, map[string][]byte{"index.html": page})
+	if after, _ := os.Stat(filepath.Join(dir, "index.html")); err != nil || !os.SameFile(before, after) {
+		t.Errorf("a file that is unchanged was written again; %v", err)
+	}
 	if err := os.WriteFile(filepath.Join(dir, "index.html"), []byte("our shop"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -69,6 +69,7 @@ type Service struct {
 	summaries map[events.Check][]events.Summary
 	summed    time.Time // the minute in which they were read
 	whole     time.Time // when all of them were read; zero: some may be missing
+	unsummed  time.Time // as in customer.Facts
 	states    map[events.Check]events.CheckState
 	asked     time.Time            // when they were known
 	queued    map[string]time.Time // notices, by id

@@ -43,7 +43,7 @@ type Desk struct {
 func NewDesk(b *bus.Bus, now func() time.Time) *Desk {
 	return &Desk{
 		bus: b, store: store.NewIncidents(b), now: now, log: zerolog.Nop(), seqs: map[string]uint64{},
-		last: customer.Facts{Unread: true, Records: map[string]*customer.Record{}},
+		last: customer.Facts{Unread: true, Records: map[string]*customer.Record{}}, outages: outages{log: store.OutageNews{OnlyOpen: true}},
 	}
 }
 

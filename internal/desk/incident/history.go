@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
@@ -21,33 +22,35 @@ type History struct {
 
 	checks  []events.Check
 	series  map[events.Check]*past.Series
+	from    time.Time                   // the first day that is read
 	stored  time.Time                   // when the log was last read
 	awaited map[events.Period]time.Time // from when on the log gets the summaries that follow the newest ones read
 }
 
-// Read reads what is new, and returns all summaries for f. After an error it returns what it has.
-func (h *History) Read(ctx context.Context, b *bus.Bus, f *customer.Facts) (map[events.Check][]events.Summary, error) {
-	checks, now := f.Uncounted(), f.Now
+// Read reads what is new, and puts the summaries that its pages need into f. After an error, f gets what there is.
+func (h *History) Read(ctx context.Context, b *bus.Bus, f *customer.Facts) error {
+	checks, from, now := f.Uncounted(), f.SummariesFrom(), f.Now
 	if h.stored.Round(0).Sub(now) > clockWasSet { // It has forgotten what seemed too old, and awaits only the future.
 		h.series = nil
 	}
-	if h.series == nil || !slices.Equal(checks, h.checks) {
+	if h.series == nil || !slices.Equal(checks, h.checks) || from.Before(h.from) {
 		before := h.series
 		*h = History{CatchUp: h.CatchUp, checks: checks, awaited: map[events.Period]time.Time{}, series: map[events.Check]*past.Series{}}
 		for _, c := range checks {
 			h.series[c] = cmp.Or(before[c], &past.Series{})
 		}
 	}
+	h.from = from
 	err := h.readLog(ctx, b, now)
 	if err == nil {
 		err = b.HoursNow(ctx, checks, func(s events.Summary) { h.add(s, (*past.Series).AddUnstored) })
 	}
-	all := make(map[events.Check][]events.Summary, len(checks))
+	f.Summaries, f.Unsummed = make(map[events.Check][]events.Summary, len(checks)), from
 	for c, s := range h.series {
-		s.Forget(now.Add(-kept))
-		all[c] = s.Counting()
+		s.Forget(from)
+		f.Summaries[c] = s.Counting()
 	}
-	return all, err
+	return err
 }
 
 // logEvery is how often the log is read. The arbiters answer for the hours that it lacks.
@@ -66,7 +69,7 @@ func (h *History) readLog(ctx context.Context, b *bus.Bus, now time.Time) error 
 		since := h.stored.Add(-logEvery)
 		switch {
 		case h.stored.IsZero() && p == events.Day:
-			since, h.awaited[p] = now.Add(-kept), now.Truncate(day)
+			since, h.awaited[p] = h.from, now.Truncate(day)
 		case h.stored.IsZero():
 			since, h.awaited[p] = h.firstGap(now), now.Truncate(time.Hour)
 		case h.awaited[p].Before(since): // This node's copy of the log may have been behind.
@@ -82,7 +85,7 @@ func (h *History) readLog(ctx context.Context, b *bus.Bus, now time.Time) error 
 
 // firstGap returns the first day whose hours the log may have, and of which no check has a summary.
 func (h *History) firstGap(now time.Time) time.Time {
-	from := past.HoursSince(now)
+	from := moment.Later(past.HoursSince(now), h.from)
 	for slices.ContainsFunc(h.checks, func(c events.Check) bool { return h.series[c].Gap(from).After(from) }) {
 		from = from.Add(day)
 	}

@@ -28,7 +28,9 @@ func TestHistory(t *testing.T) {
 		var h History
 		want := func(later, up time.Duration) {
 			t.Helper()
-			all, err := h.Read(t.Context(), b, &customer.Facts{Catalog: cat, Now: now.Add(later)})
+			f := customer.Facts{Catalog: cat, Now: now.Add(later)}
+			err := h.Read(t.Context(), b, &f)
+			all := f.Summaries
 			for _, s := range all[c] {
 				up -= s.Up.Duration()
 			}

@@ -44,6 +44,7 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	}
 	sure.Summaries, sure.Summed, sure.NewPages, sure.Records = f.Summaries, f.Summed, f.NewPages, maps.Clone(sure.Records)
 	sure.Unconfirmed = f.Unconfirmed
+	sure.Unsummed = f.Unsummed
 	if sure.Now.Round(0).Sub(f.Now).Abs() > clockWasSet { // The caller has trusted another time.
 		return nil
 	}

@@ -15,9 +15,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// kept is how far back the logs are read.
-const kept = (customer.Days + 1) * 24 * time.Hour
-
 // clockWasSet is a difference between two readings of the clock that no step of a refresh explains.
 const clockWasSet = time.Minute
 
@@ -85,6 +82,7 @@ func refill[T any](ctx context.Context, list *[]T, read func(context.Context) ([
 type outages struct {
 	pages  []events.StatusPage // for which they were read
 	groups events.Groups
+	from   time.Time // of the events that were read
 	byID   map[string]customer.Outage
 	log    store.OutageNews
 }
@@ -93,7 +91,7 @@ type outages struct {
 func (o *outages) again() { o.log.Rewind() }
 
 func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]customer.Outage, error) {
-	cat, now := f.Catalog, f.Now
+	cat, from := f.Catalog, f.OutagesFrom()
 	add := func(e bus.Committed) error {
 		id := e.Outage.Outage
 		mayHaveLeft := f.Departures[id] != nil || f.Regrouped(e.Host)
@@ -102,7 +100,7 @@ func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]cu
 		}
 		return nil
 	}
-	if !reflect.DeepEqual(o.pages, cat.Pages) || !reflect.DeepEqual(o.groups, cat.Groups) {
+	if !reflect.DeepEqual(o.pages, cat.Pages) || !reflect.DeepEqual(o.groups, cat.Groups) || from.Before(o.from) {
 		o.again()
 	}
 	last, news, err := o.log.Read(ctx, b)
@@ -114,7 +112,7 @@ func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]cu
 		for _, e := range last { // An outage may be older than all that is read below.
 			_ = add(e) // never fails
 		}
-		if err := b.Outages(ctx, now.Add(-kept), add); err != nil {
+		if err := b.Outages(ctx, from, add); err != nil {
 			o.again()
 			return nil, err
 		}
@@ -122,7 +120,8 @@ func (o *outages) read(ctx context.Context, b *bus.Bus, f *customer.Facts) ([]cu
 	for _, e := range news {
 		_ = add(e)
 	}
-	maps.DeleteFunc(o.byID, func(_ string, one customer.Outage) bool { return !one.Until.IsZero() && now.Sub(one.Until) > kept })
+	o.from = from
+	maps.DeleteFunc(o.byID, func(_ string, one customer.Outage) bool { return !one.Until.IsZero() && one.Until.Before(from) })
 	return slices.SortedFunc(maps.Values(o.byID), func(a, b customer.Outage) int { return cmp.Compare(a.ID, b.ID) }), nil
 }
 

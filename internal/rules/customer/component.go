@@ -255,6 +255,11 @@ type resolvedKey struct{ page, component string }
 // SetCatalog sets Catalog, and looks up the checks of its components once: there may be 100,000 to search.
 func (f *Facts) SetCatalog(cat events.Catalog) {
 	f.Catalog, f.resolved = cat, map[resolvedKey]resolved{}
+	f.byHost = map[string][]events.Check{}
+	for check := range cat.Checks {
+		host := strings.ToLower(check.Host)
+		f.byHost[host] = append(f.byHost[host], check)
+	}
 	for i, p := range cat.Pages {
 		for _, c := range p.Components {
 			f.resolved[resolvedKey{p.Name, c.Name}] = f.resolve(&cat.Pages[i], c)
@@ -283,11 +288,25 @@ func (f *Facts) checksOf(c events.Component) (all []events.Check) {
 			all = append(all, one)
 		} else {
 			isLeftOut := func(check events.Check) bool { return !f.counts(pattern, check) }
-			all = append(all, slices.DeleteFunc(f.Catalog.Matching(pattern), isLeftOut)...)
+			all = append(all, slices.DeleteFunc(f.matching(pattern), isLeftOut)...)
 		}
 	}
 	slices.SortFunc(all, events.Check.Compare)
 	return slices.Compact(all)
+}
+
+// matching is Catalog.Matching, but searches all checks only for a host with wildcards.
+func (f *Facts) matching(pattern string) []events.Check {
+	hosts, _, _ := strings.Cut(pattern, "/")
+	if f.byHost == nil || strings.ContainsAny(hosts, `*?[\`) {
+		return f.Catalog.Matching(pattern)
+	}
+	all := slices.Clone(f.byHost[strings.ToLower(hosts)])
+	for host := range f.Catalog.Groups[events.GroupOf(hosts)] {
+		all = append(all, f.byHost[host]...)
+	}
+	slices.SortFunc(all, events.Check.Compare)
+	return slices.DeleteFunc(all, func(c events.Check) bool { return !f.Catalog.Groups.Match(pattern, c) })
 }
 
 // counts reports whether a check counts for a pattern that matches it.

@@ -53,7 +53,7 @@ func (m *maker) count() {
 	until := moment.Earlier(m.Summed, m.now).Add(-daySettles).UTC().Truncate(day)
 	for _, c := range m.Components {
 		unread := func(one member) bool { _, ok := m.Summaries[one.Check]; return !ok }
-		if !until.After(c.Counted) || slices.ContainsFunc(m.members(c), unread) {
+		if !until.After(c.Counted) || moment.Later(c.Counted, m.firstDay()).Before(m.Unsummed) || slices.ContainsFunc(m.members(c), unread) {
 			continue
 		}
 		all := m.tallies(c)

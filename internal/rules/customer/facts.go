@@ -31,6 +31,7 @@ type Facts struct {
 	Updates   []Update
 	Summaries map[events.Check][]events.Summary // days, and the hours of days that have no summary
 	Summed    time.Time                         // when all of them were read; zero: some may be missing
+	Unsummed  time.Time                         // the days before are missing, because no page needed them then
 
 	Unconfirmed bool // Now may be far ahead, so no day is finished, and nothing is forgotten
 
@@ -45,6 +46,7 @@ type Facts struct {
 	Memberships membership.History // only the first Record of a page needs them
 
 	resolved map[resolvedKey]resolved
+	byHost   map[string][]events.Check // the checks of Catalog, by their hosts in lower case; nil without SetCatalog
 }
 
 // Outage is the time in which a check was down.

@@ -24,14 +24,14 @@ type calendar struct {
 	Catalog  events.Catalog
 	Now      time.Time
 	silences []events.Silence
-	times    map[string][]interval     // by window: all hosts of a group have the same
-	hosts    map[string][]events.Check // the checks of parents
-	behind   map[string][]occurrence   // by host: what it gets from its parents
+	times    map[string][]interval // by window: all hosts of a group have the same
+	checksOf func(host string) []events.Check
+	behind   map[string][]occurrence // by host: what it gets from its parents
 }
 
 func (f *Facts) calendar(now time.Time) *calendar {
 	c := &calendar{
-		Catalog: f.Catalog, Now: now, times: map[string][]interval{}, hosts: map[string][]events.Check{}, behind: map[string][]occurrence{},
+		Catalog: f.Catalog, Now: now, times: map[string][]interval{}, checksOf: f.matching, behind: map[string][]occurrence{},
 	}
 	for _, s := range f.Silences {
 		if _, public := events.PublicReason(s.Because); public && s.Until.After(now) && s.RemovedBy == "" {
@@ -90,13 +90,6 @@ func (c *calendar) ofParents(host string) []occurrence {
 	}
 	c.behind[host] = all
 	return all
-}
-
-func (c *calendar) checksOf(host string) []events.Check {
-	if _, known := c.hosts[host]; !known {
-		c.hosts[host] = c.Catalog.Matching(host)
-	}
-	return c.hosts[host]
 }
 
 // window returns the times of a window from the last one before now on, as far as they are announced.

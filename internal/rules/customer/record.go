@@ -66,6 +66,18 @@ func (r *Record) Encode() []byte {
 	return data
 }
 
+// withoutDays returns the record without its finished days, which are most of it. They are never changed, only replaced together with
+// Counted. So copies share them, and a comparison needs none.
+func (r *Record) withoutDays() *Record {
+	rest := *r
+	rest.Components = make([]*tracked, len(r.Components))
+	for i, c := range r.Components {
+		rest.Components[i] = new(*c)
+		rest.Components[i].Days = nil
+	}
+	return &rest
+}
+
 // maker works on a copy of the Record of one page.
 type maker struct {
 	*Facts
@@ -86,7 +98,11 @@ func (f *Facts) maker(page *events.StatusPage) *maker {
 	m.Record = &Record{V: recordVersion, Created: m.now, New: m.first && slices.Contains(f.NewPages, page.Name)}
 	m.unread = f.Unread || !m.first && f.Records[page.Name].validate() != nil
 	if !m.first && !m.unread {
-		_ = json.Unmarshal(f.Records[page.Name].Encode(), m.Record) // It decodes what it has encoded.
+		stored := f.Records[page.Name]
+		_ = json.Unmarshal(stored.withoutDays().Encode(), m.Record) // It decodes what it has encoded.
+		for i, c := range stored.Components {
+			m.Components[i].Days = c.Days
+		}
 		for i, c := range m.Covers {
 			m.Covers[i].Checks = m.Sets[c.Set]
 		}
@@ -110,7 +126,7 @@ func (f *Facts) Advance() map[string]*Record {
 			continue
 		}
 		m.advance()
-		if m.first || !bytes.Equal(m.Encode(), f.Records[m.page.Name].Encode()) {
+		if m.first || !bytes.Equal(m.withoutDays().Encode(), f.Records[m.page.Name].withoutDays().Encode()) {
 			m.Changed, changed[m.page.Name] = m.now, m.Record
 		}
 	}
