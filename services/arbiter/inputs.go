@@ -63,7 +63,7 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 	if err := keep(bus.Subscribe(a.bus, events.AllFindings, a.findings.published)); err != nil {
 		return stop, err
 	}
-	if err := keep(a.statistics.answer(ctx, a.do)); err != nil {
+	if err := keep(a.statistics.answer(ctx, a.do, func() bool { return len(a.there.nodes) != 1 })); err != nil {
 		return stop, err
 	}
 	if err := keep(a.bus.AnswerStates(func(r events.StatesRequest, send func(*events.States, bool) error) error {

@@ -146,10 +146,14 @@ func (s *statistics) save(b *summary.Book) {
 }
 
 // answer subscribes to requests for the statistics that are not in the log yet. The arbiters that have seen the whole hour so far
-// answer first. do runs a function in the goroutine that judges.
-func (s *statistics) answer(ctx context.Context, do func(context.Context, func()) error) (*bus.Subscription, error) {
+// answer first. do runs a function in the goroutine that judges; only that one may call hasOthers.
+func (s *statistics) answer(ctx context.Context, do func(context.Context, func()) error, hasOthers func() bool) (*bus.Subscription, error) {
 	return s.bus.AnswerHours(func(c events.Check) (hours []events.Summary, late bool) {
-		if do(ctx, func() { hours, late = s.unstored(c) }) != nil {
+		read := func() {
+			hours, late = s.unstored(c)
+			late = late && hasOthers()
+		}
+		if do(ctx, read) != nil {
 			return nil, true
 		}
 		return hours, late
