@@ -36,7 +36,8 @@ func (d *Dashboard) available(l board.List) map[events.Check]string {
 		return nil
 	}
 	hours, _, _ := d.slow.hours.get(d.over, question[views.Unstored]{
-		key.String(), 10 * time.Second, func(ctx context.Context) (views.Unstored, error) { return views.ReadUnstored(ctx, d.bus, checks) },
+		key: key.String(), fresh: 10 * time.Second,
+		read: func(ctx context.Context) (views.Unstored, error) { return views.ReadUnstored(ctx, d.bus, checks) },
 	})
 	out := map[events.Check]string{}
 	for _, c := range checks {

@@ -88,7 +88,7 @@ func (d *Dashboard) reportsForm(r *http.Request) reportsData {
 }
 
 // month returns the form of a request, and the month that it asks for; nil: the form is wrong, or the month is still being read.
-func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
+func (d *Dashboard) month(r *http.Request, awaited <-chan struct{}) (reportsData, *month, error) {
 	data := d.reportsForm(r)
 	if data.Problem != "" {
 		return data, nil, nil
@@ -99,7 +99,7 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 		return data, nil, nil
 	}
 	name := data.Month
-	m, known, err := d.slow.months.get(d.over, question[*month]{name, 20 * time.Second, func(ctx context.Context) (*month, error) {
+	m, known, err := d.slow.months.get(d.over, question[*month]{key: name, fresh: 20 * time.Second, awaited: awaited, read: func(ctx context.Context) (*month, error) {
 		ledger, err := monthly.Read(ctx, monthly.On(d.bus), catalog, name, d.now())
 		if err != nil {
 			return nil, err
@@ -118,11 +118,11 @@ func (d *Dashboard) month(r *http.Request) (reportsData, *month, error) {
 }
 
 func (d *Dashboard) reports(r *http.Request) (any, error) {
-	data, m, err := d.month(r)
+	data, m, err := d.month(r, nil)
 	if m == nil || err != nil {
 		return data, err
 	}
-	data.Served, err = d.served(data.Month)
+	data.Served, err = d.served(data.Month, nil)
 	data.ServedFailed = err != nil
 	if data.Served != nil {
 		data.Served = new(monthly.WithAdvice(*data.Served, m.catalog))
@@ -148,7 +148,7 @@ func (data *reportsData) count() {
 
 // downloadReport answers with the report as a file, the same as `dmonitor report` prints.
 func (d *Dashboard) downloadReport(w http.ResponseWriter, r *http.Request) {
-	data, m, err := d.month(r)
+	data, m, err := d.month(r, download(w, r))
 	switch {
 	case err != nil:
 		d.failWith(w, r, err)
@@ -157,7 +157,7 @@ func (d *Dashboard) downloadReport(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, http.StatusBadRequest, data.Problem)
 		return
 	case m == nil:
-		d.fail(w, r, http.StatusServiceUnavailable, "The history is still being read. Try again in a moment.")
+		d.fail(w, r, http.StatusServiceUnavailable, "This node is still starting. Try again in a moment.")
 		return
 	}
 	all := m.about(data.filter)

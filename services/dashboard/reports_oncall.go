@@ -10,14 +10,15 @@ import (
 )
 
 // served returns who was on call in a valid month; nil while that is being read.
-func (d *Dashboard) served(month string) (*shifts.Report, error) {
-	r, _, err := d.slow.served.get(d.over, question[*shifts.Report]{month, 20 * time.Second, func(ctx context.Context) (*shifts.Report, error) {
+func (d *Dashboard) served(month string, awaited <-chan struct{}) (*shifts.Report, error) {
+	read := func(ctx context.Context) (*shifts.Report, error) {
 		r, err := monthly.OnCall(ctx, d.bus, month, d.now())
 		if err != nil {
 			return nil, err
 		}
 		return &r, nil
-	}})
+	}
+	r, _, err := d.slow.served.get(d.over, question[*shifts.Report]{key: month, fresh: 20 * time.Second, read: read, awaited: awaited})
 	return r, err
 }
 
@@ -28,11 +29,10 @@ func (d *Dashboard) downloadOnCall(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, http.StatusBadRequest, data.Problem)
 		return
 	}
-	switch served, err := d.served(data.Month); {
+	switch served, err := d.served(data.Month, download(w, r)); {
 	case err != nil:
 		d.failWith(w, r, err)
-	case served == nil:
-		d.fail(w, r, http.StatusServiceUnavailable, "The history is still being read. Try again in a moment.")
+	case served == nil: // The reader has gone away.
 	case len(served.People) == 0:
 		d.fail(w, r, http.StatusNotFound, "Who was on call in this month is not recorded.")
 	default:

@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"context"
+	"net/http"
 	"sync"
 	"time"
 )
@@ -38,6 +39,8 @@ type question[V any] struct {
 	key   string
 	fresh time.Duration // for how long the answer is good
 	read  func(context.Context) (V, error)
+
+	awaited <-chan struct{} // if it is set, get waits for the read until this is closed, instead of for slowPatience
 }
 
 // get returns the answer to a question. Without an error, known is false while the first read is under way. Reads end when over is closed.
@@ -50,14 +53,25 @@ func (s *slow[V]) get(over <-chan struct{}, q question[V]) (value V, known bool,
 		s.begin(over, a, q)
 	}
 	if reading := a.reading; reading != nil && (begins || !a.known) {
+		impatient := time.After(slowPatience)
+		if q.awaited != nil {
+			impatient = nil
+		}
 		s.mu.Unlock()
 		select {
 		case <-reading:
-		case <-time.After(slowPatience):
+		case <-impatient:
+		case <-q.awaited:
 		}
 		s.mu.Lock()
 	}
 	return a.value, a.known, a.err
+}
+
+// download gives a request the time to wait for a slow read, and returns what question.awaited takes.
+func download(w http.ResponseWriter, r *http.Request) <-chan struct{} {
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(2 * slowLimit)) // If that fails, the server's deadline applies.
+	return r.Context().Done()
 }
 
 // answer returns the entry for a key. If there are too many, the one that was not used for the longest time goes.

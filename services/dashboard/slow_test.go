@@ -61,3 +61,17 @@ func TestSlow(t *testing.T) {
 		}
 	})
 }
+
+func TestADownloadWaitsForTheHistory(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var s slow[int]
+		q := question[int]{awaited: t.Context().Done(), read: func(context.Context) (int, error) {
+			time.Sleep(time.Minute)
+			return 7, nil
+		}}
+		if got, known, err := s.get(t.Context().Done(), q); got != 7 || !known || err != nil {
+			t.Errorf("%d, %t, %v", got, known, err)
+		}
+	})
+}
