@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"strings"
 	"unicode/utf8"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
+	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/view"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -29,7 +29,7 @@ const (
 
 // widthOf returns the width of a terminal in characters; 0 for a file or a pipe, whose lines may have any length.
 func widthOf(w io.Writer) int {
-	f, ok := w.(*os.File)
+	f, ok := w.(proc.File)
 	if !ok || !isTerminal(f) {
 		return 0
 	}

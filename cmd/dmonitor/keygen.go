@@ -85,7 +85,7 @@ func letGroupRead(file string) string {
 }
 
 func isTerminal(w any) bool {
-	f, ok := w.(*os.File)
+	f, ok := w.(proc.File)
 	return ok && isatty.IsTerminal(f.Fd())
 }
 

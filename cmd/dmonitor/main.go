@@ -25,6 +25,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/internal/base/resolvers"
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/progress"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/plugins"
@@ -161,7 +162,18 @@ func (a *app) main(args []string) int {
 		limitMemory()
 		return a.exitCode(run(a))
 	}
+	if isTerminal(a.stderr) && !c.keepsTerminal(k.Command()) {
+		line := progress.Start(os.Stderr)
+		defer line.Stop()
+		a.stdout, a.stderr = line.Before(os.Stdout), line.Before(os.Stderr)
+	}
 	return a.exitCode(k.Run(a))
+}
+
+// keepsTerminal reports whether a command shows no progress: it waits on purpose, has its own, or passes the terminal to another program.
+func (c *commands) keepsTerminal(command string) bool {
+	name, _, _ := strings.Cut(command, " ")
+	return slices.Contains([]string{"beat", "demo", "setup"}, name) || c.Outages.Follow || len(c.Silence.command) > 0
 }
 
 // parser returns the parser that fills c. It calls exit after it has printed the help.

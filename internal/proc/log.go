@@ -19,10 +19,14 @@ var (
 	logFormats = []string{"auto", "json", "console"}
 )
 
+// File is an output that may be a terminal.
+type File interface{ Fd() uintptr }
+
 // Logger returns the log of a process on w, in the format and from the level that the environment asks for.
 func (e *Env) Logger(w io.Writer) zerolog.Logger {
+	file, isFile := w.(File)
+	terminal := isFile && isatty.IsTerminal(file.Fd())
 	f, _ := w.(*os.File)
-	terminal := f != nil && isatty.IsTerminal(f.Fd())
 	journal := isJournal(f)
 	if e.LogFormat == "console" || e.LogFormat == "auto" && (terminal || journal) {
 		console := zerolog.ConsoleWriter{Out: w, TimeFormat: time.TimeOnly, NoColor: !terminal, FormatPrepare: cleanMessage}
