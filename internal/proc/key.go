@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -216,6 +217,12 @@ func (p *Process) watchKey(ctx context.Context) error {
 		return nil
 	}
 	w := &keyWatch{inForce: p.key.ring.Load()}
+	var files folder.Memo[keyState]
+	read := func() (keyState, bool) {
+		s := p.readKey()
+		return s, s.problem == ""
+	}
+	clusterKey, _ := p.Env.KeyPath()
 	tick := NewTicker(keyInterval)
 	defer tick.Stop()
 	for {
@@ -224,7 +231,7 @@ func (p *Process) watchKey(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		next, problem := w.step(p.readKey(), time.Now())
+		next, problem := w.step(files.Get(read, clusterKey, p.Env.OwnKeyPath()), time.Now())
 		p.reportKey(w.reported)
 		if problem != "" {
 			p.Log.Error().Msgf("%s; the previous cluster key stays in force", problem)

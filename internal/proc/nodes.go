@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/internal/base/plaintext"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
@@ -129,6 +130,11 @@ func (p *Process) watchNodes(ctx context.Context) error {
 	if p.refused != nil {
 		w.inForce = p.refused
 	}
+	var file folder.Memo[nodesState]
+	read := func() (nodesState, bool) {
+		s := readNodes(p.Env.Config)
+		return s, s.problem == "" && !s.away
+	}
 	tick := NewTicker(nodesInterval)
 	defer tick.Stop()
 	for {
@@ -137,7 +143,7 @@ func (p *Process) watchNodes(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		nodes, changed, problem := w.step(readNodes(p.Env.Config), time.Now())
+		nodes, changed, problem := w.step(file.Get(read, p.Env.Config, filepath.Join(p.Env.Config, confdir.NodesFile)), time.Now())
 		p.reportNodes(w.reported)
 		if problem != "" {
 			p.Log.Error().Msgf("%s; the previous list of nodes stays in force", problem)

@@ -23,7 +23,7 @@ func Yields(name string) bool {
 	return slices.Contains([]string{"domain", "grpc", "mqtt", "websocket"}, name)
 }
 
-// Finder finds plugins in folders, in the order of Dirs. It caches nothing, so new and removed plugins are noticed at once.
+// Finder finds plugins in folders, in the order of Dirs. It caches nothing; a Runner does (listing.go).
 // A search costs two system calls per folder and two for the file, some hundredths of what starting the plugin costs
 // (BenchmarkFind).
 type Finder struct {
@@ -69,11 +69,18 @@ func (f Finder) Find(name string) (string, error) {
 // Plugins lists the names (without "check_") of all plugins that can run now: sorted, each once, at most events.MaxPlugins.
 // A missing folder has none.
 func (f Finder) Plugins() []string {
-	var names []string
+	names, _, _ := f.list()
+	return names
+}
+
+// list is Plugins, and also returns the paths of the plugins that can't run. complete is false if a folder can't be read.
+func (f Finder) list() (names, unusable []string, complete bool) {
+	complete = true
 	seen := map[string]bool{}
 	for _, dir := range f.Dirs {
 		entries, err := os.ReadDir(dir)
 		if err != nil {
+			complete = complete && errors.Is(err, fs.ErrNotExist)
 			continue // most hosts lack one of the folders; Find names them in its errors
 		}
 		for _, e := range entries {
@@ -82,13 +89,15 @@ func (f Finder) Plugins() []string {
 				continue
 			}
 			seen[name] = true // As for Find, the first folder decides.
-			if events.ValidatePlugin(name) == nil && child.Executable(filepath.Join(dir, e.Name())) == nil {
+			if path := filepath.Join(dir, e.Name()); events.ValidatePlugin(name) == nil && child.Executable(path) == nil {
 				names = append(names, name)
+			} else {
+				unusable = append(unusable, path)
 			}
 		}
 	}
 	slices.Sort(names)
-	return names[:min(len(names), events.MaxPlugins)]
+	return names[:min(len(names), events.MaxPlugins)], unusable, complete
 }
 
 // notFound returns the error for a missing plugin, with the folders that were searched.

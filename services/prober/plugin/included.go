@@ -77,7 +77,14 @@ func (r *Runner) find(name string) (string, error) {
 	if name == events.WebPlugin || name == events.RestrictedPlugin || name == frames.Trace {
 		return r.includedProgram()
 	}
-	return r.Find(name)
+	if path := r.listing.path(name); path != "" {
+		return path, nil
+	}
+	path, err := r.Find(name)
+	if err == nil && r.programs.at(path).program != "" {
+		r.listing.found(name, path)
+	}
+	return path, err
 }
 
 // includedProgram returns the program that has the included plugins. It prefers the one behind their links, which spares a second
@@ -100,7 +107,7 @@ func (r *Runner) includedProgram() (string, error) {
 
 // Plugins lists the plugins that can run now, as Finder does, and the reserved ones for web checks and for the checks of editors.
 func (r *Runner) Plugins() []string {
-	names := r.Finder.Plugins()
+	names := r.listing.plugins(r.Finder)
 	if _, err := r.includedProgram(); err == nil {
 		names = append(names, events.RestrictedPlugin, events.WebPlugin)
 		slices.Sort(names)

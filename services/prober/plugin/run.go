@@ -56,6 +56,7 @@ type Runner struct {
 	// portable makes Run use os/exec. It is set if the kernel has no process descriptors.
 	portable atomic.Bool
 	programs programs
+	listing  listing
 	kills    oomKills
 	resident *resident // nil without Options.Resident
 	buffers  sync.Pool
