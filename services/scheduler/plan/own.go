@@ -77,7 +77,7 @@ func NewOwn(node string, wall time.Time) *Own {
 // Use switches to another plan. What was due before is due by the old one.
 func (o *Own) Use(p *Plan, now, wall time.Time) {
 	o.queueDue(now, wall)
-	o.waiting = slices.DeleteFunc(o.waiting, func(w overdue) bool { l := o.find(w.Check); return l == nil || l.covers(&w) })
+	o.forgetArrived()
 	o.plan = p.Of(o.node)
 	runs := make([]run, 0, o.plan.Len())
 	for _, w := range o.plan.wheels {
@@ -96,6 +96,11 @@ func (o *Own) Use(p *Plan, now, wall time.Time) {
 		}
 	}
 	o.history = history
+}
+
+// forgetArrived stops waiting for the jobs that have arrived, and for those of checks that the node no longer runs.
+func (o *Own) forgetArrived() {
+	o.waiting = slices.DeleteFunc(o.waiting, func(w overdue) bool { l := o.find(w.Check); return l == nil || l.covers(&w) })
 }
 
 // find returns what is known about the jobs of a check; nil if the node doesn't run it.
@@ -132,6 +137,7 @@ func (o *Own) Missing(now, wall time.Time) (jobs []events.Job) {
 		}
 	}
 	o.waiting = slices.Delete(o.waiting, 0, n)
+	o.forgetArrived() // Otherwise the caller would wake up for each of them.
 	return jobs
 }
 

@@ -9,6 +9,9 @@ const together = 16
 // windows are the possible lengths besides the Grid's, of which all are multiples. The longest delays jobs by a fifth of Grace at most.
 var windows = []time.Duration{Grace / 5, 100 * time.Millisecond, 40 * time.Millisecond}
 
+// loneWindow is one more length for a single node, whose jobs cross no network.
+const loneWindow = Grace / 2
+
 // windowOf returns how long the windows of these wheels are, if so many nodes share the runs.
 func windowOf(wheels []wheel, nodes int) time.Duration {
 	perSecond, shortest := 0.0, time.Duration(1<<63-1)
@@ -18,7 +21,11 @@ func windowOf(wheels []wheel, nodes int) time.Duration {
 		shortest = min(shortest, interval)
 	}
 	perSecond /= float64(max(nodes, 1))
-	for _, w := range windows {
+	possible := windows
+	if nodes == 1 {
+		possible = append([]time.Duration{loneWindow}, windows...)
+	}
+	for _, w := range possible {
 		if 20*w <= shortest && perSecond*w.Seconds() <= together {
 			return w
 		}

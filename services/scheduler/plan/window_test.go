@@ -43,6 +43,15 @@ func TestWindowsOfJobs(t *testing.T) {
 	})
 }
 
+func TestALoneNodeHasLongerWindows(t *testing.T) {
+	t.Parallel()
+	for interval, want := range map[time.Duration]time.Duration{time.Minute: Grace / 2, 5 * time.Second: Grace / 5} {
+		if got := planOf([]events.Definition{definition("h.example.com", "ssh", interval)}, []string{"paris"}).window; got != want {
+			t.Errorf("with an interval of %v, windows have %v, want %v", interval, got, want)
+		}
+	}
+}
+
 func TestWindowLength(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
