@@ -359,7 +359,7 @@ OUTAGES ?= 100
 COMMA   := ,
 
 .PHONY: bench
-bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail (85 minutes)
+bench: ## measure: running a plugin, dmonitor beside similar programs, idle nodes, from a FAIL to the mail, every command and page (90 minutes)
 	@.ci/need cc=gcc dig=bind9-dnsutils ss=iproute2
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(ROUNDS)),-short) -benchtime $(ROUNDS)x -timeout 30m ./tests/bench/runner
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . $(if $(filter 1,$(TENS)),-short) -benchtime $(TENS)x -timeout 60m ./tests/bench/pipeline
@@ -367,6 +367,7 @@ bench: ## measure: running a plugin, dmonitor beside similar programs, idle node
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 60m ./tests/bench/telling
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime $(OUTAGES)x -timeout 30m ./tests/bench/alerts
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x ./services/mailer/outbox
+	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 30m ./tests/bench/wide $(if $(filter 1,$(TENS)),-hosts 100)
 	$(GO) test -v $(TESTFLAGS) -run '^$$' -bench . -benchtime 1x -timeout 60m ./tests/bench/size $(if $(filter 1,$(TENS)),-sizes 500 -window 2s,-sizes 2000$(COMMA)20000$(COMMA)100000)
 
 .PHONY: bench-far
