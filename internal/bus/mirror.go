@@ -14,6 +14,7 @@ type mirror[T any] struct{ last atomic.Pointer[reflection[T]] }
 // A reflection is one reading. It never changes, so readers at the same time needn't wait for each other.
 type reflection[T any] struct {
 	mark Bookmark
+	at   time.Time
 	all  []T
 }
 
@@ -25,12 +26,20 @@ type reading[T any] struct {
 	add             func(all []T, more []stored) []T      // may change all
 }
 
+// seesAllWithin is how often a mirror has to be read to see each message. In a flood, the events of an alert may be removed an hour after its end.
+const seesAllWithin = 30 * time.Minute
+
 // read returns the present state. Nobody may change it.
 func (m *mirror[T]) read(ctx context.Context, b *Bus, r reading[T]) ([]T, error) {
-	next := reflection[T]{mark: Bookmark{Stream: r.stream, Pattern: r.pattern, Patience: r.patience, used: r.patience > 0}}
+	next := reflection[T]{mark: Bookmark{Stream: r.stream, Pattern: r.pattern, used: r.patience > 0}}
 	if last := m.last.Load(); last != nil {
 		next = *last
 	}
+	next.mark.Patience = r.patience
+	if time.Since(next.at) > seesAllWithin {
+		next.mark.Patience = 0
+	}
+	next.at = time.Now()
 	var more []stored
 	news, err := b.Follow(ctx, &next.mark, func() (newest Entry, err error) {
 		next.all = nil

@@ -126,6 +126,8 @@ type Bus struct {
 	troubles mirror[stored] // the last of each subject
 	openings mirror[stored] // of the outages that are open
 
+	sendingOpen sync.Mutex // held by sendOpen
+
 	recentOutages, recentDeliveries recent
 	decoded                         decodedOutages
 

@@ -48,7 +48,9 @@ func (b *Bus) LastOutagesSince(ctx context.Context, since time.Time) (map[events
 func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) {
 	openings, err := b.openings.read(ctx, b, reading[stored]{
 		stream: events.StreamOutages, pattern: events.AllPropose, patience: ExpiredFor, add: stillOpen,
-		whole: func(handle func(stored) error) error { return b.readLast(ctx, events.StreamOutages, events.AllPropose, handle) },
+		whole: func(handle func(stored) error) error {
+			return b.readLast(ctx, events.StreamOutages, events.AllPropose, handle)
+		},
 	})
 	if err != nil {
 		return nil, err
@@ -73,17 +75,24 @@ func stillOpen(openings, more []stored) []stored {
 	return slices.Collect(maps.Values(open))
 }
 
-// sendOpen answers a StatesRequest with Open. It sends nothing if it can't read the log.
+// sendOpen answers a StatesRequest with Open. If it can't read the log, its answer lacks HasOpen.
 func (b *Bus) sendOpen(_ events.StatesRequest, send func(part *events.States, more bool) error) error {
-	ctx, stop := context.WithTimeout(b.closing, callWait)
-	defer stop()
-	open, err := b.readOpen(ctx)
-	if err != nil {
+	if err := send(&events.States{Node: b.o.Node}, true); err != nil { // The asker then waits for the rest.
 		return err
 	}
-	answer := events.States{Node: b.o.Node, HasOpen: true}
-	for _, c := range open {
-		answer.Open = append(answer.Open, events.LoggedOutage(c))
+	b.sendingOpen.Lock() // In a storm, each answer takes much memory.
+	defer b.sendingOpen.Unlock()
+	ctx, stop := context.WithTimeout(b.closing, time.Minute) // Even if the asker has given up, the next one needn't wait.
+	defer stop()
+	open, readErr := b.readOpen(ctx)
+	for some := range slices.Chunk(slices.Collect(maps.Values(open)), pageMsgs) {
+		part := events.States{Node: b.o.Node}
+		for _, c := range some {
+			part.Open = append(part.Open, events.LoggedOutage(c))
+		}
+		if err := send(&part, true); err != nil {
+			return err
+		}
 	}
-	return send(&answer, false)
+	return send(&events.States{Node: b.o.Node, HasOpen: readErr == nil}, false)
 }

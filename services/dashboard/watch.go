@@ -181,7 +181,7 @@ func (w *watcher) follow(ctx context.Context) error {
 	case <-ctx.Done():
 		return nil
 	}
-	w.read(ctx, w.bus.OpenOutages)
+	w.read(ctx)
 	busy.Go(func() { w.followDiagnoses(ctx) })
 	<-asked // The first page must show urgent problems, too.
 	w.mu.Lock()
@@ -209,10 +209,10 @@ func (w *watcher) refresh(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-w.missed:
-			w.read(ctx, w.bus.LastOutages) // The end of an outage may have been missed for days.
+			w.read(ctx)
 			rest = w.readRecent(ctx, rest)
 		case <-reread.C:
-			w.read(ctx, w.bus.OpenOutages)
+			w.read(ctx)
 		case <-tick.C:
 			if w.idle() {
 				return
