@@ -23,9 +23,9 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/progress"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/single"
 	"github.com/dmonitor/dmonitor/internal/base/resolvers"
-	"github.com/dmonitor/dmonitor/cmd/dmonitor/progress"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/plugins"
@@ -162,8 +162,8 @@ func (a *app) main(args []string) int {
 		limitMemory()
 		return a.exitCode(run(a))
 	}
-	if isTerminal(a.stderr) && !c.keepsTerminal(k.Command()) {
-		line := progress.Start(os.Stderr)
+	if isTerminal(a.stderr) && !c.keepsTerminal(k.Command()) && !slices.Contains(args, "-") { // With "-", somebody may be typing.
+		line := progress.Start(os.Stderr, progress.HasTerminal)
 		defer line.Stop()
 		a.stdout, a.stderr = line.Before(os.Stdout), line.Before(os.Stderr)
 	}

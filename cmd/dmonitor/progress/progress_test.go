@@ -21,12 +21,13 @@ func TestProgress(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer terminal.Close()
-			line := Start(terminal)
+			line := Start(terminal, func() bool { return true })
+			fmt.Fprint(line.Before(terminal), "reading\n")
 			time.Sleep(takes)
 			fmt.Fprint(line.Before(terminal), "done")
 			time.Sleep(time.Minute) // It may wait for an answer now.
 			line.Stop()
-			if got, err := os.ReadFile(terminal.Name()); err != nil || string(got) != want {
+			if got, err := os.ReadFile(terminal.Name()); err != nil || string(got) != "reading\n"+want {
 				t.Errorf("after %v: %q, %v; want %q", takes, got, err, want)
 			}
 		})
