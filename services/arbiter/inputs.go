@@ -63,7 +63,8 @@ func (a *Arbiter) subscribe(ctx context.Context) (stop func(), err error) {
 	if err := keep(bus.Subscribe(a.bus, events.AllFindings, a.findings.published)); err != nil {
 		return stop, err
 	}
-	if err := keep(a.statistics.answer(ctx, a.do, func() bool { return len(a.there.nodes) != 1 })); err != nil {
+	hasOthers := func() bool { return len(a.there.nodes) != 1 || time.Since(a.began) < heardAfter }
+	if err := keep(a.statistics.answer(ctx, a.do, hasOthers)); err != nil {
 		return stop, err
 	}
 	if err := keep(a.bus.AnswerStates(func(r events.StatesRequest, send func(*events.States, bool) error) error {

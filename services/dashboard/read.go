@@ -80,7 +80,7 @@ func (w *watcher) readAlerts(ctx context.Context) {
 
 // read passes to the board what the logs contain about the last day, and about older outages that are still open. If a log can't be
 // read, the page shows the rest, and read tries again later.
-func (w *watcher) read(ctx context.Context, lastOutages func(context.Context) (map[events.Check]bus.Committed, error)) {
+func (w *watcher) read(ctx context.Context) {
 	since := w.now().Add(-board.ShownFor)
 	update := func(f func(*board.Board)) {
 		w.update(func(b *board.Board) bool { f(b); return false })
@@ -96,13 +96,11 @@ func (w *watcher) read(ctx context.Context, lastOutages func(context.Context) (m
 	}
 	oldest := since
 	try("the outages", func(ctx context.Context) error {
-		last, err := lastOutages(ctx)
+		open, err := w.bus.OpenOutages(ctx)
 		update(func(b *board.Board) {
-			for _, o := range last {
-				if o.Event == events.Opened || o.Time.After(since) {
-					b.Outage(&o.Outage)
-				}
-				if o.Event == events.Opened && o.Opened.Before(oldest) {
+			for _, o := range open {
+				b.Outage(&o.Outage)
+				if o.Opened.Before(oldest) {
 					oldest = o.Opened.Add(-time.Minute)
 				}
 			}

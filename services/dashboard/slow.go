@@ -52,7 +52,7 @@ func (s *slow[V]) get(over <-chan struct{}, q question[V]) (value V, known bool,
 	if begins {
 		s.begin(over, a, q)
 	}
-	if reading := a.reading; reading != nil && (begins || !a.known) {
+	if reading := a.reading; reading != nil && (begins || !a.known || q.awaited != nil) {
 		impatient := time.After(slowPatience)
 		if q.awaited != nil {
 			impatient = nil

@@ -138,7 +138,7 @@ func vetPages(cat events.Catalog, checks []Confirmed, group string) error {
 			maps.DeleteFunc(left, func(host string, _ bool) bool { return moves[host] && cat.Joined.Has(old, host) })
 			isEmptied := len(left) == 0 && len(cat.Groups[old]) > 0
 			if isEmptied && !slices.Contains(shown, group) {
-				return refusal.Newf(refusal.Conflict, "the status page %q shows @%s, which would have no hosts; first add the new group to its file %s/%s/page, or remove that page",
+				return refusal.Newf(refusal.Conflict, "the status page %q shows @%s, which would have no hosts; first name their new group in %s/%s/page, or remove that page",
 					page.Title, old, confdir.StatusDir, page.Name)
 			}
 		}

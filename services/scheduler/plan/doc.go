@@ -12,7 +12,7 @@
 //   - Due moments lie on a grid of 20 ms (Grid). So the scheduler, the bus and the probers wake up once for everything that is
 //     due in that time, which is cheaper than once for each job. A prober that starts many plugins at once has warm caches. In
 //     an interval of 100 ms or more, 20 ms make no noticeable difference.
-//   - Jobs are published up to 200 ms after they are due, if a node would otherwise get them one by one (Wake). That changes no
+//   - Jobs are published up to 200 ms, or 500 ms on a single node, after they are due, if a node would otherwise get them one by one (Wake). That changes no
 //     due moment.
 //   - Windows of Take don't overlap and leave no gap: Take(a, b) and Take(b, c) together are Take(a, c).
 //

@@ -118,5 +118,4 @@ func (e *estate) start(files map[string]string, hosts int) {
 	e.node.Start()
 	e.node.AwaitReady()
 	e.token = e.node.Token()
-	e.device = e.node.LogIn(e.token)
 }

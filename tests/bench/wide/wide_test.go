@@ -31,11 +31,15 @@ func TestMain(m *testing.M) { rig.Main(m) }
 // timing is how long a call took, in units: the time of status in the same estate.
 type timing struct{ best, first float64 }
 
+// firstOverview also pays for what the web page keeps in memory while somebody uses it.
+var firstOverview = call{"GET /", "/ for the first time", 5}
+
 func BenchmarkEverything(b *testing.B) {
 	calls := allCalls(b)
 	for b.Loop() {
 		small, smallUnit := measure(b, *smallSize, calls)
 		large, largeUnit := measure(b, 10**smallSize, calls)
+		calls := append(slices.Clone(calls), firstOverview)
 		worst := func(c call) float64 { return max(small[c].best, large[c].best) }
 		slices.SortStableFunc(calls, func(x, y call) int { return cmp.Compare(worst(y)/y.units, worst(x)/x.units) })
 		w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0) // A benchmark's own log would be cut.
@@ -54,7 +58,9 @@ func measure(b *testing.B, hosts int, calls []call) (all map[call]timing, unit t
 	b.Helper()
 	e := newEstate(b, hosts)
 	defer e.node.Stop()
-	took := map[call][]time.Duration{}
+	began := time.Now()
+	e.device = e.node.LogIn(e.token) // That ends on the overview.
+	took := map[call][]time.Duration{firstOverview: {time.Since(began)}}
 	for _, c := range calls {
 		for try := range 3 {
 			began := time.Now()
