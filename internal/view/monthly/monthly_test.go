@@ -3,6 +3,7 @@ package monthly_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 	"time"
