@@ -2,14 +2,14 @@ package events
 
 // A report or a status page reads tens of thousands of summaries.
 
-func (all *Summaries) parseJSON(data []byte) bool {
-	s := scanner{rest: data, ok: true}
-	all.V = s.integer(`{"v":`)
-	all.Period = Period(s.text(`,"period":`))
-	all.Part = s.integer(`,"part":`)
-	all.From = s.time(`,"from":`)
-	all.Checks = listOf(&s, `,"checks":`, func() Summary { return s.summary(all.Period) })
-	return s.end()
+func (s *Summaries) parseJSON(data []byte) bool {
+	in := scanner{rest: data, ok: true}
+	s.V = in.integer(`{"v":`)
+	s.Period = Period(in.text(`,"period":`))
+	s.Part = in.integer(`,"part":`)
+	s.From = in.time(`,"from":`)
+	s.Checks = listOf(&in, `,"checks":`, func() Summary { return in.summary(s.Period) })
+	return in.end()
 }
 
 // listOf returns a list whose items are read by item. An empty one isn't nil.

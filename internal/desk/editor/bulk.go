@@ -95,8 +95,8 @@ func (e *Editor) Apply(ctx context.Context, who access.Person, action Action, va
 		if err != nil {
 			return nil, nil, err
 		}
-		if why := vetPages(cat, checks, value); why != nil {
-			return nil, []Result{{Name: checks[0].Check, Refused: why}}, nil
+		if refused = vetPages(cat, checks, value); len(refused) > 0 {
+			return nil, refused, nil
 		}
 	}
 	var changes []Change
@@ -126,7 +126,7 @@ func (e *Editor) Apply(ctx context.Context, who access.Person, action Action, va
 
 // vetPages refuses to move all hosts out of a group that a status page shows, unless that page shows their new group, too. Somebody who renames
 // a group would blank her customer's page.
-func vetPages(cat events.Catalog, checks []Confirmed, group string) error {
+func vetPages(cat events.Catalog, checks []Confirmed, group string) (refused []Result) {
 	moves := map[string]bool{}
 	for _, c := range checks {
 		moves[strings.ToLower(c.Host)] = true
@@ -138,8 +138,9 @@ func vetPages(cat events.Catalog, checks []Confirmed, group string) error {
 			maps.DeleteFunc(left, func(host string, _ bool) bool { return moves[host] && cat.Joined.Has(old, host) })
 			isEmptied := len(left) == 0 && len(cat.Groups[old]) > 0
 			if isEmptied && !slices.Contains(shown, group) {
-				return refusal.Newf(refusal.Conflict, "the status page %q shows @%s, which would have no hosts; first name their new group in %s/%s/page, or remove that page",
+				why := refusal.Newf(refusal.Conflict, "the status page %q shows @%s, which would have no hosts; first name their new group in %s/%s/page, or remove that page",
 					page.Title, old, confdir.StatusDir, page.Name)
+				return []Result{{Name: checks[0].Check, Refused: why}}
 			}
 		}
 	}

@@ -108,7 +108,7 @@ func httpCheck(port, path string) string {
 
 func (e *estate) start(files map[string]string, hosts int) {
 	b := e.b
-	data, err := os.MkdirTemp("/dev/shm", "dmonitor-wide-") //nolint:usetesting // rig.WriteHistory wants it in memory
+	data, err := os.MkdirTemp("/dev/shm", "dmonitor-wide-") // rig.WriteHistory wants it in memory.
 	must(b, err)
 	b.Cleanup(func() { os.RemoveAll(data) })
 	rig.WriteHistory(b, data, hosts, 365)
