@@ -254,12 +254,7 @@ type resolvedKey struct{ page, component string }
 
 // SetCatalog sets Catalog, and looks up the checks of its components once: there may be 100,000 to search.
 func (f *Facts) SetCatalog(cat events.Catalog) {
-	f.Catalog, f.resolved = cat, map[resolvedKey]resolved{}
-	f.byHost = map[string][]events.Check{}
-	for check := range cat.Checks {
-		host := strings.ToLower(check.Host)
-		f.byHost[host] = append(f.byHost[host], check)
-	}
+	f.Catalog, f.resolved, f.byHost = cat, map[resolvedKey]resolved{}, byHost(cat)
 	for i, p := range cat.Pages {
 		for _, c := range p.Components {
 			f.resolved[resolvedKey{p.Name, c.Name}] = f.resolve(&cat.Pages[i], c)
@@ -276,11 +271,16 @@ func (f *Facts) resolve(page *events.StatusPage, c events.Component) resolved {
 	return resolved{checks, digest(texts), groupsOf(f.Catalog, c)}
 }
 
-// ChecksOf returns the checks that count for a component, sorted.
-func ChecksOf(cat events.Catalog, c events.Component) []events.Check {
-	return (&Facts{Catalog: cat}).checksOf(c)
+func byHost(cat events.Catalog) map[string][]events.Check {
+	all := map[string][]events.Check{}
+	for check := range cat.Checks {
+		host := strings.ToLower(check.Host)
+		all[host] = append(all[host], check)
+	}
+	return all
 }
 
+// checksOf returns the checks that count for a component, sorted.
 func (f *Facts) checksOf(c events.Component) (all []events.Check) {
 	for _, pattern := range c.Checks {
 		one, err := events.ParseCheck(pattern)

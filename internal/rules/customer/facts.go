@@ -46,7 +46,7 @@ type Facts struct {
 	Memberships membership.History // only the first Record of a page needs them
 
 	resolved map[resolvedKey]resolved
-	byHost   map[string][]events.Check // the checks of Catalog, by their hosts in lower case; nil without SetCatalog
+	byHost   map[string][]events.Check // the checks of Catalog, by their hosts in lower case; nil without SetCatalog or Foresee
 }
 
 // Outage is the time in which a check was down.

@@ -67,13 +67,16 @@ const (
 // Foresee returns what a silence means for customers, whether it is stored or not. It needs only Now, Catalog and Silences. Without a status
 // page it returns nothing, unless the reason is public. mayAnnounce says that the person may write a public reason.
 func (f *Facts) Foresee(s events.Silence, mayAnnounce bool) (all []Outlook) {
+	if f.byHost == nil && len(f.Catalog.Pages) > 0 {
+		f.byHost = byHost(f.Catalog)
+	}
 	effectOn := f.effects(s)
 	for _, p := range f.Catalog.Pages {
 		var order []effect
 		affected := map[effect][]events.Component{}
 		for _, c := range p.Components {
 			var e effect
-			for _, check := range ChecksOf(f.Catalog, c) {
+			for _, check := range f.checksOf(c) {
 				if one := effectOn(check); one.cause > e.cause {
 					e = one
 				}

@@ -18,11 +18,11 @@ type Audience struct {
 
 // AudienceOf reads the pages of a catalog.
 func AudienceOf(cat events.Catalog, now time.Time) *Audience {
-	facts := Facts{Catalog: cat}
+	facts := Facts{Catalog: cat, byHost: byHost(cat)}
 	a := &Audience{calendar: facts.calendar(now), shown: map[string]bool{}, above: map[string][]interval{}}
 	for _, p := range cat.Pages {
 		for _, c := range p.Components {
-			for _, host := range hostsOf(cat, c) {
+			for _, host := range facts.hostsOf(c) {
 				a.shown[host] = true
 			}
 		}
@@ -38,11 +38,11 @@ func AudienceOf(cat events.Catalog, now time.Time) *Audience {
 }
 
 // hostsOf returns the hosts of a component's checks. If there are senders, a name that is no check may be that of an alert.
-func hostsOf(cat events.Catalog, c events.Component) (hosts []string) {
-	for _, check := range ChecksOf(cat, c) {
+func (f *Facts) hostsOf(c events.Component) (hosts []string) {
+	for _, check := range f.checksOf(c) {
 		hosts = append(hosts, check.Host)
 	}
-	if len(cat.Inbound) == 0 {
+	if len(f.Catalog.Inbound) == 0 {
 		return hosts
 	}
 	for _, pattern := range c.Checks {

@@ -23,6 +23,10 @@ func (w Words) Say(k Key, values ...string) string {
 	if base, _, _ := strings.Cut(w.Language, "-"); base == "de" {
 		text = texts[k].de
 	}
+	text = cmp.Or(w.Own[string(k)], text)
+	if len(values) == 0 {
+		return text
+	}
 	pairs := make([]string, len(values))
 	for i, v := range values {
 		pairs[i] = v
@@ -30,7 +34,7 @@ func (w Words) Say(k Key, values ...string) string {
 			pairs[i] = "{" + v + "}"
 		}
 	}
-	return strings.NewReplacer(pairs...).Replace(cmp.Or(w.Own[string(k)], text))
+	return strings.NewReplacer(pairs...).Replace(text)
 }
 
 // List returns names as part of a sentence: "Web, Search and Cards".
