@@ -185,29 +185,22 @@ type incidentListCmd struct {
 
 // Run lists incidents.
 func (c incidentListCmd) Run(a *app) error {
-	b, _, err := a.connect()
+	b, env, err := a.connect()
 	if err != nil {
 		return err
 	}
 	defer closeBus(b)
-	pages, err := incident.NewDesk(b, time.Now).Pages(a.ctx)
-	if err != nil {
-		return logGone(err)
-	}
-	all := customer.Incidents(pages, c.All)
 	if c.ID != "" {
-		one, err := customer.FindIncident(pages, c.ID)
-		if err != nil {
-			return hintError{err, "dmonitor incident list --all lists the incidents"}
-		}
-		all = []customer.Incident{one}
+		return c.show(a, b)
 	}
-	switch {
+	operator, _ := operatorOf(env) // The command has connected with these credentials.
+	list, err := incident.AskList(a.ctx, b, cmp.Or(operator, a.person()), c.All)
+	switch all := list.Incidents; {
+	case err != nil:
+		return logGone(err)
 	case c.JSON:
 		return printJSON(a.stdout, all, nil)
-	case c.ID != "":
-		a.printIncident(&all[0])
-	case len(pages) == 0:
+	case list.Pages == 0:
 		fmt.Fprintln(a.stdout, "no status pages; describe one in status.d/NAME/page")
 	case len(all) == 0:
 		fmt.Fprintln(a.stdout, "no incidents")
@@ -218,5 +211,21 @@ func (c incidentListCmd) Run(a *app) error {
 		}
 		table(a.stdout, []string{"ID", "PAGE", "STATUS", "BEGAN", "TITLE"}, rows)
 	}
+	return nil
+}
+
+func (c incidentListCmd) show(a *app, b *bus.Bus) error {
+	pages, err := incident.NewDesk(b, time.Now).Pages(a.ctx)
+	if err != nil {
+		return logGone(err)
+	}
+	one, err := customer.FindIncident(pages, c.ID)
+	if err != nil {
+		return hintError{err, "dmonitor incident list --all lists the incidents"}
+	}
+	if c.JSON {
+		return printJSON(a.stdout, []customer.Incident{one}, nil)
+	}
+	a.printIncident(&one)
 	return nil
 }

@@ -30,7 +30,7 @@ const (
 	RecordUpdate      RecordKind = "update"      // what a person wrote about an incident
 	RecordMaintenance RecordKind = "maintenance" // public maintenance that has begun
 
-	SubjectIncident = "_dmonitor.incident." // + <operator>: a request to write about an incident; one node answers
+	SubjectIncident = "_dmonitor.incident." // + <operator>: a request to list incidents, or to write about one; one node answers
 	SubjectUpdated  = "_dmonitor.updated"   // an update was stored; no body
 
 	BulletinIncident BulletinKind = "incident" // for customers: an update of an incident, or the report of a status page

@@ -29,11 +29,11 @@ func (d incidents) list(ctx context.Context, c *call) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	pages, err := d.desk.Pages(ctx)
+	list, err := d.desk.List(ctx, all)
 	if err != nil {
 		return reply{}, err
 	}
-	return replyPage(c, customer.Incidents(pages, all), func(i customer.Incident) string { return newestFirst(i.Began, i.ID) })
+	return replyPage(c, list.Incidents, func(i customer.Incident) string { return newestFirst(i.Began, i.ID) })
 }
 
 func (d incidents) show(ctx context.Context, c *call) (reply, error) {
