@@ -83,7 +83,9 @@ func ReadInventory(ctx context.Context, b *bus.Bus, pattern string, wrong bool, 
 func InventoryOf(k *Known, silent []events.Silence, now time.Time) Inventory {
 	i := Inventory{Catalog: k.Catalog, listed: k.listed, Silences: silent, Several: k.Several, Board: k.Board(now)}
 	for _, s := range silent {
-		i.Board.Silence(s)
+		if s.Until.After(now) { // Each is compared with every check, and a year has many.
+			i.Board.Silence(s)
+		}
 	}
 	return i
 }

@@ -6,11 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/base/folder"
 	"github.com/dmonitor/dmonitor/internal/bus"
@@ -103,16 +104,27 @@ func currentFacts(ctx context.Context, b *bus.Bus, cat events.Catalog) (customer
 	return f, err
 }
 
+// writesAtOnce lets files share the syncs of the disk. Each component has a badge.
+const writesAtOnce = 16
+
 // Export writes the files of a page into a folder, each whole or not at all, and removes the badges of former components. It refuses a folder
 // with the first page of another site.
 func Export(dir string, files map[string][]byte) error {
 	if old, err := os.ReadFile(filepath.Join(dir, site.Index)); err == nil && !site.IsPage(old) {
 		return fmt.Errorf("%s has the %s of another site: choose an empty folder", dir, site.Index)
 	}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := replace(filepath.Join(dir, name), files[name]); err != nil {
-			return fmt.Errorf("export %s: %w", name, err)
-		}
+	var writes errgroup.Group
+	writes.SetLimit(writesAtOnce)
+	for name, data := range files {
+		writes.Go(func() error {
+			if err := replace(filepath.Join(dir, name), data); err != nil {
+				return fmt.Errorf("export %s: %w", name, err)
+			}
+			return nil
+		})
+	}
+	if err := writes.Wait(); err != nil {
+		return err
 	}
 	for _, name := range ownBadges(dir) {
 		if files[name] == nil { // It would stay green for ever.
