@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -114,8 +115,12 @@ func (e *estate) start(files map[string]string, hosts int) {
 	rig.WriteHistory(b, data, hosts, 365)
 	e.node = rig.NewNodes(b, 1, files, "DMONITOR_DATA="+data, "DMONITOR_SMTP_URL="+rig.NewPost(b, 1).URL(0), "DMONITOR_MAIL_FROM=dmonitor@example.com")[0]
 	e.node.WritePrivate("secrets.d/ping", strings.Repeat("a", 40))
-	e.words["ETC"] = e.node.Etc()
+	e.words["FILES"] = b.TempDir()
+	for name, text := range files {
+		rig.Write(b, filepath.Join(e.words["FILES"], name), text)
+	}
 	e.node.Start()
 	e.node.AwaitReady()
-	e.token = e.node.Token()
+	token, _, _ := e.node.RunAll("creds", "token", "rig")
+	e.token = strings.TrimSpace(token)
 }

@@ -92,15 +92,20 @@ func (e *estate) do(name, line string) error {
 	e.calls++
 	e.words["N"] = strconv.Itoa(e.calls)
 	e.words["OUT"] = filepath.Join(filepath.Dir(e.node.Etc()), "out"+e.words["N"])
-	line = os.Expand(line, func(word string) string { return e.words[word] })
+	word := func(name string) string { return e.words[name] }
 	method, _, _ := strings.Cut(name, " ")
-	switch {
-	case method == "dmonitor":
-		_, errs, code := e.node.RunAll(strings.Fields(line)...)
+	if method == "dmonitor" {
+		args := strings.Fields(line)
+		for i := range args {
+			args[i] = os.Expand(strings.ReplaceAll(args[i], "_", " "), word)
+		}
+		_, errs, code := e.node.RunAll(args...)
 		if code > 1 || code == 1 && strings.Contains(errs, "dmonitor: ") { // Otherwise 1 means that something is down.
 			return fmt.Errorf("exit code %d: %s", code, errs)
 		}
 		return nil
+	}
+	switch line = os.Expand(line, word); {
 	case strings.HasPrefix(line, "/api/v1/"), line == "/metrics":
 		return e.request(method, line)
 	case method != http.MethodGet:
