@@ -127,6 +127,7 @@ type Bus struct {
 	openings mirror[stored] // of the outages that are open
 
 	sendingOpen sync.Mutex // held by sendOpen
+	keepsOpen   sync.Once  // starts keepOpen
 
 	recentOutages, recentDeliveries recent
 	decoded                         decodedOutages

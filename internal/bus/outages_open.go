@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -59,6 +60,15 @@ func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) 
 	return open, err
 }
 
+// keepOpen reads the news of the log so often that a question after a quiet night needn't read all of it.
+func (b *Bus) keepOpen() {
+	for sleep.For(b.closing, seesAllWithin/2) {
+		ctx, stop := context.WithTimeout(b.closing, time.Minute)
+		_, _ = b.readOpen(ctx) // After an error, the next question takes longer.
+		stop()
+	}
+}
+
 // stillOpen returns the openings that no end has followed. Their subjects tell that, so nothing is decoded.
 func stillOpen(openings, more []stored) []stored {
 	open := map[events.Check]stored{}
@@ -80,6 +90,7 @@ func (b *Bus) sendOpen(_ events.StatesRequest, send func(part *events.States, mo
 	if err := send(&events.States{Node: b.o.Node}, true); err != nil { // The asker then waits for the rest.
 		return err
 	}
+	b.keepsOpen.Do(func() { b.background(b.keepOpen) })
 	b.sendingOpen.Lock() // In a storm, each answer takes much memory.
 	defer b.sendingOpen.Unlock()
 	ctx, stop := context.WithTimeout(b.closing, time.Minute) // Even if the asker has given up, the next one needn't wait.

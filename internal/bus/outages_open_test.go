@@ -1,14 +1,18 @@
 package bus_test
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
+	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -54,6 +58,36 @@ func TestOpenOutagesAreNeverOld(t *testing.T) {
 	if len(reads) > 2 {
 		t.Errorf("one more question takes %d reads of the log", len(reads))
 	}
+}
+
+func TestManyOpenOutages(t *testing.T) {
+	t.Parallel()
+	c := bustest.New(t, 1)
+	sub, err := c.Bus(0).AnswerStates(nil)
+	must(t, err)
+	defer sub.Stop()
+	const many = 300 // more than a part of an answer has
+	for i := range many {
+		propose(t, c.Bus(0), opened(check(fmt.Sprint("www", i)), "n0"), 0)
+	}
+	wantOpen(t, c.Client(t), many)
+}
+
+// In a flood, the log loses the events of an alert an hour after its end.
+func TestAnEndThatTheLogHasLost(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b := faketime.Member(t).Bus(0)
+		www := opened(check("www.example.com"), "n0")
+		seq := propose(t, b, www, 0)
+		propose(t, b, opened(check("db.example.com"), "n0"), 0)
+		wantOpen(t, b, 2)
+		end := propose(t, b, closed(www), seq)
+		time.Sleep(time.Hour)
+		log, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
+		must(t, err)
+		must(t, errors.Join(log.DeleteMsg(t.Context(), seq), log.DeleteMsg(t.Context(), end)))
+		wantOpen(t, b, 1)
+	})
 }
 
 // A node of format 9 takes the request for one about the checks. Its answer doesn't mean that nothing is open.
