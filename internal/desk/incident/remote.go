@@ -45,7 +45,8 @@ func Ask(ctx context.Context, b *bus.Bus, operator string, r customer.Request) (
 	return done.Incident, err
 }
 
-// AskList is Desk.List for the command line. A node has most of it in memory; the logs are read only if none answers.
+// AskList is Desk.List for the command line. Any node may answer, and has most of it in memory. The logs are read if none does, or if
+// the person may not write about incidents: then the door refuses the request.
 func AskList(ctx context.Context, b *bus.Bus, operator string, all bool) (List, error) {
 	soon, stop := context.WithTimeout(ctx, listWait)
 	defer stop()
