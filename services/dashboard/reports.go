@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	reports "github.com/dmonitor/dmonitor/internal/rules/history/report"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -94,9 +95,11 @@ func (d *Dashboard) month(r *http.Request, awaited <-chan struct{}) (reportsData
 		return data, nil, nil
 	}
 	var catalog events.Catalog
-	data.Reading = !d.watch.withBoard(r.Context(), func(b *board.Board) { catalog = b.Known() })
-	if data.Reading {
-		return data, nil, nil
+	for began := time.Now(); !d.watch.withBoard(r.Context(), func(b *board.Board) { catalog = b.Known() }); {
+		if awaited == nil || time.Since(began) > slowLimit || !sleep.For(r.Context(), slowPatience) {
+			data.Reading = true
+			return data, nil, nil
+		}
 	}
 	name := data.Month
 	m, known, err := d.slow.months.get(d.over, question[*month]{key: name, fresh: 20 * time.Second, awaited: awaited, read: func(ctx context.Context) (*month, error) {

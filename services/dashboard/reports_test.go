@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -9,6 +10,18 @@ import (
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
+
+func TestADownloadWaitsForANodeThatStarts(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newStage(t, Options{})
+		s.d.watch.mu.Lock()
+		s.d.watch.patience = 0 // A page would say at once that the logs are still being read.
+		s.d.watch.mu.Unlock()
+		if got := s.get("/reports/download?format=csv&month=" + events.MonthOf(time.Now())); got.code != http.StatusOK {
+			t.Errorf("status %d", got.code)
+		}
+	})
+}
 
 // A customer has left, and her group is gone. She still gets her last report.
 func TestReportOfAFormerGroup(t *testing.T) {
