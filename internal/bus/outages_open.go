@@ -47,6 +47,7 @@ func (b *Bus) LastOutagesSince(ctx context.Context, since time.Time) (map[events
 }
 
 func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) {
+	b.keepsOpen.Do(func() { b.background(b.keepOpen) })
 	openings, err := b.openings.read(ctx, b, reading[stored]{
 		stream: events.StreamOutages, pattern: events.AllPropose, patience: ExpiredFor, add: stillOpen,
 		whole: func(handle func(stored) error) error {
@@ -90,7 +91,6 @@ func (b *Bus) sendOpen(_ events.StatesRequest, send func(part *events.States, mo
 	if err := send(&events.States{Node: b.o.Node}, true); err != nil { // The asker then waits for the rest.
 		return err
 	}
-	b.keepsOpen.Do(func() { b.background(b.keepOpen) })
 	b.sendingOpen.Lock() // In a storm, each answer takes much memory.
 	defer b.sendingOpen.Unlock()
 	ctx, stop := context.WithTimeout(b.closing, time.Minute) // Even if the asker has given up, the next one needn't wait.

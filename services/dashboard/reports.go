@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	reports "github.com/dmonitor/dmonitor/internal/rules/history/report"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/shifts"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -94,12 +93,10 @@ func (d *Dashboard) month(r *http.Request, awaited <-chan struct{}) (reportsData
 	if data.Problem != "" {
 		return data, nil, nil
 	}
-	var catalog events.Catalog
-	for began := time.Now(); !d.watch.withBoard(r.Context(), func(b *board.Board) { catalog = b.Known() }); {
-		if awaited == nil || time.Since(began) > slowLimit || !sleep.For(r.Context(), slowPatience) {
-			data.Reading = true
-			return data, nil, nil
-		}
+	catalog, ready := d.awaitCatalog(r.Context(), awaited)
+	if !ready {
+		data.Reading = true
+		return data, nil, nil
 	}
 	name := data.Month
 	m, known, err := d.slow.months.get(d.over, question[*month]{key: name, fresh: 20 * time.Second, awaited: awaited, read: func(ctx context.Context) (*month, error) {
@@ -118,6 +115,24 @@ func (d *Dashboard) month(r *http.Request, awaited <-chan struct{}) (reportsData
 		return data, nil, nil
 	}
 	return data, m, nil
+}
+
+// awaitCatalog returns the board's catalog. A download waits until the logs have been read; a page, whose awaited is nil, doesn't.
+func (d *Dashboard) awaitCatalog(ctx context.Context, awaited <-chan struct{}) (catalog events.Catalog, ready bool) {
+	for limit := time.After(slowLimit); ; {
+		ready = d.watch.withBoard(ctx, func(b *board.Board) { catalog = b.Known() })
+		if ready || awaited == nil {
+			return catalog, ready
+		}
+		select {
+		case <-time.After(slowPatience):
+			continue
+		case <-awaited:
+		case <-limit:
+		case <-d.over:
+		}
+		return catalog, false
+	}
 }
 
 func (d *Dashboard) reports(r *http.Request) (any, error) {
