@@ -124,7 +124,7 @@ type Bus struct {
 	farHours chan struct{} // one for each answer that is on its way from a far arbiter
 	silences mirror[events.Silence]
 	troubles mirror[stored] // the last of each subject
-	openings mirror[stored] // of the outages that are open
+	openings mirror[stored] // of the outages that are open, and the ends of the last minutes
 
 	sendingOpen sync.Mutex // held by sendOpen
 	keepsOpen   sync.Once  // starts keepOpen

@@ -20,8 +20,20 @@ const ExpiredFor = 12 * time.Hour
 // OpenOutages returns the event that opened each present outage. It is as current as the log, and needs no majority. To propose an event, use
 // LastOutage.
 func (b *Bus) OpenOutages(ctx context.Context) (map[events.Check]Committed, error) {
+	return b.openOutages(ctx, false)
+}
+
+// endsKept is how long a node remembers an end: the pause between two crashes, and much time for clocks that differ.
+const endsKept = 15 * time.Minute
+
+// OpenOrJustEnded is OpenOutages, and adds the last event of each check whose outage has ended in the last quarter of an hour.
+func (b *Bus) OpenOrJustEnded(ctx context.Context) (map[events.Check]Committed, error) {
+	return b.openOutages(ctx, true)
+}
+
+func (b *Bus) openOutages(ctx context.Context, withEnds bool) (map[events.Check]Committed, error) {
 	if !b.o.embeds() {
-		if s, err := b.AskStates(ctx, events.StatesRequest{Open: true}); err == nil && s.HasOpen {
+		if s, err := b.AskStates(ctx, events.StatesRequest{Open: true, Ended: withEnds}); err == nil && s.HasOpen {
 			open := make(map[events.Check]Committed, len(s.Open))
 			for _, o := range s.Open {
 				open[o.Check] = Committed(o)
@@ -29,7 +41,7 @@ func (b *Bus) OpenOutages(ctx context.Context) (map[events.Check]Committed, erro
 			return open, nil
 		}
 	}
-	return b.readOpen(ctx)
+	return b.readOpen(ctx, withEnds)
 }
 
 // LastOutagesSince is OpenOutages, and adds the last event of each check whose outage has ended since a time.
@@ -46,7 +58,7 @@ func (b *Bus) LastOutagesSince(ctx context.Context, since time.Time) (map[events
 	})
 }
 
-func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) {
+func (b *Bus) readOpen(ctx context.Context, withEnds bool) (map[events.Check]Committed, error) {
 	b.keepsOpen.Do(func() { b.background(b.keepOpen) })
 	openings, err := b.openings.read(ctx, b, reading[stored]{
 		stream: events.StreamOutages, pattern: events.AllPropose, patience: ExpiredFor, add: stillOpen,
@@ -57,7 +69,11 @@ func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) 
 	if err != nil {
 		return nil, err
 	}
-	open, _, err := outageLog.lastOf(b, each(openings))
+	wanted := slices.DeleteFunc(slices.Clone(openings), func(m stored) bool {
+		event, _, _ := events.ParseOutageSubject(m.subject) // stillOpen keeps no others
+		return event.Ends() && (!withEnds || time.Since(m.time) > endsKept)
+	})
+	open, _, err := outageLog.lastOf(b, each(wanted))
 	return open, err
 }
 
@@ -65,18 +81,18 @@ func (b *Bus) readOpen(ctx context.Context) (map[events.Check]Committed, error) 
 func (b *Bus) keepOpen() {
 	for sleep.For(b.closing, seesAllWithin/2) {
 		ctx, stop := context.WithTimeout(b.closing, time.Minute)
-		_, _ = b.readOpen(ctx) // After an error, the next question takes longer.
+		_, _ = b.readOpen(ctx, false) // After an error, the next question takes longer.
 		stop()
 	}
 }
 
-// stillOpen returns the openings that no end has followed. Their subjects tell that, so nothing is decoded.
+// stillOpen returns the openings that no end has followed, and the latest ends. Their subjects tell that, so nothing is decoded.
 func stillOpen(openings, more []stored) []stored {
 	open := map[events.Check]stored{}
 	for _, m := range slices.Concat(openings, more) {
 		switch event, check, err := events.ParseOutageSubject(m.subject); {
 		case err != nil:
-		case event == events.Opened:
+		case event == events.Opened, event.Ends() && time.Since(m.time) <= endsKept:
 			m.header = nil
 			open[check] = m
 		case event.Ends():
@@ -87,7 +103,7 @@ func stillOpen(openings, more []stored) []stored {
 }
 
 // sendOpen answers a StatesRequest with Open. If it can't read the log, its answer lacks HasOpen.
-func (b *Bus) sendOpen(_ events.StatesRequest, send func(part *events.States, more bool) error) error {
+func (b *Bus) sendOpen(r events.StatesRequest, send func(part *events.States, more bool) error) error {
 	if err := send(&events.States{Node: b.o.Node}, true); err != nil { // The asker then waits for the rest.
 		return err
 	}
@@ -95,7 +111,7 @@ func (b *Bus) sendOpen(_ events.StatesRequest, send func(part *events.States, mo
 	defer b.sendingOpen.Unlock()
 	ctx, stop := context.WithTimeout(b.closing, time.Minute) // Even if the asker has given up, the next one needn't wait.
 	defer stop()
-	open, readErr := b.readOpen(ctx)
+	open, readErr := b.readOpen(ctx, r.Ended)
 	for some := range slices.Chunk(slices.Collect(maps.Values(open)), pageMsgs) {
 		part := events.States{Node: b.o.Node}
 		for _, c := range some {

@@ -46,6 +46,9 @@ func TestOpenOutagesAreNeverOld(t *testing.T) {
 	both(2)
 	seq = propose(t, node, closed(www), seq)
 	both(1)
+	if last, err := command.OpenOrJustEnded(within(t)); err != nil || len(last) != 2 || last[www.Check].Event != events.Closed {
+		t.Errorf("with the ends: %v; %+v", err, last)
+	}
 	www.Outage = events.OutageID(www.Check, "another round")
 	www.ID = events.EventID(www.Outage, events.Opened)
 	propose(t, node, www, seq)

@@ -95,7 +95,7 @@ func justEnded(ctx context.Context, b *bus.Bus, pattern string, open []Outage, n
 	if err != nil {
 		return nil, err
 	}
-	last, err := b.LastOutagesSince(ctx, now.Add(-2*series.PauseLimit)) // Clocks differ.
+	last, err := b.OpenOrJustEnded(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("read the outages: %w", err)
 	}

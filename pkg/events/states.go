@@ -13,6 +13,7 @@ type StatesRequest struct {
 	List    bool   `json:"list,omitempty"`    // name the others, instead of only counting them
 	Wrong   bool   `json:"wrong,omitempty"`   // name none that is OK
 	Open    bool   `json:"open,omitempty"`    // instead of all that: the open outages, as the log has them
+	Ended   bool   `json:"ended,omitempty"`   // with Open: also the ends of the last minutes
 }
 
 // Validate returns an error if a field breaks the rules.
