@@ -158,3 +158,46 @@ func TestAcknowledgementCountsForAllIfNobodyWasSpared(t *testing.T) {
 	w.wait(hour)
 	w.want(boss)
 }
+
+func TestAnEditChangesWhoIsSpared(t *testing.T) {
+	w := newWorld(t, 3, to(ann), customerOf("www"))
+	w.behindGateway()
+	w.down(www)
+	w.wait(minute)
+	w.up(www)
+	w.wait(hour)
+	w.inbox = nil
+	w.edit(func(c *events.Contribution) {
+		c.Recipients = []events.Recipient{to(bob), {Address: ann, Hosts: []string{"www"}}}
+	})
+	w.down(gateway, www)
+	w.wait(10 * minute)
+	w.want(ann, "DOWN "+www)
+	w.want(bob, "DOWN gw/ping")
+}
+
+// The deliveries no longer say that the team has heard of the site.
+func TestRestartRepeatsNoOldNotificationOfASparedRecipient(t *testing.T) {
+	w := newWorld(t, 1, to(ann), customerOf("www"))
+	w.behindGateway()
+	w.down(gateway, www)
+	w.wait(10 * minute)
+	w.up(gateway)
+	w.wait(10 * minute)
+	w.acknowledge(www)
+	w.sleep(100 * day)
+	w.deliveries = nil
+	clear(w.delivered)
+	w.a.restart()
+	w.wait(hour)
+	w.want(ann, "DOWN gw/ping", "UP gw/ping", "DOWN "+www)
+}
+
+func TestSilencedOutageRunsNoParent(t *testing.T) {
+	w := withCustomer(t)
+	w.silence("www", 0, hour)
+	runs := w.hold(before, every[RunCheck])
+	w.down(www)
+	w.wait(minute)
+	w.expect(runs.hits == 0, "the parent has run %d times", runs.hits)
+}

@@ -61,3 +61,15 @@ func TestARestlessGroupForgetsOnlyItsOwnPast(t *testing.T) {
 		t.Errorf("known since %v and %v", h.KnownSince("pods"), h.KnownSince("acme"))
 	}
 }
+
+func TestAGroupAtItsLimitForgetsNothing(t *testing.T) {
+	pods := map[string]bool{}
+	for i := range membership.MaxEnded {
+		pods[fmt.Sprint("pod", i)] = true
+	}
+	h, _ := membership.History{}.With(events.Groups{"pods": pods}, hour(1))
+	h, _ = h.With(nil, hour(2))
+	if got := periods(h, "pod0"); got != "[pods] 2 []" {
+		t.Error(got)
+	}
+}
