@@ -189,8 +189,12 @@ func TestRestartRepeatsNoOldNotificationOfASparedRecipient(t *testing.T) {
 	w.deliveries = nil
 	clear(w.delivered)
 	w.a.restart()
+	w.wait(minute)
+	w.down(gateway)
+	w.wait(10 * minute)
+	w.up(gateway)
 	w.wait(hour)
-	w.want(ann, "DOWN gw/ping", "UP gw/ping", "DOWN "+www)
+	w.want(ann, "DOWN gw/ping", "UP gw/ping", "DOWN "+www, "DOWN gw/ping", "UP gw/ping")
 }
 
 func TestSilencedOutageRunsNoParent(t *testing.T) {
