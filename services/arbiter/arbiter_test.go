@@ -97,6 +97,12 @@ func agreed(t *testing.T, all []*runningArbiter, c events.Check, want round.Cond
 	}
 }
 
+// awaitProposals waits until the log has answered all proposals of an arbiter.
+func (a *runningArbiter) awaitProposals(t *testing.T) {
+	t.Helper()
+	testkit.Eventually(t, "the proposals have ended", func() bool { return a.do(t.Context(), func() {}) == nil && a.writing.Load() == 0 })
+}
+
 // catchUp waits until all copies of the logs are complete. An arbiter that starts reads any of them.
 func catchUp(t *testing.T, cl *bustest.Cluster) {
 	t.Helper()
@@ -236,7 +242,7 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 		t.Fatalf("the log says %+v", last)
 	}
 	resume()
-	testkit.Eventually(t, "the late proposal has ended", func() bool { return late.do(t.Context(), func() {}) == nil && late.writing.Load() == 0 })
+	late.awaitProposals(t)
 	seq := last[len(last)-1].Seq
 	agreed(t, []*runningArbiter{late, other}, check, round.IsUp, seq)
 	wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)
@@ -269,6 +275,9 @@ func logLoses(t *testing.T, cl *bustest.Cluster) {
 	testkit.Eventually(t, "opened", lastIs(cl.Bus(0), check, events.Opened))
 	opened := wantEvents(t, cl.Bus(0), check, events.Opened)[0]
 	agreed(t, all, check, round.IsDown, opened.Seq)
+	for _, a := range all {
+		a.awaitProposals(t) // One that is still on its way would find the log empty, and be stored as another outage.
+	}
 	stream, err := cl.Bus(0).JetStream().Stream(t.Context(), events.StreamOutages)
 	if err != nil {
 		t.Fatal(err)
