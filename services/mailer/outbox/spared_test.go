@@ -188,6 +188,8 @@ func TestRestartRepeatsNoOldNotificationOfASparedRecipient(t *testing.T) {
 	w.sleep(100 * day)
 	w.deliveries = nil
 	clear(w.delivered)
+	clear(w.ids) // Nor does the queue remember the notice.
+	clear(w.records)
 	w.a.restart()
 	w.wait(minute)
 	w.down(gateway)
