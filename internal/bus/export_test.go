@@ -28,6 +28,15 @@ func OnMissedMessages(b *Bus, f func()) (forget func()) {
 	})
 }
 
+// Reconnected makes a bus act as if it had been cut off.
+func Reconnected(b *Bus) { b.reconnected("back") }
+
+// NeverReadAhead makes a bus read the open outages only when it is asked, as if its machine had been suspended in between.
+func NeverReadAhead(b *Bus) { b.keepsOpen.Do(func() {}) }
+
+// KeptOpenings returns how many openings and ends a bus remembers.
+func KeptOpenings(b *Bus) int { return len(b.openings.last.Load().all) }
+
 // ErrQueueBusy is the error of TakeLead while notices are in the queue.
 var ErrQueueBusy = errQueueBusy
 

@@ -59,7 +59,10 @@ func (b *Bus) LastOutagesSince(ctx context.Context, since time.Time) (map[events
 }
 
 func (b *Bus) readOpen(ctx context.Context, withEnds bool) (map[events.Check]Committed, error) {
-	b.keepsOpen.Do(func() { b.background(b.keepOpen) })
+	b.keepsOpen.Do(func() {
+		b.OnReconnect(func() { b.openings.last.Store(nil) }) // While a node was cut off, the others may have removed an end.
+		b.background(b.keepOpen)
+	})
 	openings, err := b.openings.read(ctx, b, reading[stored]{
 		stream: events.StreamOutages, pattern: events.AllPropose, patience: ExpiredFor, add: stillOpen,
 		whole: func(handle func(stored) error) error {

@@ -78,18 +78,51 @@ func TestManyOpenOutages(t *testing.T) {
 
 // In a flood, the log loses the events of an alert an hour after its end.
 func TestAnEndThatTheLogHasLost(t *testing.T) {
+	nothing := func(*bus.Bus) {}
+	anHour := func(*bus.Bus) { time.Sleep(time.Hour) }
+	for name, c := range map[string]struct{ first, meanwhile func(*bus.Bus) }{
+		"nobody has asked":       {nothing, anHour},
+		"the node was suspended": {bus.NeverReadAhead, anHour},
+		"the node was cut off":   {nothing, bus.Reconnected},
+	} {
+		t.Run(name, func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) {
+				b := faketime.Member(t).Bus(0)
+				c.first(b)
+				www := opened(check("www.example.com"), "n0")
+				seq := propose(t, b, www, 0)
+				propose(t, b, opened(check("db.example.com"), "n0"), 0)
+				wantOpen(t, b, 2)
+				end := propose(t, b, closed(www), seq)
+				c.meanwhile(b)
+				log, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
+				must(t, err)
+				must(t, errors.Join(log.DeleteMsg(t.Context(), seq), log.DeleteMsg(t.Context(), end)))
+				wantOpen(t, b, 1)
+			})
+		})
+	}
+}
+
+func TestEndsAreForgotten(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		b := faketime.Member(t).Bus(0)
+		wantLast := func(count int) {
+			t.Helper()
+			if last, err := b.OpenOrJustEnded(within(t)); err != nil || len(last) != count {
+				t.Errorf("%v; want %d events: %+v", err, count, last)
+			}
+		}
 		www := opened(check("www.example.com"), "n0")
-		seq := propose(t, b, www, 0)
+		propose(t, b, closed(www), propose(t, b, www, 0))
+		wantLast(1)
+		time.Sleep(16 * time.Minute)
+		wantLast(0)
 		propose(t, b, opened(check("db.example.com"), "n0"), 0)
-		wantOpen(t, b, 2)
-		end := propose(t, b, closed(www), seq)
-		time.Sleep(time.Hour)
-		log, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
-		must(t, err)
-		must(t, errors.Join(log.DeleteMsg(t.Context(), seq), log.DeleteMsg(t.Context(), end)))
-		wantOpen(t, b, 1)
+		wantLast(1)
+		if kept := bus.KeptOpenings(b); kept != 1 {
+			t.Errorf("the node remembers %d events", kept)
+		}
 	})
 }
 
