@@ -248,21 +248,31 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)
 }
 
+// dropEvents removes the log's events of a check about which the arbiters have agreed.
+func dropEvents(t *testing.T, b *bus.Bus, all []*runningArbiter, c events.Check) {
+	t.Helper()
+	for _, a := range all {
+		a.awaitProposals(t) // One that is still on its way would find the log empty, and be stored as another outage.
+	}
+	stream, err := b.JetStream().Stream(t.Context(), events.StreamOutages)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Purge(t.Context(), jetstream.WithPurgeSubject(events.ProposeFilter(c))); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // logForgets drops the log's events of a check, as the log does after a year. The next outage is declared all the same.
 func logForgets(t *testing.T, cl *bustest.Cluster) {
 	l := newLab(t, cl, 2)
-	check, _ := court(t, l, "forgotten.example.com", 2)
+	check, all := court(t, l, "forgotten.example.com", 2)
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "opened", lastIs(cl.Bus(0), check, events.Opened))
 	l.all(check, events.OK)
 	testkit.Eventually(t, "closed", lastIs(cl.Bus(0), check, events.Closed))
-	stream, err := cl.Bus(0).JetStream().Stream(t.Context(), events.StreamOutages)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Purge(t.Context(), jetstream.WithPurgeSubject(events.ProposeFilter(check))); err != nil {
-		t.Fatal(err)
-	}
+	agreed(t, all, check, round.IsUp, wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)[1].Seq)
+	dropEvents(t, cl.Bus(0), all, check)
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "opened once more", lastIs(cl.Bus(0), check, events.Opened))
 }
@@ -275,16 +285,7 @@ func logLoses(t *testing.T, cl *bustest.Cluster) {
 	testkit.Eventually(t, "opened", lastIs(cl.Bus(0), check, events.Opened))
 	opened := wantEvents(t, cl.Bus(0), check, events.Opened)[0]
 	agreed(t, all, check, round.IsDown, opened.Seq)
-	for _, a := range all {
-		a.awaitProposals(t) // One that is still on its way would find the log empty, and be stored as another outage.
-	}
-	stream, err := cl.Bus(0).JetStream().Stream(t.Context(), events.StreamOutages)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Purge(t.Context(), jetstream.WithPurgeSubject(events.ProposeFilter(check))); err != nil {
-		t.Fatal(err)
-	}
+	dropEvents(t, cl.Bus(0), all, check)
 	testkit.Eventually(t, "the same outage is stored again", func() bool {
 		all[0].wantReread()
 		last, err := cl.Bus(0).LastOutage(t.Context(), check)
