@@ -220,9 +220,18 @@ func (j *judge) mayDouble(a, b *message) limit {
 		return doubleUnaware // One couldn't hear the logs, and the other had nothing to tell it yet.
 	case j.unheard(a, b):
 		return doubleSplit
+	case j.hasLostTask(a, b):
+		return doubleCutOff
 	default:
 		return when(j.silentTurn(a, b), doubleSilent)
 	}
+}
+
+// hasLostTask reports whether a's server was so slow that its task expired during a fault, and b was sent before the reply. The sender of a
+// can't know that its extensions were lost, so it passes its last check.
+func (j *judge) hasLostTask(a, b *message) bool {
+	mayHaveExpired := !a.turn && b.began.Sub(a.began) >= ackWait && a.by.offline.touch(a.began, b.began)
+	return mayHaveExpired && b.checked.Before(a.replied.Add(time.Second))
 }
 
 // unaware reports whether a message's sender couldn't learn of another one, because the leaders didn't answer. A turn is announced, so it

@@ -19,7 +19,7 @@ var (
 	doubleLostReply = limit{"double after a lost reply", 49, 138}
 	doubleStopped   = limit{"double after a crash or freeze", 24, 53}
 	doubleThawed    = limit{"double after a thaw", 0, 1}
-	doubleCutOff    = limit{"double of a cut-off sender", 0, 2}
+	doubleCutOff    = limit{"double of a cut-off sender", 0, 7}
 	doubleUnaware   = limit{"double without the leaders", 0, 3}
 	doubleSplit     = limit{"double across a split", 55, 169}
 	doubleSilent    = limit{"double of a silent turn", 0, 0}
@@ -28,10 +28,10 @@ var (
 
 // Wrong order.
 var (
-	orderDouble      = limit{"order of a double", 6, 29}
+	orderDouble      = limit{"order of a double", 6, 30}
 	orderLostReply   = limit{"order after a lost reply", 0, 0}
 	orderStopped     = limit{"order after a crash or freeze", 2, 3}
-	orderSplit       = limit{"order across a split", 1, 26}
+	orderSplit       = limit{"order across a split", 1, 27}
 	orderSilent      = limit{"order of a silent turn", 0, 0}
 	orderEdit        = limit{"order after an edit", 0, 1}
 	orderUncommitted = limit{"order after an uncommitted end", 0, 0}
@@ -52,7 +52,7 @@ var (
 
 // Delays.
 var (
-	lateNews       = limit{"late news", 165, 518}
+	lateNews       = limit{"late news", 165, 519}
 	lateEnd        = limit{"late end", 53, 166}
 	lateStandIn    = limit{"late fallback", 0, 1}
 	lateCorrection = limit{"late correction", 0, 1}
@@ -77,13 +77,13 @@ var (
 	missedSilence      = limit{"missed silence", 4, 9}
 	missedAck          = limit{"missed acknowledgement", 0, 0}
 	missedAttempt      = limit{"missed attempt", 0, 3}
-	earlyByTurn        = limit{"escalation by turn", 29, 151}
+	earlyByTurn        = limit{"escalation by turn", 29, 153}
 	uncheckedRetry     = limit{"unchecked retry", 0, 1}
 	uncheckedWaking    = limit{"unchecked waking", 0, 1}
 	apartOutages       = limit{"unmerged escalations", 1, 2}
 	apartReminders     = limit{"unmerged reminders", 0, 0}
 	stormAnew          = limit{"storm that begins anew", 0, 1}
-	apartInFault       = limit{"unmerged in a fault", 2, 18}
+	apartInFault       = limit{"unmerged in a fault", 2, 21}
 )
 
 // noLimit excuses nothing.

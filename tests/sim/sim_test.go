@@ -366,6 +366,10 @@ var failedOnce = []uint64{
 	80455239,
 	// A colleague's plain DOWN came before the remark that the check flaps, so whoever had got FLAPPING never heard that it stayed down.
 	1329362875,
+	// A mailer whose clock was behind sent a DOWN by turn after the UP, and took the UP for the later one. The incident stayed open.
+	103479404,
+	// A slow message's task expired while the majority was lost, and the majority was back before its last check.
+	117174015,
 }
 
 // failedWithBackoff has those of failedOnce that need World.backsOff. Each round draws random numbers, so without the rounds of a blocked node

@@ -277,7 +277,7 @@ func (s *State) follows(l, r *row) bool {
 	switch {
 	case d.heard.IsZero() && (l.after.Equal(d.at) || l.cameAfter(r) && r.date.Wrong(s.now) && sameDate(d.at, r.at)): // Its sender had heard of that very message.
 		return true
-	case l.date.Unknown(s.now) && l.began.IsZero() && margin > 0: // Its time only says when this mailer has read of it.
+	case l.date.Unknown(s.now) && l.began.IsZero(): // Its time only says when this mailer has read of it.
 		return false
 	case !d.heard.IsZero() && !l.began.IsZero():
 		return !l.began.Before(moment.Sooner(d.heard, d.at.Add(skew)))
