@@ -58,7 +58,7 @@ func (c tieCase) examine(inherited tied) []string {
 	}
 	e := examiner{stats: Stats{}}
 	inboxes := map[string]notifications{tiedFailure.name(): c.arrived, http.name(): {downAt("ann", 60)}}
-	both := comparison{world, &tiedFailure, c.said, inboxes, inherited}
+	both := comparison{world: world, failure: &tiedFailure, said: c.said, inboxes: inboxes, tied: inherited}
 	e.examineFailure(&backtest.Report{}, both, both)
 	return e.wrongs
 }

@@ -82,6 +82,11 @@ var pastsThatFailed = []uint64{
 
 	2024019772, 2024019987, // A mailer that hadn't heard of a parent's outage yet noted `for`, which used up one of the five remarks on covers.
 	2024021017, // By one mailer, flapping ended 2 ms later. Its second remark took most of that outage out of the series.
+
+	1743479559,                                     // A call had waited for its host, and rang in the world after "Remind me".
+	1743480125, 1743480256, 1743480930, 1743481378, // Outages of 45 s added up to exactly a delay, which decided about a later outage.
+	1743480117, 1743482088, // An acknowledgement met the beginning of an absence or a swap.
+	1743479785, 1743480087, 1743481944, 1743481993, // With other latencies, the mailers do what the backtest says.
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {
@@ -115,13 +120,14 @@ func tryEdit(seed uint64, stats Stats) []string {
 	}
 	a := live(seed, newFate(d), filesOf(before))
 	b := live(seed, a.again(), filesOf(after))
-	e := &examiner{stats: stats, wrongs: slices.Concat(a.failures, b.failures), a: a, b: b}
+	e := &examiner{seed: seed, stats: stats, wrongs: slices.Concat(a.failures, b.failures), a: a, b: b}
 	e.examine()
 	return e.wrongs
 }
 
 // examiner compares a backtest with two worlds.
 type examiner struct {
+	seed   uint64
 	a, b   *lived
 	stats  Stats
 	wrongs []string
@@ -141,6 +147,7 @@ func (e *examiner) examine() {
 	was, _ := mailer.Run(h, inForce, goOn) // Try has had the same error.
 	would, _ := mailer.Run(h, proposed, goOn)
 	before, after := e.a.inboxes(), e.b.inboxes()
+	chancesOfA, chancesOfB := newChances(e.seed, e.a, e.a, inForce), newChances(e.seed, e.a, e.b, proposed)
 	ties := map[events.Check]tied{}
 	for _, f := range e.a.fate.failures {
 		name := f.name()
@@ -152,8 +159,8 @@ func (e *examiner) examine() {
 			continue
 		}
 		inherited := ties[f.check].before(&f)
-		withA := comparison{e.a, &f, e.messages(was, name), before, inherited}
-		withB := comparison{e.b, &f, e.messages(would, name), after, inherited}
+		withA := comparison{world: e.a, failure: &f, said: e.messages(was, name), inboxes: before, tied: inherited}.given(chancesOfA)
+		withB := comparison{world: e.b, failure: &f, said: e.messages(would, name), inboxes: after, tied: inherited}.given(chancesOfB)
 		e.examineFailure(&report, withA, withB)
 		moved := max(withA.handsOn(), withB.handsOn())
 		if withB.isAnsweredAtEnd() {

@@ -25,6 +25,14 @@ type comparison struct {
 	said    []backtest.Notification
 	inboxes map[string][]backtest.Notification // about all failures, by name
 	tied    tied
+
+	byChance bool // no tie is known to explain the difference, but the sides could have agreed
+}
+
+// given returns the comparison with what could have happened instead.
+func (c comparison) given(chances *chances) comparison {
+	c.byChance = !alike(c.said, c.settled(), leeway) && chances.agreeOn(c.failure.name())
+	return c
 }
 
 // tied is what the check's earlier failures hand on.
@@ -68,6 +76,9 @@ func (c comparison) sidesOf(n backtest.Notification) (own, other []backtest.Noti
 
 // settled returns what would have arrived if each close call had gone as in the backtest. All other differences stay.
 func (c comparison) settled() []backtest.Notification {
+	if c.byChance {
+		return c.said
+	}
 	all := slices.DeleteFunc(slices.Clone(c.arrived()), func(n backtest.Notification) bool {
 		return slices.Contains(c.extra(), n) && c.isCloseCall(n, c.missing())
 	})

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/mail/letter"
 	"github.com/dmonitor/dmonitor/internal/rules/history/backtest"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/outbox"
@@ -221,9 +222,10 @@ func (l *lived) readInboxes(next int) {
 	l.after(time.Second, func() { l.readInboxes(next) })
 }
 
-// isNews reports whether a line is a message for its reader. No phone rings for what is over.
+// isNews reports whether a line is a message for its reader. No phone rings for what is over, or is acknowledged, also only for a time.
 func (l *line) isNews() bool {
-	isSilent := strings.HasPrefix(l.to, "call/") && (l.Ends || l.over || l.Acknowledged)
+	isAnswered := slices.ContainsFunc(l.items, func(i letter.Item) bool { return i.Outage.Outage == l.story && i.Acknowledged != nil })
+	isSilent := strings.HasPrefix(l.to, "call/") && (l.Ends || l.over || isAnswered)
 	return l.state() != stateAcknowledged && !isSilent
 }
 
