@@ -182,7 +182,7 @@ func (s *State) prolongBacklog() {
 	}
 	for t := range s.overdue {
 		for _, n := range t.news {
-			if n.isUnsent() {
+			if s.isUnsent(n) {
 				s.reportIfBehind(n.story, n.Event)
 			}
 		}

@@ -101,8 +101,8 @@
 //   - late end: so may the message that a problem is over.
 //   - late fallback: while a node, a link, the bus or a substitute's server fails, and for a while afterwards, the fallback may be missing.
 //   - late correction: an untrue message stays the last one until its sender can reach the others again.
-//   - retry without a majority: a notice that waits as a record isn't sent by turn, except that of an event in a storm which a running
-//     mailer has heard. It waits for the majority.
+//   - retry without a majority: a notice that waits as a record isn't sent by turn, except that of an event in a storm or on a dead
+//     server which a running mailer has heard. It waits for the majority.
 //   - turn in a split: a turn may take over two minutes if nodes start, die or can't hear each other meanwhile.
 //   - unread edit: no turn notifies somebody who was added, or put on call, by an edit that no node has read.
 //   - missed removal: a node that has missed the removal of a silence goes by that silence. Nobody may hear of a short outage then.

@@ -20,7 +20,7 @@ import (
 // watchWait follows the outage of a topic that waits, and reports whether there is one. It returns when to look again.
 func (s *State) watchWait(t *topic) (next time.Time, waits bool) {
 	for _, x := range t.stories {
-		if x.wait != nil && !s.book.Waits(t.check, x.id, s.now) && !x.wait.isUnsent() {
+		if x.wait != nil && !s.book.Waits(t.check, x.id, s.now) && !s.isUnsent(x.wait) {
 			s.recordTurns(x.wait)
 			x.wait = nil
 		}

@@ -157,9 +157,9 @@ func (n *news) own() (rows []*row) {
 	return rows
 }
 
-// isUnsent reports whether one of the event's own notices is still to be sent, and waits for nothing but the end of a pause.
-func (n *news) isUnsent() bool {
-	return slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting || r.isPaused() })
+// isUnsent reports whether one of an event's own notices is still to be sent, and waits for nothing but the end of a pause.
+func (s *State) isUnsent(n *news) bool {
+	return slices.ContainsFunc(n.own(), func(r *row) bool { return r.pending() && r.state != waiting || s.isPaused(r) })
 }
 
 // waitsSince returns since when a consumer has waited for an event's notices, without the time behind calls that the bus has answered.
@@ -190,7 +190,7 @@ func (s *State) watch(t *topic) (next time.Time) {
 			}
 			return true
 		})
-		if n.done && !n.isUnsent() || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.turnAsked)) > fresh {
+		if n.done && !s.isUnsent(n) || len(n.handed) == 0 && s.now.Sub(moment.Later(n.heard, n.turnAsked)) > fresh {
 			return true
 		}
 		if at := s.stuckSince(n).Add(s.Timing.stepIn()); s.now.Before(at) {

@@ -136,7 +136,7 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 		h := r.hand
 		f, found := p.found[r.id]
 		switch {
-		case h.turn != nil && len(h.tasks) == 0 && !r.final() && (f.Place > 0 || f.Record != nil && r.isPaused()) && s.queueWorks(p, h.turn):
+		case h.turn != nil && len(h.tasks) == 0 && !r.final() && (f.Place > 0 || f.Record != nil && s.isPaused(r)) && s.queueWorks(p, h.turn):
 			s.letGo(r, false, 0) // Another mailer may have that task, or claim that record.
 		case r.final() || h.seq != 0 || h.turn != nil:
 		case !h.claims():

@@ -153,21 +153,23 @@ type paused struct {
 	by    string
 }
 
-// isPaused reports whether a row is a record that waits in a storm, or is claimed after that.
-func (r *row) isPaused() bool { return r.state == waiting && r.waits.storm }
+// isPaused reports whether a row is a record that waits in a storm or for the other hosts of its server, or is claimed after that.
+func (s *State) isPaused(r *row) bool {
+	return r.state == waiting && (r.waits.storm || r.waits.host != "" && s.book.SharesServer(r.story.topic.check))
+}
 
 // stuckSince returns from when on the notices of an event count as unsent. While the bus fails, that is the same moment for all that wait
 // in a storm. So they get their turns together, and share a message.
 func (s *State) stuckSince(n *news) time.Time {
-	if !s.failing.IsZero() && slices.ContainsFunc(n.own(), (*row).isPaused) {
+	if !s.failing.IsZero() && slices.ContainsFunc(n.own(), s.isPaused) {
 		return s.gap
 	}
 	return moment.Later(n.heard, s.gap)
 }
 
-// isStranded reports whether the notice of an event waits in a storm while the bus fails. Nobody can claim it, so it is left to a turn.
+// isStranded reports whether the notice of an event is paused while the bus fails. Nobody can claim it, so it is left to a turn.
 func (s *State) isStranded(r *row) bool {
-	return r.isPaused() && s.free(r) && r.remark == "" && s.overdue[r.story.topic] && !s.failing.IsZero()
+	return s.isPaused(r) && s.free(r) && r.remark == "" && s.overdue[r.story.topic] && !s.failing.IsZero()
 }
 
 // waitInStorm takes a row's record for a storm. It returns the row's group, and when it is due.

@@ -42,6 +42,11 @@ func (b *Book) HostsOn(address netip.Addr) []string {
 	return b.servers.Hosts(address)
 }
 
+// SharesServer reports whether another host has lately failed to connect to the ServerOf of a check.
+func (b *Book) SharesServer(c events.Check) bool {
+	return slices.ContainsFunc(b.servers.Checks(b.ServerOf(c)), func(other events.Check) bool { return other.Host != c.Host })
+}
+
 // OfServer is OfHost for the checks whose ServerOf is an address.
 func (b *Book) OfServer(address netip.Addr) (all []HostOutage) {
 	for _, host := range b.HostsOn(address) {
