@@ -55,7 +55,7 @@ var oldFaults = []oldFault{
 	}},
 	{"a storm has no pauses", `promise 12: `, []change{{"storm.go", "if p.leads || until.IsZero() {", "if true {"}}},
 	{"a pause waits for the majority", `promise 10: no notification of \w+ without a majority`, []change{
-		{"storm.go", "return r.state == waiting && r.waits.storm", "return r == nil"},
+		{"storm.go", "return r.state == waiting && (r.waits.storm ||", "return r == nil && (r.waits.storm ||"},
 	}},
 	{"a missed call ends at a plain address", `promise 8: the call about \w+ is missed`, []change{{
 		oncallDir + "fallback_walk.go", "addressSuffices := !s.missed && !personFailed", "addressSuffices := !personFailed",

@@ -205,7 +205,7 @@ func (s *State) try(g *group) {
 	g.hours = nil
 	s.plan(g, s.now.Add(s.Timing.Claim), "")
 	for e := g.rows.Front(); e != nil && s.stopped.IsZero(); e = e.Next() {
-		if r, _ := e.Value.(*row); r.hand == nil && !s.isStranded(r) {
+		if r, _ := e.Value.(*row); r.hand == nil {
 			s.lead(r)
 			return
 		}
