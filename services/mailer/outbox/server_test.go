@@ -153,19 +153,25 @@ func TestLargeServerIsAStorm(t *testing.T) {
 
 // Nobody can claim the records that wait for the rest of the server, so they get turns.
 func TestDeadServerIsNotifiedWithoutAMajority(t *testing.T) {
-	w := newWorld(t, 3)
-	sites := w.many(14, "site%d/https")
-	w.fails(noConnection, second, sites[0])
-	w.fails(noConnection, second/4, sites[1:]...)
-	w.noMajority = true
-	w.b.kill()
-	w.c.kill()
-	w.wait(2 * minute)
-	w.wantEach(ann, sites, "DOWN")
-	w.majorityIsBack()
-	w.start("b", nil)
-	w.wait(2 * minute)
-	n := w.wantEach(ann, sites, "DOWN")
-	w.expect(n <= 3, "%d messages at %s", n, w.arrivals(ann, noon))
-	w.wantSettled()
+	for _, lostAfter := range []time.Duration{0, 3 * second, 7 * second, 11 * second} {
+		t.Run(lostAfter.String(), func(t *testing.T) {
+			w := newWorld(t, 3)
+			sites := w.many(14, "site%d/https")
+			w.fails(noConnection, second, sites[0])
+			w.fails(noConnection, second/4, sites[1:]...)
+			w.wait(lostAfter)
+			w.expect(len(w.records) > 0, "nothing waits")
+			w.noMajority = true
+			w.b.kill()
+			w.c.kill()
+			w.wait(minute)
+			w.wantEach(ann, sites, "DOWN")
+			w.majorityIsBack()
+			w.start("b", nil)
+			w.wait(2 * minute)
+			n := w.wantEach(ann, sites, "DOWN")
+			w.expect(n <= 3, "%d messages at %s", n, w.arrivals(ann, noon))
+			w.wantSettled()
+		})
+	}
 }

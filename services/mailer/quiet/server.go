@@ -44,7 +44,8 @@ func (b *Book) HostsOn(address netip.Addr) []string {
 
 // SharesServer reports whether another host has lately failed to connect to the ServerOf of a check.
 func (b *Book) SharesServer(c events.Check) bool {
-	return slices.ContainsFunc(b.servers.Checks(b.ServerOf(c)), func(other events.Check) bool { return other.Host != c.Host })
+	sorted := b.servers.Checks(b.ServerOf(c))
+	return len(sorted) > 0 && (sorted[0].Host != c.Host || sorted[len(sorted)-1].Host != c.Host)
 }
 
 // OfServer is OfHost for the checks whose ServerOf is an address.

@@ -30,4 +30,7 @@ func TestOnlyAnotherHostSharesAServer(t *testing.T) {
 			t.Errorf("after %s: www shares its server: %v", step.name, got)
 		}
 	}
+	if !b.SharesServer(check("shop/https")) || b.SharesServer(check("lab/ssh")) {
+		t.Error("shop must share its server, and a check without an outage none")
+	}
 }
