@@ -102,3 +102,21 @@ func TestChanceExcusesNoWrongBacktest(t *testing.T) {
 		t.Error("the late backtest is accepted")
 	}
 }
+
+func TestChanceExcusesNoFaultOfTheMailers(t *testing.T) {
+	end := backtest.Notification{Time: tiedFailure.until, To: "ann", Kind: backtest.End}
+	said := notifications{downAt("ann", 0), end}
+	for name, c := range map[string]struct {
+		arrived notifications
+		isFault bool
+	}{
+		"a late DOWN":    {notifications{downAt("ann", 90), end}, false},
+		"a doubled DOWN": {notifications{downAt("ann", 90), downAt("ann", 91), end}, true},
+		"a lost end":     {notifications{downAt("ann", 90)}, true},
+	} {
+		both := comparison{failure: &tiedFailure, said: said, inboxes: map[string]notifications{tiedFailure.name(): c.arrived}}
+		if got := both.showsFault(); got != c.isFault {
+			t.Errorf("%s is a fault: %v", name, got)
+		}
+	}
+}

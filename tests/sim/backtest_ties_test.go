@@ -31,8 +31,21 @@ type comparison struct {
 
 // given returns the comparison with what could have happened instead.
 func (c comparison) given(chances *chances) comparison {
-	c.byChance = !alike(c.said, c.settled(), leeway) && chances.agreeOn(c.failure.name())
+	c.byChance = !alike(c.said, c.settled(), leeway) && !c.showsFault() && chances.agreeOn(c.failure.name())
 	return c
+}
+
+// showsFault reports whether the world has doubled a message, or has left out the end for somebody who got the beginning. No chance
+// excuses that.
+func (c comparison) showsFault() bool {
+	isDoubled := func(n backtest.Notification) bool { return isDouble(n, c.arrived()) }
+	has := func(kind backtest.Kind, to string) bool {
+		return slices.ContainsFunc(c.arrived(), func(n backtest.Notification) bool { return n.To == to && n.Kind == kind })
+	}
+	isLostEnd := func(n backtest.Notification) bool {
+		return n.Kind == backtest.End && has(backtest.Down, n.To) && !has(backtest.End, n.To)
+	}
+	return slices.ContainsFunc(c.extra(), isDoubled) || slices.ContainsFunc(c.said, isLostEnd)
 }
 
 // tied is what the check's earlier failures hand on.

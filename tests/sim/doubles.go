@@ -230,7 +230,7 @@ func (j *judge) mayDouble(a, b *message) limit {
 // hasLostTask reports whether a's server was so slow that its task expired during a fault, and b was sent before the reply. The sender of a
 // can't know that its extensions were lost, so it passes its last check.
 func (j *judge) hasLostTask(a, b *message) bool {
-	mayHaveExpired := !a.turn && b.began.Sub(a.began) >= ackWait && a.by.offline.touch(a.began, b.began)
+	mayHaveExpired := !a.turn && !b.turn && b.began.Sub(a.began) >= ackWait && a.by.offline.touch(a.began, b.began)
 	return mayHaveExpired && b.checked.Before(a.replied.Add(time.Second))
 }
 
