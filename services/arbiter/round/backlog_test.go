@@ -75,7 +75,7 @@ func (s *storm) commit(all ...round.Queued) {
 }
 
 func (s *storm) fail(q round.Queued) {
-	s.apply(round.ProposalFailed{Check: q.Check, ID: q.Outage.ID, Waited: s.now.Sub(q.Since)})
+	s.apply(round.ProposalFailed{Check: q.Check, ID: q.Outage.ID})
 }
 
 func TestSlowLogGetsNoUncommittedEvents(t *testing.T) {
@@ -121,6 +121,27 @@ func TestProposalThatKeepsFailingIsUncommitted(t *testing.T) {
 	}
 	if !slices.Equal(s.uncommitted, []events.Check{first[0].Check}) {
 		t.Errorf("uncommitted: %v, want only %v", s.uncommitted, first[0].Check)
+	}
+}
+
+func TestOneSlowAttemptMakesNoUncommittedEvent(t *testing.T) {
+	t.Parallel()
+	s := newStorm("fra", 600)
+	slow := s.take(1)[0]
+	for second := range 90 {
+		s.wait(time.Second)
+		switch second {
+		case 45:
+			s.fail(slow)
+		case 46:
+			slow = s.take(1)[0] // the retry
+		case 70:
+			s.commit(slow)
+		}
+		s.commit(s.take(1)...)
+	}
+	if len(s.uncommitted) > 0 {
+		t.Errorf("uncommitted while the log stores events: %v", s.uncommitted)
 	}
 }
 
