@@ -153,6 +153,9 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 			}
 			remedy = `it has "hosts: off"; ` + remedy
 		}
+		if f.catalog.BelongsToPage(r.Address) && slices.Contains(r.Hosts, Off) {
+			remedy = `it was the channel of a status page; remove the file, or write "operator: true" into it if only your team reads it`
+		}
 		f.report(file, r.Address+" is never notified", remedy)
 	}
 }

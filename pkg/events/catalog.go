@@ -22,6 +22,7 @@ type Catalog struct {
 	Recipients  []Recipient         // sorted by address
 	Rotas       map[string]Rota     // by name in lower case; nil if there are none
 	Pages       []StatusPage        // sorted by name
+	LeftPages   []string            // the channels that pages used to name; see StillLimited
 	Conflicts   []Conflict          // sorted by check
 	Revocations []Revocation        // sorted by kind and name, one for each
 	Secrets     map[string]Secret   // by name; nil if there are none
@@ -40,6 +41,7 @@ type Catalog struct {
 
 	FileConflicts []FileConflict // about all but the definitions of checks; sorted by file
 
+	limited     []string     // the channels that limitPageChannels has changed
 	definitions *definitions // shared by all copies of the catalog; nil: the caller made the catalog
 }
 
@@ -74,6 +76,7 @@ func Merge(contributions []Contribution) Catalog {
 	for _, c := range sorted {
 		cat.Revocations = append(cat.Revocations, c.Revoked...)
 		cat.Known = append(cat.Known, c.Known...)
+		cat.LeftPages = append(cat.LeftPages, c.LeftPages...)
 		for _, r := range c.AllRecipients() {
 			key := fold(r.Address)
 			at := editTime(r.Edited, c.Time)

@@ -25,8 +25,28 @@ func (r *Recipient) GetsAllByDefault() bool {
 
 // FollowsPage reports whether a status page names a recipient.
 func (c Catalog) FollowsPage(recipient string) bool {
-	isIt := func(r string) bool { return SameRecipient(r, recipient) }
-	return slices.ContainsFunc(c.Pages, func(p StatusPage) bool { return slices.ContainsFunc(p.Recipients, isIt) })
+	return slices.ContainsFunc(c.Pages, func(p StatusPage) bool { return isAmong(p.Recipients, recipient) })
+}
+
+// BelongsToPage reports whether a status page names a recipient, or used to.
+func (c Catalog) BelongsToPage(recipient string) bool {
+	return c.FollowsPage(recipient) || isAmong(c.LeftPages, recipient)
+}
+
+func isAmong(all []string, recipient string) bool {
+	return slices.ContainsFunc(all, func(r string) bool { return SameRecipient(r, recipient) })
+}
+
+// StillLimited returns the channels that get no outages only because they belong to a page, and that a node's pages no longer name. Their
+// customers still read them. So the node's contribution remembers them, until their files are gone or say what they get.
+func (c Catalog) StillLimited(stored, next *Contribution) (left []string) {
+	before, after := Catalog{Pages: stored.Pages, LeftPages: stored.LeftPages}, Catalog{Pages: next.Pages}
+	for _, channel := range c.limited {
+		if before.BelongsToPage(channel) && !after.FollowsPage(channel) {
+			left = append(left, channel)
+		}
+	}
+	return left
 }
 
 // limitPageChannels treats the channels of status pages as if their files said "hosts: off", unless the files say what they get. Customers
@@ -37,7 +57,7 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 	var limited []*Recipient
 	for i := range c.Recipients {
 		r := &c.Recipients[i]
-		if !r.GetsAllByDefault() || !IsChannel(r.Address) || !c.FollowsPage(r.Address) {
+		if !r.GetsAllByDefault() || !IsChannel(r.Address) || !c.BelongsToPage(r.Address) {
 			continue
 		}
 		if r.OperatorBy == "" {
@@ -51,6 +71,7 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 		return
 	}
 	for _, r := range limited {
+		c.limited = append(c.limited, r.Address)
 		r.Hosts = []string{"off"}
 		r.Operator = false
 		r.OperatorBy = ""
