@@ -906,7 +906,7 @@ components:
         rotas: {type: array, items: {$ref: '#/components/schemas/Rota'}, description: Who is on call when.}
         swaps: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Swap'}, description: In the order in which they were made.}
         absences: {type: array, maxItems: 2000, items: {$ref: '#/components/schemas/Absence'}, description: Those that are in no person's file.}
-        left: {type: array, items: {type: string}, description: 'Channels that the status pages of this node used to name. They get no outages, unless their files say so.'}
+        page_channels: {type: array, items: {type: string}, description: 'Channels that status pages name, or used to. They get no outages, unless their files say so.'}
         revoked: {type: array, maxItems: 1000, items: {$ref: '#/components/schemas/Revocation'}, description: Revoked credentials.}
         known: {type: array, items: {$ref: '#/components/schemas/KnownNode'}, description: 'The nodes that run checks, also while they are down. Only dmonitor-revoked has them.'}
         secrets: {type: array, maxItems: 4096, items: {$ref: '#/components/schemas/Secret'}, description: The files in secrets.d.}

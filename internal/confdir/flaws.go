@@ -141,7 +141,13 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 			f.report(file, "else: "+message, remedy)
 		}
 	}
-	if !notified && !r.Operator && !standsIn {
+	const ifLeft = `if customers read it, remove the file; otherwise write "operator: true" into it`
+	switch hasLeft := f.catalog.HasLeftPage(r.Address); {
+	case hasLeft && r.Operator:
+		f.report(file, r.Address+" was the channel of a status page, and gets all outages because there is no other operator", ifLeft)
+	case hasLeft:
+		f.report(file, r.Address+" was the channel of a status page, so it gets only what names it", ifLeft)
+	case !notified && !r.Operator && !standsIn:
 		remedy := "no check matches both hosts and tests, or each names its own recipients"
 		if empty != "" {
 			remedy = "the group " + empty + " has no hosts"
@@ -152,9 +158,6 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 				remedy = "add it to notify in a file in " + PeopleDir + ", or " + remedy
 			}
 			remedy = `it has "hosts: off"; ` + remedy
-		}
-		if f.catalog.BelongsToPage(r.Address) && slices.Contains(r.Hosts, Off) {
-			remedy = `it was the channel of a status page; remove the file, or write "operator: true" into it if only your team reads it`
 		}
 		f.report(file, r.Address+" is never notified", remedy)
 	}

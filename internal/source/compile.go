@@ -22,7 +22,6 @@ type Folder struct {
 	Problems confdir.Problems     // the files that they cover keep their content from Before
 	Before   confdir.Snapshot     // what was in force; empty for an applied folder
 	Stored   *events.Contribution // what the bus has under Name; nil: nothing
-	InForce  *events.Catalog      // the merged configuration with Stored; nil for an applied folder, whose guard asks instead
 	Accepted func(string) bool    // reports whether somebody has accepted the list of a group; nil: nobody has
 }
 
@@ -49,8 +48,8 @@ func Compile(f Folder, names Spelling, secrets Secrets, now time.Time) (events.C
 		Node: f.Name, Source: f.Source, Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Lists: s.Lists(), Pages: s.Pages,
 		Recipients: recipients, Rotas: s.Rotas, Revoked: s.Revoked, Secrets: sealed, Logins: s.Logins, Cluster: s.Cluster, Inbound: s.Inbound, Time: now,
 	}
-	if f.Stored != nil && f.InForce != nil {
-		next.LeftPages = f.InForce.StillLimited(f.Stored, &next)
+	if f.Stored != nil {
+		next.PageChannels = f.Stored.PageChannels
 	}
 	if err := next.Normalize(); err != nil {
 		return next, fmt.Errorf("%w: %w", ErrNotPublishable, err)

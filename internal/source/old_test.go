@@ -56,7 +56,7 @@ func compiled(t *testing.T, name string, fsys fs.FS) events.Contribution {
 func TestEachKindOfFileKeepsAnOldSource(t *testing.T) {
 	old := compiled(t, "tokyo", folderOf(everyKind, monday))
 	for field, value := range reflect.ValueOf(old).Fields() {
-		if value.IsZero() && !slices.Contains([]string{"Source", "Paused", "PausedJobs", "Pieces", "Swaps", "Absences", "Known", "LeftPages"}, field.Name) {
+		if value.IsZero() && !slices.Contains([]string{"Source", "Paused", "PausedJobs", "Pieces", "Swaps", "Absences", "Known", "PageChannels"}, field.Name) {
 			t.Errorf("everyKind has no file for %s: does Paths know it?", field.Name)
 		}
 	}

@@ -22,7 +22,6 @@ type Catalog struct {
 	Recipients  []Recipient         // sorted by address
 	Rotas       map[string]Rota     // by name in lower case; nil if there are none
 	Pages       []StatusPage        // sorted by name
-	LeftPages   []string            // the channels that pages used to name; see StillLimited
 	Conflicts   []Conflict          // sorted by check
 	Revocations []Revocation        // sorted by kind and name, one for each
 	Secrets     map[string]Secret   // by name; nil if there are none
@@ -35,13 +34,15 @@ type Catalog struct {
 	Absences []Absence          // from people's files and from the cluster, the earliest first
 	Known    []KnownNode        // nil until a check needs them for auto or check_from
 
+	// PageChannels are the channels that customers read, and whose files don't say what they get: a status page names them, or used to.
+	PageChannels []string
+
 	// Alerts has checks that other tools or people report on. Merge leaves it nil. Whoever reads events gives their copy of the catalog
 	// a new map with those that matter to them.
 	Alerts map[Check]Reported
 
 	FileConflicts []FileConflict // about all but the definitions of checks; sorted by file
 
-	limited     []string     // the channels that limitPageChannels has changed
 	definitions *definitions // shared by all copies of the catalog; nil: the caller made the catalog
 }
 
@@ -76,7 +77,6 @@ func Merge(contributions []Contribution) Catalog {
 	for _, c := range sorted {
 		cat.Revocations = append(cat.Revocations, c.Revoked...)
 		cat.Known = append(cat.Known, c.Known...)
-		cat.LeftPages = append(cat.LeftPages, c.LeftPages...)
 		for _, r := range c.AllRecipients() {
 			key := fold(r.Address)
 			at := editTime(r.Edited, c.Time)

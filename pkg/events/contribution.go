@@ -32,8 +32,10 @@ type Contribution struct {
 	Swaps      []Swap       `json:"swaps,omitempty"`    // in the order in which they were made; only StoreName has them
 	Absences   []Absence    `json:"absences,omitempty"` // only StoreName has them
 	Known      []KnownNode  `json:"known,omitempty"`    // sorted by name; only RevokedName has them
-	LeftPages  []string     `json:"left,omitempty"`     // see Catalog.StillLimited
 	Time       time.Time    `json:"time"`               // when the node read its folder
+
+	// PageChannels is Catalog.PageChannels, as a node last saw it. That is how the cluster remembers a channel that has left its page.
+	PageChannels []string `json:"page_channels,omitempty"`
 }
 
 // Subject returns the key in BucketConfig.
@@ -135,7 +137,7 @@ func (c *Contribution) tidy() {
 		c.Secrets[i] = Secret{Name: s.Name, Sealed: s.Sealed, Edited: stamp(s.Edited)}
 	}
 	c.Source.Since = stamp(c.Source.Since)
-	c.Known, c.LeftPages = omitEmpty(c.Known), omitEmpty(c.LeftPages)
+	c.Known, c.PageChannels = omitEmpty(c.Known), omitEmpty(c.PageChannels)
 	c.Pieces, c.Pages, c.Logins = omitEmpty(c.Pieces), tidyPages(c.Pages), c.Logins.tidied()
 	c.Cluster, c.Inbound, c.Swaps, c.Absences = c.Cluster.tidied(), tidyInbound(c.Inbound), tidySwaps(c.Swaps), tidyAbsences(c.Absences)
 }

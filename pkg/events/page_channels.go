@@ -28,36 +28,29 @@ func (c Catalog) FollowsPage(recipient string) bool {
 	return slices.ContainsFunc(c.Pages, func(p StatusPage) bool { return isAmong(p.Recipients, recipient) })
 }
 
-// BelongsToPage reports whether a status page names a recipient, or used to.
-func (c Catalog) BelongsToPage(recipient string) bool {
-	return c.FollowsPage(recipient) || isAmong(c.LeftPages, recipient)
+// HasLeftPage reports whether no status page names one of PageChannels any more.
+func (c Catalog) HasLeftPage(recipient string) bool {
+	return isAmong(c.PageChannels, recipient) && !c.FollowsPage(recipient)
 }
 
 func isAmong(all []string, recipient string) bool {
 	return slices.ContainsFunc(all, func(r string) bool { return SameRecipient(r, recipient) })
 }
 
-// StillLimited returns the channels that get no outages only because they belong to a page, and that a node's pages no longer name. Their
-// customers still read them. So the node's contribution remembers them, until their files are gone or say what they get.
-func (c Catalog) StillLimited(stored, next *Contribution) (left []string) {
-	before, after := Catalog{Pages: stored.Pages, LeftPages: stored.LeftPages}, Catalog{Pages: next.Pages}
-	for _, channel := range c.limited {
-		if before.BelongsToPage(channel) && !after.FollowsPage(channel) {
-			left = append(left, channel)
-		}
-	}
-	return left
-}
-
 // limitPageChannels treats the channels of status pages as if their files said "hosts: off", unless the files say what they get. Customers
-// read these channels. If no other operator would remain, they are the team's own, and stay as they are. Recipients and Pages must be there.
+// read these channels, also after the page has gone. If no other operator would remain, they are the team's own, and stay as they are.
+// Recipients and Pages must be there.
 //
 // A mail address needs no file to follow a page. So if it has one, that file asks for outages.
 func (c *Catalog) limitPageChannels(sorted []Contribution) {
+	var remembered []string
+	for i := range sorted {
+		remembered = append(remembered, sorted[i].PageChannels...)
+	}
 	var limited []*Recipient
 	for i := range c.Recipients {
 		r := &c.Recipients[i]
-		if !r.GetsAllByDefault() || !IsChannel(r.Address) || !c.BelongsToPage(r.Address) {
+		if !r.GetsAllByDefault() || !IsChannel(r.Address) || !c.FollowsPage(r.Address) && !isAmong(remembered, r.Address) {
 			continue
 		}
 		if r.OperatorBy == "" {
@@ -67,14 +60,16 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 			limited = append(limited, r)
 		}
 	}
-	if len(limited) == len(c.Operators()) {
-		return
-	}
+	hasTeam := len(limited) < len(c.Operators())
 	for _, r := range limited {
-		c.limited = append(c.limited, r.Address)
-		r.Hosts = []string{"off"}
-		r.Operator = false
-		r.OperatorBy = ""
+		if hasTeam || isAmong(remembered, r.Address) {
+			c.PageChannels = append(c.PageChannels, r.Address)
+		}
+		if hasTeam {
+			r.Hosts = []string{"off"}
+			r.Operator = false
+			r.OperatorBy = ""
+		}
 	}
 }
 

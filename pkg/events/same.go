@@ -20,8 +20,7 @@ func (c Catalog) Equal(o Catalog) bool {
 		reflect.DeepEqual(c.Recipients, o.Recipients) && reflect.DeepEqual(c.Secrets, o.Secrets) && reflect.DeepEqual(c.Logins, o.Logins) &&
 		reflect.DeepEqual(c.Rotas, o.Rotas) && reflect.DeepEqual(c.Revocations, o.Revocations) && slices.Equal(c.Sources, o.Sources) &&
 		reflect.DeepEqual(c.Cluster, o.Cluster) && reflect.DeepEqual(c.Inbound, o.Inbound) && slices.Equal(c.Swaps, o.Swaps) && slices.Equal(c.Absences, o.Absences) &&
-		slices.Equal(c.Known, o.Known) && reflect.DeepEqual(c.Alerts, o.Alerts) && maps.Equal(c.Stopped, o.Stopped) &&
-		slices.Equal(c.LeftPages, o.LeftPages) && slices.Equal(c.limited, o.limited)
+		slices.Equal(c.Known, o.Known) && reflect.DeepEqual(c.Alerts, o.Alerts) && maps.Equal(c.Stopped, o.Stopped) && slices.Equal(c.PageChannels, o.PageChannels)
 }
 
 // SameEntries reports whether two contributions have the same checks, hosts and switched-off checks, in the same order.

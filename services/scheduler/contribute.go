@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -208,7 +209,8 @@ func (c *contributor) takeReading(r *reading) {
 // takeCatalog notes a new merged configuration.
 func (c *contributor) takeCatalog(ctx context.Context, cat *events.Catalog) {
 	c.catalog = cat
-	if len(c.vanished) > 0 { // If folders have become empty here, another source may have got their files.
+	// If folders have become empty here, another source may have got their files.
+	if len(c.vanished) > 0 || c.stored != nil && !slices.Equal(c.stored.PageChannels, cat.PageChannels) {
 		c.forgetSettled()
 	}
 	c.reportFiles()

@@ -69,6 +69,11 @@ func (c *contributor) prepare(ctx context.Context, names source.Spelling) (event
 	if err != nil {
 		return events.Contribution{}, err
 	}
+	if c.catalog != nil {
+		next.PageChannels = c.catalog.PageChannels
+	} else if last != nil {
+		next.PageChannels = last.PageChannels
+	}
 	if last != nil && how != continued {
 		err = c.setAside(ctx, *last, next, how)
 	}
@@ -171,10 +176,7 @@ func (c *contributor) noteVanished(ctx context.Context, old confdir.Snapshot) {
 func (c *contributor) next(ctx context.Context, last *events.Contribution, how lineage, names source.Spelling) (events.Contribution, error) {
 	f := source.Folder{Name: c.node, Source: events.Source{Folder: c.identity.Folder}, Snapshot: c.want.Snapshot, Accepted: c.lists.isAccepted}
 	if how == continued || how == partlyEmptied {
-		f.Before, f.Stored, f.InForce = confdir.Stored(*last), c.stored, c.catalog
-		if c.catalog == nil && len(last.Pages)+len(last.LeftPages) > 0 { // at the start
-			f.InForce = new(events.Merge(c.others))
-		}
+		f.Before, f.Stored = confdir.Stored(*last), c.stored
 	}
 	if how == continued {
 		c.noteVanished(ctx, f.Before)

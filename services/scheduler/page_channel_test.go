@@ -20,17 +20,20 @@ func TestAChannelLeavesItsPage(t *testing.T) {
 	const chat, page = "slack/customers", "components:\n  Shop: [www/ssh]\n"
 	const named, url = page + "recipients: [" + chat + "]\n", "url: https://chat.example.com/hook\n"
 	type step struct {
-		page, channel string // empty: there is no such file
-		restart       bool
-		getsOutages   bool
-		isReported    bool
+		page, channel           string // empty: there is no such file
+		inGit, noTeam, restart  bool   // inGit: another source has a page that names the channel
+		getsOutages, isReported bool
 	}
+	onPage, left := step{page: named, channel: url}, step{channel: url, isReported: true}
 	for name, steps := range map[string][]step{
-		"taken off":             {{named, url, false, false, false}, {page, url, false, false, true}, {"", url, true, false, true}},
-		"while the node is off": {{named, url, false, false, false}, {"", url, true, false, true}, {named, url, false, false, false}},
-		"given to the team":     {{named, url, false, false, false}, {page, url, false, false, true}, {page, url + "operator: true", false, true, false}},
-		"removed and made anew": {{named, url, false, false, false}, {"", "", false, false, false}, {"", url, false, true, false}},
-		"it was the team's":     {{named, url + "operator: true", false, true, false}, {"", url, false, true, false}},
+		"taken off":             {onPage, {page: page, channel: url, isReported: true}, left},
+		"while the node is off": {onPage, {channel: url, restart: true, isReported: true}, onPage},
+		"another source's page": {{channel: url, inGit: true}, left},
+		"given to the team":     {onPage, left, {channel: url + "operator: true", getsOutages: true}},
+		"removed and made anew": {onPage, {}, {channel: url, restart: true, getsOutages: true}},
+		"it was the team's":     {{page: named, channel: url + "operator: true", getsOutages: true}, {channel: url, getsOutages: true}},
+		"it was the only one":   {{page: named, channel: url, noTeam: true, getsOutages: true}, {channel: url, getsOutages: true}},
+		"the team is replaced":  {onPage, left, {channel: url, noTeam: true, getsOutages: true, isReported: true}, left},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -40,35 +43,46 @@ func TestAChannelLeavesItsPage(t *testing.T) {
 					if s.restart {
 						b = contributing(t, b.has["tokyo"])
 					}
-					files := fstest.MapFS{"hosts.d/www/ssh": {}, "alert.d/ops@example.com": {}}
+					files := fstest.MapFS{"hosts.d/www/ssh": {}}
+					if !s.noTeam {
+						files["alert.d/ops@example.com"] = &fstest.MapFile{}
+					}
 					for file, text := range map[string]string{"status.d/shop/page": s.page, "alert.d/" + chat: s.channel} {
 						if text != "" {
 							files[file] = &fstest.MapFile{Data: []byte(text), Mode: 0o600}
 						}
 					}
-					snapshot, problems := confdir.Read(files, confdir.Defaults{Interval: time.Minute, Timeout: time.Second})
-					if len(problems) > 0 {
-						t.Fatal(problems)
+					git := events.Contribution{Node: "git"}
+					if s.inGit {
+						git.Pages = []events.StatusPage{{Name: "shop", Recipients: []string{chat}}}
 					}
-					b.read(snapshot, nil)
-					synctest.Wait()
-					c := events.Merge([]events.Contribution{b.has["tokyo"]})
-					if !s.restart {
-						b.catalogs <- c
-						synctest.Wait()
-					}
+					c := b.putInForce(files, git)
 					if gets := slices.Contains(c.RecipientsOf(events.Check{Host: "www", Test: "ssh"}), chat); gets != s.getsOutages {
 						t.Errorf("step %d: it gets outages: %t", i+1, gets)
 					}
 					if isStaff := slices.Contains(oncall.Staff(c), chat); isStaff != s.getsOutages {
 						t.Errorf("step %d: it is staff: %t", i+1, isStaff)
 					}
-					flaws := confdir.Flaws(c, nil, 0)
-					if strings.Contains(fmt.Sprint(flaws), "it was the channel of a status page") != s.isReported {
+					if flaws := confdir.Flaws(c, nil, 0); strings.Contains(fmt.Sprint(flaws), "was the channel of a status page") != s.isReported {
 						t.Errorf("step %d: flaws: %v", i+1, flaws)
 					}
 				}
 			})
 		})
 	}
+}
+
+// putInForce publishes a folder, and returns the first configuration that is merged of it and another source. The node gets that, too.
+func (b *bench) putInForce(files fstest.MapFS, other events.Contribution) events.Catalog {
+	b.t.Helper()
+	snapshot, problems := confdir.Read(files, confdir.Defaults{Interval: time.Minute, Timeout: time.Second})
+	if len(problems) > 0 {
+		b.t.Fatal(problems)
+	}
+	b.read(snapshot, nil)
+	synctest.Wait()
+	c := events.Merge([]events.Contribution{b.has["tokyo"], other})
+	b.catalogs <- c
+	synctest.Wait()
+	return c
 }

@@ -67,7 +67,7 @@ func mergeFolder(ask Ask, e proc.Env, s confdir.Snapshot, installed string) (*me
 
 // compile returns what the node would publish for a folder.
 func (m *mergedFolder) compile(s confdir.Snapshot) (events.Contribution, error) {
-	folder := source.Folder{Name: m.own.Node, Source: m.own.Source, Snapshot: s, Stored: &m.own, InForce: &m.now}
+	folder := source.Folder{Name: m.own.Node, Source: m.own.Source, Snapshot: s, Stored: &m.own}
 	return source.Compile(folder, source.SpellingIn(m.now), source.Secrets{Node: m.own.Node, Key: func() *key.Ring { return m.ring }}, time.Now())
 }
 

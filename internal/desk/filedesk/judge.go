@@ -48,10 +48,9 @@ func (d *Desk) ownIn(sources []events.Contribution) (own events.Contribution, ot
 func (d *Desk) read(fsys fs.FS, sources []events.Contribution) (reading, error) {
 	stored, others := d.ownIn(sources)
 	snapshot, mistakes := confdir.Read(fsys, d.Node.ForFiles())
-	inForce := events.Merge(sources)
 	own, err := source.Compile(source.Folder{
-		Name: stored.Node, Source: stored.Source, Snapshot: snapshot, Problems: mistakes, Before: confdir.Stored(stored), Stored: &stored, InForce: &inForce,
-	}, source.SpellingIn(inForce), source.Secrets{Node: stored.Node, Key: d.Key}, d.Now())
+		Name: stored.Node, Source: stored.Source, Snapshot: snapshot, Problems: mistakes, Before: confdir.Stored(stored), Stored: &stored,
+	}, source.SpellingIn(events.Merge(sources)), source.Secrets{Node: stored.Node, Key: d.Key}, d.Now())
 	if err != nil {
 		return reading{}, refusal.Newf(refusal.Invalid, "the folder can't be put in force: %v", err)
 	}

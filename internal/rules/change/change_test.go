@@ -191,10 +191,10 @@ func TestTheTableKnowsEveryField(t *testing.T) {
 		"Conflicts", "FileConflicts", // about copies that aren't in force
 		"Alerts",            // from events, not from files
 		"Swaps", "Absences", // stored in the cluster, or part of a person's file
-		"Sources",   // where the files are
-		"Joined",    // a part of Groups
-		"Known",     // no file; the checks have what follows from it
-		"LeftPages", // no file; the recipients have what follows from it
+		"Sources",      // where the files are
+		"Joined",       // a part of Groups
+		"Known",        // no file; the checks have what follows from it
+		"PageChannels", // no file; the recipients have what follows from it
 	}
 	for _, k := range kinds {
 		known = append(known, k.fields...)

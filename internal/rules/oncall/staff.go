@@ -13,7 +13,7 @@ func Staff(c events.Catalog) []string {
 	return c.Everybody()
 }
 
-// ForCustomers reports whether a recipient belongs to a status page, and its file asks for nothing else.
+// ForCustomers reports whether a recipient follows a status page or used to, and its file asks for nothing else.
 func ForCustomers(c events.Catalog, r *events.Recipient) bool {
-	return !r.Operator && slices.Contains(r.Hosts, "off") && c.BelongsToPage(r.Address)
+	return !r.Operator && slices.Contains(r.Hosts, "off") && (c.FollowsPage(r.Address) || c.HasLeftPage(r.Address))
 }
