@@ -21,7 +21,7 @@ func (a *Arbiter) writeBacklog(ctx context.Context) {
 			return
 		}
 		a.writing.Add(1)
-		failed := round.ProposalFailed{Check: q.Check, ID: q.Outage.ID}
+		failed := round.ProposalFailed{Check: q.Check, ID: q.Outage.ID, Waited: a.now.Sub(q.Since)}
 		a.tasks.Go(func() {
 			outcome := a.propose(ctx, q.Decision, failed)
 			a.writing.Add(-1) // First, so that the outcome makes the loop begin the next one.

@@ -75,7 +75,7 @@ func (s *storm) commit(all ...round.Queued) {
 }
 
 func (s *storm) fail(q round.Queued) {
-	s.apply(round.ProposalFailed{Check: q.Check, ID: q.Outage.ID})
+	s.apply(round.ProposalFailed{Check: q.Check, ID: q.Outage.ID, Waited: s.now.Sub(q.Since)})
 }
 
 func TestSlowLogGetsNoUncommittedEvents(t *testing.T) {
@@ -132,10 +132,10 @@ func TestOneSlowAttemptMakesNoUncommittedEvent(t *testing.T) {
 		s.wait(time.Second)
 		switch second {
 		case 45:
-			s.fail(slow)
+			s.apply(round.ProposalFailed{Check: slow.Check, ID: slow.Outage.ID})
 		case 46:
 			slow = s.take(1)[0] // the retry
-		case 70:
+		case 65:
 			s.commit(slow)
 		}
 		s.commit(s.take(1)...)

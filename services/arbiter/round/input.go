@@ -45,6 +45,8 @@ type Committed struct {
 type ProposalFailed struct {
 	Check events.Check
 	ID    string // of the event
+	// Waited is how long the attempt has waited behind others before it began.
+	Waited time.Duration
 }
 
 // Remembered is an event that this arbiter published as uncommitted before a restart. The caller passes it when the log has

@@ -18,13 +18,17 @@ const (
 	publishEvery = 5 * time.Second
 )
 
+// usualAttempt is how long a write takes to fail. One that took longer has waited behind others that the log stored, and that time
+// doesn't count as failing.
+const usualAttempt = 5 * time.Second
+
 // proposal is an event that is decided and not committed yet. It exists until an event of the check is committed.
 type proposal struct {
 	outage    *events.Outage
 	undated   *events.Outage // the same by the machine's clock; nil: it was decided before a restart
 	since     time.Time      // when it was decided
 	tries     int
-	failing   time.Time // when an attempt first failed; zero: none has
+	failing   time.Time // since when its attempts fail; zero: none has
 	writing   bool      // the caller is writing it, or has it in its Backlog
 	retry     time.Time
 	publishAt time.Time // when to publish it as uncommitted next
@@ -121,7 +125,7 @@ func (s *State) failed(in ProposalFailed, now time.Time) {
 	}
 	p := c.pending
 	p.writing = false
-	p.failing = cmp.Or(p.failing, now)
+	p.failing = cmp.Or(p.failing, moment.Later(p.since.Add(in.Waited), now.Add(-usualAttempt)))
 	p.retry = now.Add(moment.Doubled(firstRetry, p.tries-1, maxRetry))
 	s.schedule(c)
 }
@@ -161,7 +165,6 @@ func (s *State) publishUncommitted(c *check, now time.Time) {
 }
 
 // slowUntil returns until when a proposal counts as merely waiting behind others: the log accepts those, and it hasn't kept refusing this one.
-// One attempt proves nothing, however long it took: it waits behind other writes, and another arbiter may have stored the event meanwhile.
 // Mailers follow an event that was published once, so that goes on until it is committed.
 func (s *State) slowUntil(p *proposal) time.Time {
 	if p.published > 0 || s.stored.IsZero() {
