@@ -24,7 +24,9 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 		}
 	}
 	for _, r := range c.Recipients {
-		if len(c.Checks) > 0 {
+		if c.HasLeftPage(r.Address) {
+			f.leftPage(r)
+		} else if len(c.Checks) > 0 {
 			f.recipient(r, notified[strings.ToLower(r.Address)])
 		}
 	}
@@ -141,13 +143,7 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 			f.report(file, "else: "+message, remedy)
 		}
 	}
-	const ifLeft = `if customers read it, remove the file; otherwise write "operator: true" into it`
-	switch hasLeft := f.catalog.HasLeftPage(r.Address); {
-	case hasLeft && r.Operator:
-		f.report(file, r.Address+" was the channel of a status page, and gets all outages because there is no other operator", ifLeft)
-	case hasLeft:
-		f.report(file, r.Address+" was the channel of a status page, so it gets only what names it", ifLeft)
-	case !notified && !r.Operator && !standsIn:
+	if !notified && !r.Operator && !standsIn {
 		remedy := "no check matches both hosts and tests, or each names its own recipients"
 		if empty != "" {
 			remedy = "the group " + empty + " has no hosts"

@@ -251,3 +251,13 @@ func (f *flaws) getsEverything(file string, p *events.StatusPage, recipient stri
 			"if customers read it, remove "+recipientFile(r.Address)+`; otherwise write hosts: "*" and "operator: true" into that file`)
 	}
 }
+
+// leftPage reports a channel that a page used to name. No file shows why it gets no outages.
+func (f *flaws) leftPage(r events.Recipient) {
+	effect := "so it gets only what names it"
+	if r.Operator {
+		effect = "and gets all outages because there is no other operator"
+	}
+	f.report(recipientFile(r.Address), r.Address+" was the channel of a status page, "+effect,
+		`if customers read it, remove the file or write "hosts: off" into it; otherwise write "operator: true"`)
+}

@@ -62,6 +62,17 @@ func TestPageChannels(t *testing.T) {
 	}
 }
 
+// The team's channel was on the page, and the customers' takes its place. There is no other operator.
+func TestAChannelThatLeftItsPageStandsIn(t *testing.T) {
+	t.Parallel()
+	own := sourceWith(t, "fra", time.Unix(1e9, 0), map[string]string{"slack/ops": "", "slack/customers": ""})
+	own.PageChannels = []string{"slack/ops"}
+	c := events.Merge([]events.Contribution{own, pageFor("slack/customers")})
+	if got := c.RecipientsOf(events.Check{Host: "db", Test: "ssh"}); !slices.Equal(got, []string{"slack/ops"}) {
+		t.Errorf("notified %v", got)
+	}
+}
+
 // A node before format 10 has the same files, and its copy is the newer one. That is no conflict, and changes nothing.
 func TestPageChannelsBesideAnOlderNode(t *testing.T) {
 	t.Parallel()

@@ -80,10 +80,11 @@ func (c *contributor) prepare(ctx context.Context, names source.Spelling) (event
 	return next, err
 }
 
-// needsWrite reports whether a contribution has to be written. A node that has none on the bus doesn't begin with an empty one.
+// needsWrite reports whether a contribution has to be written. A node that has none on the bus doesn't begin with an empty one,
+// unless it has to take over what it remembered under a former name.
 func (c *contributor) needsWrite(next *events.Contribution) bool {
 	if c.stored == nil {
-		return source.HasFiles(next) || len(next.Lists) > 0
+		return source.HasFiles(next) || len(next.Lists) > 0 || c.inherited != nil && len(next.PageChannels) > 0
 	}
 	return c.force || !source.SameContent(*c.stored, *next)
 }
