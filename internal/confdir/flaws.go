@@ -26,7 +26,8 @@ func Flaws(c events.Catalog, nodes []string, sites int) Problems {
 	for _, r := range c.Recipients {
 		if c.HasLeftPage(r.Address) {
 			f.leftPage(r)
-		} else if len(c.Checks) > 0 {
+		}
+		if len(c.Checks) > 0 {
 			f.recipient(r, notified[strings.ToLower(r.Address)])
 		}
 	}
@@ -107,7 +108,8 @@ func (f *flaws) recipient(r events.Recipient, notified bool) {
 	if message, remedy := missing(f.catalog, r.Address); message != "" {
 		f.report(file, message, remedy)
 	}
-	standsIn := f.standsIn(r.Address) || f.catalog.FollowsPage(r.Address) || f.getsAlerts(r.Address) || f.anyHostMayCome() && !slices.Contains(r.Hosts, Off)
+	isOfPage := f.catalog.FollowsPage(r.Address) || f.catalog.HasLeftPage(r.Address)
+	standsIn := f.standsIn(r.Address) || isOfPage || f.getsAlerts(r.Address) || f.anyHostMayCome() && !slices.Contains(r.Hosts, Off)
 	empty := f.emptyGroup(r.Hosts)
 	matched := func(key string, patterns []string, match func(pattern string, c events.Check) bool) {
 		for _, p := range patterns {

@@ -259,5 +259,5 @@ func (f *flaws) leftPage(r events.Recipient) {
 		effect = "and gets all outages because there is no other operator"
 	}
 	f.report(recipientFile(r.Address), r.Address+" was the channel of a status page, "+effect,
-		`if customers read it, remove the file or write "hosts: off" into it; otherwise write "operator: true"`)
+		`if customers read it, remove the file ("hosts: off" will do while another file names it); otherwise write "operator: true" into it`)
 }

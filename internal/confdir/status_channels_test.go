@@ -62,14 +62,17 @@ func TestPageChannels(t *testing.T) {
 	}
 }
 
-// The team's channel was on the page, and the customers' takes its place. There is no other operator.
-func TestAChannelThatLeftItsPageStandsIn(t *testing.T) {
+// One channel takes the other's place on a page, and there is no third. Nothing tells which is the team's, and that must not lose its outages.
+func TestPageChannelsChangePlaces(t *testing.T) {
 	t.Parallel()
 	own := sourceWith(t, "fra", time.Unix(1e9, 0), map[string]string{"slack/ops": "", "slack/customers": ""})
 	own.PageChannels = []string{"slack/ops"}
 	c := events.Merge([]events.Contribution{own, pageFor("slack/customers")})
-	if got := c.RecipientsOf(events.Check{Host: "db", Test: "ssh"}); !slices.Equal(got, []string{"slack/ops"}) {
+	if got := c.RecipientsOf(events.Check{Host: "db", Test: "ssh"}); !slices.Equal(got, []string{"slack/customers", "slack/ops"}) {
 		t.Errorf("notified %v", got)
+	}
+	if flaws := Flaws(c, nil, 0); len(flaws) != 2 {
+		t.Errorf("flaws: %v", flaws)
 	}
 }
 

@@ -38,8 +38,8 @@ func isAmong(all []string, recipient string) bool {
 }
 
 // limitPageChannels treats the channels of status pages as if their files said "hosts: off", unless the files say what they get. Customers
-// read these channels, also after the page has gone. If no other operator would remain, those that have left their pages are the team's
-// own, or else all are. Recipients and Pages must be there.
+// read these channels, also after the page has gone. If no other operator would remain, they are the team's own, and stay as they are.
+// Recipients and Pages must be there.
 //
 // A mail address needs no file to follow a page. So if it has one, that file asks for outages.
 func (c *Catalog) limitPageChannels(sorted []Contribution) {
@@ -61,13 +61,11 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 		}
 	}
 	hasTeam := len(limited) < len(c.Operators())
-	hasStandIn := slices.ContainsFunc(limited, func(r *Recipient) bool { return !c.FollowsPage(r.Address) })
 	for _, r := range limited {
-		isLimited := hasTeam || hasStandIn && c.FollowsPage(r.Address)
-		if isLimited || isAmong(remembered, r.Address) {
+		if hasTeam || isAmong(remembered, r.Address) {
 			c.PageChannels = append(c.PageChannels, r.Address)
 		}
-		if isLimited {
+		if hasTeam {
 			r.Hosts = []string{"off"}
 			r.Operator = false
 			r.OperatorBy = ""
