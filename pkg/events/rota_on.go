@@ -54,7 +54,7 @@ func (f *shiftFinder) isBusy(person string) bool {
 // skips reports whether somebody whose turn it is can't have it.
 func (f *shiftFinder) skips(person string) bool {
 	away := f.isAway(person)
-	if away && !slices.ContainsFunc(f.Away, func(p string) bool { return SameRecipient(p, person) }) {
+	if away && !isAmong(f.Away, person) {
 		f.Away = append(f.Away, person)
 	}
 	return away || f.isBusy(person)
