@@ -163,10 +163,10 @@ func TestADamagedPositionIsAWriteError(t *testing.T) {
 		if err := s.WriteError(); err == nil || !strings.Contains(err.Error(), path+" is damaged") {
 			t.Fatal(err)
 		}
-		noError(t, s.Reopen(within(t)))
+		noError(t, reopen(t, s))
 	}
 	noError(t, os.Remove(path))
-	noError(t, errors.Join(s.Reopen(within(t)), s.WriteError()))
+	noError(t, errors.Join(reopen(t, s), s.WriteError()))
 	_, err := js.Consumer(within(t), "LOG", "reader")
 	noError(t, err)
 }
@@ -178,14 +178,14 @@ func TestReopenLeavesDamagedMessagesAlone(t *testing.T) {
 	noError(t, err)
 	s, _ := startAlone(t, o)
 	noError(t, os.WriteFile(path, garbage, 0o600))
-	if s.Reopen(within(t)) == nil {
+	if reopen(t, s) == nil {
 		t.Error("the stores were opened")
 	}
 	if err := s.WriteError(); err == nil || !strings.Contains(err.Error(), path) {
 		t.Error(err)
 	}
 	noError(t, os.WriteFile(path, good, 0o600))
-	noError(t, errors.Join(s.Reopen(within(t)), s.WriteError(), s.Stop(within(t))))
+	noError(t, errors.Join(reopen(t, s), s.WriteError(), s.Stop(within(t))))
 	wantMessage(t, o)
 }
 

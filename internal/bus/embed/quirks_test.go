@@ -7,7 +7,9 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"runtime/pprof"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,6 +44,34 @@ func run(t *testing.T, o Options) *Server {
 	}
 	t.Cleanup(func() { _ = s.Stop(context.Background()) })
 	return s
+}
+
+// reopen calls Reopen, when the last opening is complete.
+func reopen(t *testing.T, s *Server) error {
+	t.Helper()
+	awaitWorkers(t)
+	return s.Reopen(within(t))
+}
+
+// awaitWorkers returns when the workers of the server's API wait for requests. Each looks up its queue when it first runs, and opening
+// the stores again replaces that queue without a lock. A test may do so at once; a node waits for its next look at the disk.
+func awaitWorkers(t *testing.T) {
+	t.Helper()
+	testkit.Eventually(t, "the workers of the API have begun", func() bool {
+		var dump strings.Builder
+		_ = pprof.Lookup("goroutine").WriteTo(&dump, 2)
+		return !slices.ContainsFunc(strings.Split(dump.String(), "\n\n"), mayBeBeginning)
+	})
+}
+
+// mayBeBeginning reports whether the goroutine with this stack may be a worker that hasn't got its queue yet.
+func mayBeBeginning(stack string) bool {
+	state, frames, _ := strings.Cut(stack, "\n")
+	if strings.Contains(frames, "processJSAPIRoutedRequests") {
+		return !strings.Contains(state, "[select")
+	}
+	innermost, _, _ := strings.Cut(frames, "\n")
+	return strings.Contains(innermost, "startGoRoutine") || strings.Contains(innermost, "setGoRoutineLabels")
 }
 
 // withStream starts a cluster. It returns when each member has a stream named OUTAGES, and its consumer named fanout.
@@ -156,13 +186,14 @@ func TestRequestsAreHandledOnceAfterReopening(t *testing.T) {
 		_, all := dispatchers(s.ns.SystemAccount())
 		return len(all)
 	}
+	awaitWorkers(t)
 	if err := errors.Join(s.closeStores(within(t)), s.ns.ReloadOptions(s.conf.Clone())); err != nil {
 		t.Fatal(err)
 	}
 	if n := count(); n != 2 {
 		t.Fatalf("the server has %d subscriptions to its API, want 2; if it unsubscribes by itself, delete dropOldDispatchers", n)
 	}
-	if err := s.Reopen(within(t)); err != nil || count() != 1 {
+	if err := reopen(t, s); err != nil || count() != 1 {
 		t.Fatalf("%d subscriptions to the API after Reopen, %v; want 1", count(), err)
 	}
 	nc, err := nats.Connect("", nats.InProcessServer(s))

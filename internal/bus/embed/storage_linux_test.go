@@ -86,7 +86,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 		t.Error("the disk is full, and no write error is known")
 	}
 	free()
-	if err := errors.Join(s.Reopen(within(t)), s.WriteError()); err != nil {
+	if err := errors.Join(reopen(t, s), s.WriteError()); err != nil {
 		t.Fatal(err)
 	}
 	if ack, err := js.Publish(within(t), "log.a", nil); err != nil || ack.Sequence != 2 {
@@ -131,7 +131,7 @@ func TestReopenAfterAFullDisk(t *testing.T) {
 	if put(t.Context()) == nil {
 		t.Log("the server forgets write errors by itself now: Reopen may go")
 	}
-	if err := s.Reopen(within(t)); err != nil {
+	if err := reopen(t, s); err != nil {
 		t.Fatal(err)
 	}
 	if err := errors.Join(s.WriteError(), put(within(t))); err != nil {
