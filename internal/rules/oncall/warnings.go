@@ -30,9 +30,9 @@ func IsNotified(c events.Catalog, check events.Check, recipient string) bool {
 // ManagesIncidents reports whether an address is at an incident manager.
 func ManagesIncidents(address string) bool { return trait.OfRecipient(address).Incidents }
 
-// WarningMode returns how a recipient is notified of warnings. Where they would open an incident or make a noise, its file has to ask for them.
+// WarningMode returns how a recipient is notified of warnings. Where they would open an incident or ring a phone, its file has to ask for them.
 func WarningMode(r events.Recipient) events.WarningMode {
-	if trait.OfRecipient(r.Address).Loud && r.Warnings == "" {
+	if trait.OfRecipient(r.Address).Rings && r.Warnings == "" {
 		return events.WarningsOff
 	}
 	return r.WarningsWanted()

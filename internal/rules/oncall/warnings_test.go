@@ -43,8 +43,8 @@ func TestWhoTakesWarnings(t *testing.T) {
 		{"ops@x", "", events.WarningsDaily, true},
 		{"ops@x", events.WarningsOff, events.WarningsOff, false},
 		{"call/ops", "", events.WarningsOff, false},
-		{"pushover/ops", "", events.WarningsOff, false},
-		{"pushover/ops", events.WarningsDaily, events.WarningsDaily, true},
+		{"pushover/ops", "", events.WarningsDaily, true}, // It may be the only recipient, and a digest is no siren.
+		{"call/ops", events.WarningsDaily, events.WarningsDaily, true},
 		{"pagerduty/ops", events.WarningsNow, events.WarningsNow, true},
 		{"pagerduty/ops", events.WarningsDaily, events.WarningsDaily, false},
 		{"goalert/ops", events.WarningsDaily, events.WarningsDaily, false},

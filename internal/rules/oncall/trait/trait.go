@@ -18,8 +18,8 @@ const (
 
 // Set is the traits of one channel.
 type Set struct {
-	Rings     bool // It rings a phone, or opens an incident that does. Messages about no outage avoid it.
-	Loud      bool // It goes on until somebody reacts. Each outage has its own message, and it gets warnings only if its file asks.
+	Rings     bool // It rings a phone, or opens an incident that does. Messages about no outage avoid it, and warnings need its file to ask.
+	Loud      bool // It goes on until somebody reacts. Each outage has its own message.
 	Incidents bool // It is an incident manager. Only these get acknowledgements and the ends of warnings.
 	Phone     bool // It calls or sends an SMS. If that fails, somebody has missed it.
 	Shared    bool // A whole team may read it, and dmonitor can't tell that from a person's own address.
