@@ -314,14 +314,15 @@ func (k *kuma) maintenance(c *check, plan *tree) {
 		days = strings.Join(names, ",")
 	}
 	if days != "" {
+		if plan.str("end_date") != "" { // A line in _maintenance would suppress outages for ever.
+			c.differs("its maintenance %s repeats only until %s; add its dates to _maintenance", plan.str("title"), minutes("end_date"))
+			return
+		}
 		if start, ok := dateIn(minutes("start_date"), zone); ok && start.After(k.Now) {
 			c.differs("its maintenance %s repeats only from %s; add it to _maintenance then", plan.str("title"), minutes("start_date"))
 			return
 		}
 		times = days + " " + minutes("start_time") + " to " + minutes("end_time")
-		if plan.str("end_date") != "" {
-			c.differs("its maintenance %s was only until %s; dmonitor repeats it for ever", plan.str("title"), minutes("end_date"))
-		}
 	}
 	line, ok := window(times, zone, plan.str("title"))
 	if !ok {

@@ -95,13 +95,13 @@ func (d *draft) direct() {
 // reportOperators says who isn't notified of a check that gives no verdict: dmonitor notifies only operators of that.
 func (d *draft) reportOperators(operators map[string]bool) {
 	if len(operators) == 0 && d.result.Recipients > 0 {
-		d.addDifference(d.file, confdir.AlertDir, `no recipient is an operator, so nobody is notified if a node fails or a check can't run. `+
+		d.addDifference(d.file, confdir.AlertDir, `no recipient is an operator, so nobody is notified if a node fails. `+
 			`Write "operator: true" into a file in alert.d`)
 	}
 	for _, c := range d.checks {
 		for _, address := range c.unknownTo {
 			if !operators[address] {
-				d.addDifference(d.file, address, `%s notified it of UNKNOWN, such as an agent that doesn't answer; dmonitor notifies only operators of that. `+
+				d.addDifference(d.file, address, `%s notified it of UNKNOWN; once there is an operator, dmonitor notifies only operators of that. `+
 					`Write "operator: true" into its file in alert.d, or let the plugin report CRITICAL`, d.tool)
 			}
 		}

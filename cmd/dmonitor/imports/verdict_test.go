@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -150,9 +151,10 @@ func TestMaintenanceHasDates(t *testing.T) {
 	}{
 		{"recurring-interval", "2024-03-01 00:00:00", "2024-03-08 00:00:00", false, false},
 		{"recurring-interval", "2024-03-01 00:00:00", "2027-01-08 20:00:00", false, false}, // an hour ago in Tokyo
-		{"recurring-interval", "2024-03-01 00:00:00", "2027-01-08 22:00:00", true, true},
+		{"recurring-interval", "2024-03-01 00:00:00", "2027-01-08 22:00:00", false, true},
 		{"recurring-interval", "2024-03-01 00:00:00", "", true, false},
 		{"recurring-interval", "2027-03-01 00:00:00", "", false, true},
+		{"recurring-interval", "2027-03-01 00:00:00", "2027-04-01 00:00:00", false, true},
 		{"single", "2024-03-01T00:00", "2024-03-02T00:00", false, false},
 		{"single", "2027-03-01 00:00:00", "2027-03-02 00:00:00", true, false},
 		{"cron", "2024-03-01 00:00:00", "2024-03-08 00:00:00", false, false},
@@ -164,6 +166,9 @@ func TestMaintenanceHasDates(t *testing.T) {
 			plan.add(key, value)
 		}
 		newKuma(Options{Now: time.Date(2027, 1, 8, 12, 0, 0, 0, time.UTC)}, "kuma.db").maintenance(got, plan)
+		if advice := fmt.Sprint(got.differences); c.noted && strings.Contains(advice, "add its dates") != (c.end != "") {
+			t.Errorf("%v: a plan with an end needs dates, not a window that repeats: %s", c, advice)
+		}
 		if len(got.windows) > 0 != c.written || len(got.differences) > 0 != c.noted {
 			t.Errorf("%v: windows %q, notes %q", c, got.windows, got.differences)
 		}
