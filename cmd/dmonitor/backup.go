@@ -29,7 +29,7 @@ type backupCmd struct {
 // Help is shown under the command's flags.
 func (backupCmd) Help() string {
 	return "Run it on any one node, while the cluster runs. The backup has outages, silences, statistics, the stored checks and the files of\n" +
-		"the configuration, with their versions. It has neither the cluster key nor your own plugins. See docs/operations/backup.md.\n\n" +
+		"the configuration, with their versions. It has neither your own plugins nor the key, which a restore needs. See docs/operations/backup.md.\n\n" +
 		"    dmonitor backup -o /var/backups/dmonitor.backup"
 }
 

@@ -114,7 +114,7 @@ type commands struct {
 	Complete completeCmd `cmd:"" group:"cluster" hidden:"" help:"List completions of the last word."`
 }
 
-const description = `dmonitor monitors hosts. It reports an outage only when two or more nodes see it.
+const description = `dmonitor monitors hosts. With several sites, it reports an outage only when two of them see it.
 
 Checks and recipients are files in /etc/dmonitor. Environment variables configure the process: see "dmonitor run --help".
 

@@ -43,8 +43,8 @@ type Env struct {
 	Nodes        []string      `env:"NODES" help:"the nodes, as a:2929,b:2929 (default: nodes.txt)"`
 	Listen       string        `env:"LISTEN" envDefault:":2929" help:"cluster address of this node"`
 	ClientListen string        `env:"CLIENT_LISTEN" envDefault:"127.0.0.1:4222" help:"address for NATS clients: other tools, the command line"`
-	KeyFile      string        `env:"KEY_FILE" help:"the cluster key, the same file on every node (default: cluster.key in the configuration folder, if it is there)"`
-	Insecure     bool          `env:"INSECURE" help:"listen beyond loopback without a cluster key: only on a network you trust"`
+	KeyFile      string        `env:"KEY_FILE" help:"the cluster key, the same file on every node (default: cluster.key in the configuration folder; without it, a single node makes its own)"`
+	Insecure     bool          `env:"INSECURE" help:"make no key, listen beyond loopback without one, and serve /metrics to all: only on a network you trust"`
 	BusURL       string        `env:"BUS_URL" help:"connect to this bus instead of storing the history here: nats://a:4222,nats://b:4222"`
 	BusCreds     string        `env:"BUS_CREDS" help:"credentials file to connect with, as dmonitor creds makes it (default: the cluster key, if it is there)"`
 	SMTPURL      string        `env:"SMTP_URL" help:"mail server: smtp://, smtps://, with user:password@ if it requires a login (default: smtp_url in cluster.yaml, or smtp://localhost:25)"`
