@@ -9,7 +9,7 @@ import (
 
 var (
 	releaseTitle = regexp.MustCompile(`^\d+(?:\.\d+)+ \((.*)\)$`)
-	releaseParts = regexp.MustCompile(`^Highlights, What you must do, Security fixes(, New)?(, Changed)?(, Fixed)?$`)
+	releaseParts = regexp.MustCompile(`^What you must do, Highlights, Security fixes(, New)?(, Changed)?(, Fixed)?$`)
 )
 
 // section is a heading with the text below it.
@@ -57,7 +57,7 @@ func TestChangelogHasDates(t *testing.T) {
 	}
 }
 
-// Each release has five highlights, what people must do, and its security fixes, before the rest.
+// Each release has what people must do, five highlights, and its security fixes, before the rest.
 func TestChangelogHelpsToDecide(t *testing.T) {
 	t.Parallel()
 	for _, release := range releases(t) {
