@@ -32,6 +32,8 @@ func shop(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, `{"token":"abcdef"}`)
 	case request == "GET /orders" && r.Header.Get("Authorization") == "Bearer abcdef":
 		_, _ = io.WriteString(w, `{"orders":[1]}`)
+	case request == "GET /" && strings.HasPrefix(r.Host, "www.example.com:"): // The origin is asked for the site's name.
+		_, _ = io.WriteString(w, "welcome\n")
 	case request == "POST /exports":
 		w.Header().Set("Location", "/exports/7")
 	case request == "GET /exports/7/state", request == "GET /ready", request == "POST /logout":
@@ -54,8 +56,13 @@ func TestWebExamples(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(shop))
 	defer server.Close()
 	dir, results := folder(string(text), "config"), folder(string(text), "result")
+	local := strings.NewReplacer(
+		"https://shop.example.com", server.URL,
+		"https://www.example.com", strings.Replace(server.URL, "127.0.0.1", "www.example.com", 1),
+		"address: 192.0.2.7", "address: 127.0.0.1",
+	)
 	for _, f := range dir {
-		f.Data = []byte("insecure: true\n" + strings.ReplaceAll(string(f.Data), "https://shop.example.com", server.URL))
+		f.Data = []byte("insecure: true\n" + local.Replace(string(f.Data)))
 	}
 	examples := len(dir)
 	dir["groups.d/shops/hosts"] = &fstest.MapFile{Data: []byte("127.0.0.1"), ModTime: time.Unix(1, 0)}

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Each text has both languages with the same placeholders, and its row in the manual.
+// Each text has both languages with the same placeholders, and its line in the manual.
 func TestTexts(t *testing.T) {
 	t.Parallel()
 	manual, err := os.ReadFile("../../../docs/reference/status-words.md")
@@ -27,11 +27,11 @@ func TestTexts(t *testing.T) {
 		if text.en == text.de && k != "json" && k != dateTime {
 			t.Errorf("%s isn't translated", k)
 		}
-		if row := fmt.Sprintf("\n| `%s` | `%s` |\n", k, text.en); !strings.Contains(string(manual), row) {
-			t.Errorf("the manual lacks the row %s", row)
+		if row := fmt.Sprintf("\n%s: %q\n", k, text.en); !strings.Contains(string(manual), row) {
+			t.Errorf("the manual lacks the line %s", row)
 		}
 	}
-	if rows := strings.Count(string(manual), "\n| `"); rows != len(texts) {
+	if rows := strings.Count(string(manual), "\"\n"); rows != len(texts) {
 		t.Errorf("the manual has %d keys, want %d", rows, len(texts))
 	}
 }
