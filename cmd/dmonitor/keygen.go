@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/user"
-	"strconv"
 
 	"github.com/mattn/go-isatty"
 
 	"github.com/dmonitor/dmonitor/internal/base/folder"
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/proc"
 )
@@ -62,26 +61,20 @@ func (c keygenCmd) Run(a *app) error {
 	return nil
 }
 
-// group is the group of the packages' service.
-const group = "dmonitor"
-
 // letGroupRead gives the packages' service the right to read the key, and prints that.
 func letGroupRead(file string) string {
-	g, err := user.LookupGroup(group)
-	if err != nil || os.Geteuid() != 0 {
+	gid := owner.ServiceGroup()
+	if gid < 0 || os.Geteuid() != 0 {
 		return ""
 	}
-	gid, err := strconv.Atoi(g.Gid)
-	if err == nil {
-		err = os.Chown(file, -1, gid)
-	}
+	err := os.Chown(file, -1, gid)
 	if err == nil {
 		err = os.Chmod(file, 0o640)
 	}
 	if err != nil {
-		return fmt.Sprintf(" (but the group %s can't read it: %v)", group, err)
+		return fmt.Sprintf(" (but the group %s can't read it: %v)", owner.Service, err)
 	}
-	return ", readable by the group " + group
+	return ", readable by the group " + owner.Service
 }
 
 func isTerminal(w any) bool {

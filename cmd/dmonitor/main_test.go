@@ -13,6 +13,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/internal/mail/smtp/smtptest"
 	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/plugins"
@@ -31,6 +33,7 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 	}
+	owner.Service, machine.UnitDirs = "", nil // A dmonitor that is installed on this machine isn't the one under test.
 	testscript.Main(m, commands)
 }
 

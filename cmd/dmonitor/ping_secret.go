@@ -144,8 +144,8 @@ func (s *pingSecret) refuseLost(ring *key.Ring) error {
 	}
 	return hintError{
 		fmt.Errorf("%s is lost, and a new one would change the addresses of all jobs and the keys of senders", source.PingFile),
-		fmt.Sprintf("to get it back: dmonitor config restore %s --version %d --to old && install -D -g %s -m 0640 old/%s %s; "+
-			"to begin anew, write a random line of 32 characters into that file", lost.Source, lost.Version.Number, group, source.PingFile, s.file()),
+		fmt.Sprintf("to get it back: dmonitor config restore %s --version %d --to old && install -D -g dmonitor -m 0640 old/%s %s; "+
+			"to begin anew, write a random line of 32 characters into that file", lost.Source, lost.Version.Number, source.PingFile, s.file()),
 	}
 }
 

@@ -14,12 +14,10 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dmonitor/dmonitor/internal/base/owner"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/proc"
 )
-
-// packageUser is the user that the package creates for the service.
-const packageUser = "dmonitor"
 
 // UnitDirs are the folders in which systemd searches for units, the one with the highest priority first.
 var UnitDirs = []string{
@@ -57,7 +55,7 @@ func ServiceUser(named, data string, units []string) (User, error) {
 			return User{RightsOf(u), unit}, nil
 		}
 	}
-	if u, err := user.Lookup(packageUser); err == nil {
+	if u, err := user.Lookup(owner.Service); err == nil {
 		return User{RightsOf(u), "the user that the package created"}, nil
 	}
 	u, err := user.Current()
