@@ -174,6 +174,29 @@ func TestOutputAfterTheEnd(t *testing.T) {
 	}
 }
 
+// A process that the job leaves behind can still write after the report.
+func TestBackgroundProcessKeepsItsOutput(t *testing.T) {
+	pipe := func() (r, w *os.File) {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _, _ = r.Close(), w.Close() })
+		return r, w
+	}
+	stdin, goOn := pipe()
+	written, stdout := pipe()
+	j := shell("exec 3<&0; { read line <&3; echo later; } & echo first")
+	j.Stdin, j.Stdout, j.Stderr = stdin, stdout, stdout
+	if exit, err := reporter(t, 0, newNode(t, nil)).Run(t.Context(), j); exit != 0 || err != nil {
+		t.Fatal(exit, err)
+	}
+	_, _ = goOn.Close(), stdout.Close()
+	if all, err := io.ReadAll(written); string(all) != "first\nlater\n" {
+		t.Errorf("%q, %v", all, err)
+	}
+}
+
 // The job runs while a node still hangs, gets signals, and its end is reported although the signal has ended the context.
 func TestSignalsReachTheJob(t *testing.T) {
 	running := make(chan struct{})

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"os/exec"
 	"sync"
 	"time"
 )
@@ -94,7 +95,8 @@ func pump(r *os.File, to io.Writer, last *tail) error {
 	buf := make([]byte, 64<<10)
 	for {
 		n, err := r.Read(buf)
-		if errors.Is(err, os.ErrDeadlineExceeded) { // Our own reader may be slow, and the job's last bytes still in the pipe.
+		late := errors.Is(err, os.ErrDeadlineExceeded)
+		if late { // Our own reader may be slow, and the job's last bytes still in the pipe.
 			buf = make([]byte, maxPipe)
 			_ = r.SetReadDeadline(time.Now().Add(linger / 4))
 			n, _ = r.Read(buf)
@@ -105,9 +107,21 @@ func pump(r *os.File, to io.Writer, last *tail) error {
 				return err
 			}
 		}
+		if late {
+			handOver(r, to)
+		}
 		if err != nil {
 			return nil // It is the end of the pipe.
 		}
+	}
+}
+
+// handOver lets cat pass on what the job's background processes still write. Without a reader, their next write would kill them.
+func handOver(r *os.File, to io.Writer) {
+	if file, ok := to.(*os.File); ok {
+		cat := exec.Command("cat") //nolint:noctx // It must outlive this process, and ends with the last writer.
+		cat.Stdin, cat.Stdout = r, file
+		_ = cat.Start() // The job's result stands without it.
 	}
 }
 
