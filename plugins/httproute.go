@@ -15,7 +15,12 @@ func (r route) leavesServer() bool { return r.from != r.to && !sameServer(r.from
 // because many login pages are there.
 func (r route) leavesSite() bool { return r.leavesServer() && siteOf(r.from) != siteOf(r.to) }
 
-func siteOf(u *url.URL) string { return strings.TrimPrefix(strings.ToLower(u.Hostname()), "www.") }
+func siteOf(u *url.URL) string { return withoutWWW(u).Hostname() }
+
+// withoutWWW returns the scheme, the host and the port of a URL, without "www.".
+func withoutWWW(u *url.URL) *url.URL {
+	return &url.URL{Scheme: u.Scheme, Host: strings.TrimPrefix(strings.ToLower(u.Host), "www.")}
+}
 
 // destination names the server at the end. It leaves out the path and the query, which may have a token.
 func (r route) destination() string {

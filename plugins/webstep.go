@@ -175,7 +175,7 @@ func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Reques
 			s.redirect = "it redirects to " + r.shownTarget(location)
 			return resp, nil
 		case err != nil:
-		case req.Private && !sameServer(req.URL, to):
+		case req.Private && !sameServer(withoutWWW(req.URL), withoutWWW(to)):
 			s.redirect = "a secret follows no redirect to another host, " + r.shownTarget(location)
 			return resp, nil
 		case req.Private && req.URL.Scheme == "https" && to.Scheme == "http" && !r.check.Cleartext:
