@@ -438,7 +438,7 @@ type Applied struct {
 
 	// Damage Why the folder needs `yes`, also if the request has that.
 	Damage *[]struct {
-		// Kind many_checks, every_file, last_check, last_recipient, nobody, last_resort, rota, secret, mail_server, subscribers, sender, all_ignored, last_operator, heartbeat, duty, job or page_channel. Newer versions may add some.
+		// Kind many_checks, every_file, last_check, last_recipient, nobody, last_resort, rota, secret, mail_server, subscribers, sender, all_ignored, last_operator, heartbeat, duty, job, page_channel or revocation. Newer versions may add some.
 		Kind string `json:"kind"`
 
 		// Text It is for people and may change.

@@ -52,6 +52,7 @@ const (
 	Duty          Kind = "duty"           // a swap or an absence that isn't over loses its rota or its person
 	Job           Kind = "job"            // a job that has reported loses its address
 	PageChannel   Kind = "page_channel"   // a channel that only follows status pages gets all outages
+	Revocation    Kind = "revocation"     // revoked credentials are valid again
 )
 
 // Damage is one reason for --yes.
@@ -74,7 +75,8 @@ func Judge(c Change) []Damage {
 	if !slices.ContainsFunc(all, saysItAlready) {
 		all = append(all, lostOperators(c)...)
 	}
-	return slices.Concat(all, exposedChannels(c), lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c), lostDuties(c), lostJobs(c))
+	return slices.Concat(all, exposedChannels(c), lostSubscribers(c.Before, c.After), lostSenders(c), ignoredSenders(c), lostHeartbeat(c), lostDuties(c), lostJobs(c),
+		lostRevocations(c))
 }
 
 // Summary returns the first damage of a list that isn't empty, and counts the others.

@@ -34,4 +34,14 @@ func lostHeartbeat(c Change) []Damage {
 	return []Damage{{Heartbeat, "heartbeat_url in cluster.yaml would be gone, so the outgoing heartbeat would stop"}}
 }
 
+// lostRevocations returns the damage of making revoked credentials valid again, as a checkout that is out of date would.
+func lostRevocations(c Change) (all []Damage) {
+	for _, r := range c.Before.Revocations {
+		if _, stays := c.After.Revoked(r.Kind, r.Name, r.Before); !stays {
+			all = append(all, Damage{Revocation, "revoked credentials of " + string(r.Kind) + " " + r.Name + " would be valid again"})
+		}
+	}
+	return all
+}
+
 func hasHeartbeat(c events.Catalog) bool { return c.Cluster != nil && c.Cluster.Heartbeat != "" }

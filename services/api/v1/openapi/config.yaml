@@ -87,7 +87,7 @@ schemas:
           type: object
           required: [kind, text]
           properties:
-            kind: {type: string, description: "many_checks, every_file, last_check, last_recipient, nobody, last_resort, rota, secret, mail_server, subscribers, sender, all_ignored, last_operator, heartbeat, duty, job or page_channel. Newer versions may add some."}
+            kind: {type: string, description: "many_checks, every_file, last_check, last_recipient, nobody, last_resort, rota, secret, mail_server, subscribers, sender, all_ignored, last_operator, heartbeat, duty, job, page_channel or revocation. Newer versions may add some."}
             text: {type: string, description: It is for people and may change.}
       only_on_nodes:
         type: array
