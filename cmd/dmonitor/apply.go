@@ -20,7 +20,7 @@ type applyCmd struct {
 	Dir       string  `arg:"" help:"The folder with hosts.d, alert.d and so on."`
 	As        string  `default:"git" placeholder:"NAME" help:"The source that the folder replaces (default: ${default})."`
 	DryRun    bool    `help:"Check the folder and print what it would change; change nothing."`
-	Yes       bool    `help:"Also if it removes much, or checks or senders would lose their recipients, their rota, a secret or the mail server."`
+	Yes       bool    `help:"Also if it does damage: it removes much, or takes away recipients, a rota, a secret, the mail server or a revocation."`
 	URL       *string `name:"url" placeholder:"URL" help:"Send the folder to the node with this page, such as https://monitor.example.com."`
 	TokenFile string  `placeholder:"FILE" help:"With --url: a file with the token of an admin (default: the variable DMONITOR_TOKEN)."`
 	CAFile    string  `name:"ca-file" placeholder:"FILE" help:"With --url: trust the certificate authorities in this PEM file instead of the system's."`

@@ -42,7 +42,7 @@ func (d *draft) write() {
 			case d.Node != "":
 				c.alone = true
 			default:
-				d.addDifference(h.where, h.name, "each node checks itself under the address %s; write the machine's own address, or repeat the import with --node NODE", address)
+				d.addDifference(h.where, h.name, "its address %s is loopback, so each node would check itself; write the machine's own address, or repeat the import with --node NODE", address)
 			}
 		}
 	}

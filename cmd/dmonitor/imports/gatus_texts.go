@@ -22,7 +22,7 @@ func (g *gatus) comparesTexts(c *check, k condition) {
 	case slices.ContainsFunc(k.stored, func(name string) bool { return strings.Contains(k.value, name) }):
 		c.mayDiffer(`suites that compare a stored value as the server wrote it, while Gatus stored "007" as 7, "1.10" as 1.1 and "True" as true`)
 	case slices.ContainsFunc(k.values(), isNumberForGatus):
-		c.mayDiffer(`checks that want a number, for which "007" is not 7, while it was in Gatus; but there no number equaled 1.0 or 1000000`)
+		c.mayDiffer(`checks that compare numbers: "007" no longer equals 7, and a value can now equal 1.0 or 1000000`)
 	}
 }
 
