@@ -301,14 +301,15 @@ func TestWebSecretFollowsToWWW(t *testing.T) {
 	t.Parallel()
 	_, port, _ := net.SplitHostPort(newShop(t, false).Listener.Addr().String())
 	names := addressBook{"shop.test": "127.0.0.1", "www.shop.test": "127.0.0.1", "login.shop.test": "127.0.0.1"}
-	for _, c := range []struct{ from, to, want string }{
-		{"shop.test", "www.shop.test:" + port, "holds"},
-		{"www.shop.test", "shop.test:" + port, "holds"},
-		{"shop.test", "login.shop.test:" + port, "no redirect to another host"},
-		{"shop.test", "www.shop.test:1", "no redirect to another host"},
+	for _, c := range []struct{ from, to, option, want string }{
+		{"shop.test", "www.shop.test:" + port, "", "holds"},
+		{"shop.test", "www.shop.test:" + port, "address=127.0.0.1\n", "no redirect to another host"},
+		{"www.shop.test", "shop.test:" + port, "", "holds"},
+		{"shop.test", "login.shop.test:" + port, "", "no redirect to another host"},
+		{"shop.test", "www.shop.test:1", "", "no redirect to another host"},
 	} {
 		args := webArgs("http://"+c.from+":"+port+"/status/302?to=http://"+c.to+"/echo/",
-			"cleartext=true\nheader=X-Key: {{secret.shop-key}}\nassert=$.found == [\"header\"]")
+			c.option+"cleartext=true\nheader=X-Key: {{secret.shop-key}}\nassert=$.found == [\"header\"]")
 		o := run(withPatience(t), webcheck.Plugin, args, func(name string) string { return webEnv[name] }, names)
 		if !strings.Contains(o.String(), c.want) {
 			t.Errorf("from %s to %s: %s", c.from, c.to, o)

@@ -7,7 +7,7 @@ import (
 	"github.com/dmonitor/dmonitor/plugins/webcheck"
 )
 
-// request returns the request of a step. If its URL was captured, a server has chosen it, so secrets are treated as in a redirect.
+// request returns the request of a step. If its URL was captured, a server has chosen it, so a secret goes only to hosts that the file names.
 func (r *webRun) request(step *webcheck.Step) (webcheck.Request, error) {
 	req := step.Request(&r.values)
 	if step.Abroad == nil {

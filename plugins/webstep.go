@@ -175,7 +175,7 @@ func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Reques
 			s.redirect = "it redirects to " + r.shownTarget(location)
 			return resp, nil
 		case err != nil:
-		case req.Private && !sameServer(withoutWWW(req.URL), withoutWWW(to)):
+		case req.Private && !r.secretMayFollow(req.URL, to):
 			s.redirect = "a secret follows no redirect to another host, " + r.shownTarget(location)
 			return resp, nil
 		case req.Private && req.URL.Scheme == "https" && to.Scheme == "http" && !r.check.Cleartext:
@@ -192,6 +192,12 @@ func (r *webRun) follow(ctx context.Context, s *stepResult, req *webcheck.Reques
 		}
 		redirect(req, to, resp.StatusCode)
 	}
+}
+
+// secretMayFollow reports whether a redirect stays at its server, or only adds or removes "www.". The check's address holds for one name,
+// so with an address the other name could be another server.
+func (r *webRun) secretMayFollow(from, to *url.URL) bool {
+	return sameServer(from, to) || r.client.addr == "" && sameServer(withoutWWW(from), withoutWWW(to))
 }
 
 // noteCertificate notes when the chain of one answer expires. Nobody gets as far as a redirect if the certificate before it has expired.
