@@ -63,7 +63,7 @@ func TestVariantsAreKept(t *testing.T) {
 		"a community":             {"nagios", nagiosRuns("check_snmp -H 127.0.0.1 -C hunter2"), []string{noted}},
 		"a token that stays":      {"nagios", nagiosRuns("check_http -H 127.0.0.1 -k 'X-Api-Key: hunter2' -m 100"), []string{noted}},
 		"an option is no secret":  {"nagios", nagiosRuns("check_nrpe -H 127.0.0.1 -p -c load"), []string{"!" + noted}},
-		"a secret and redirects":  {"gatus", `endpoints: [{name: a, url: "http://a.test", headers: {X-Key: abcd}}]`, []string{"another host or port (write such a target in url): a.test"}},
+		"a secret and redirects":  {"gatus", `endpoints: [{name: a, url: "http://a.test", headers: {X-Key: abcd}}]`, []string{"apart from www. (write such a target in url): a.test"}},
 		"a query with or":         {"kuma", kumaAsks(`a = 1 or b = 2`, "==", "true"), []string{"is not converted"}},
 		"not all comparisons":     {"kuma", kumaAsks(`a = 1 and b = 2`, "==", "false"), []string{"is not converted"}},
 		"IPv4 is preferred":       {"prometheus", probed("a.test", "{prober: icmp, icmp: {preferred_ip_protocol: ip4}}"), []string{`args: ["-4"]`, "only over IPv4"}},

@@ -75,7 +75,7 @@ func (d *draft) webCheck(c *check, origin *url.URL, steps []request) error {
 		if written := f.text.String()[before:]; secretUse().MatchString(written) || len(steps) > 1 && strings.Contains(written, "{{") {
 			f.cleartext = f.cleartext || u.Scheme == "http"
 			if r.redirects > 0 {
-				d.list("hosts whose checks have a secret, and so follow no redirect to another host or port (write such a target in url)", u.Host)
+				d.list("hosts whose checks have a secret, and so follow no redirect to another host or port, apart from www. (write such a target in url)", u.Host)
 			}
 		}
 		f.wants(indent, r)
