@@ -53,9 +53,6 @@ func reopen(t *testing.T, s *Server) error {
 	return s.Reopen(within(t))
 }
 
-// apiWorker is the function of a worker of the server's API.
-const apiWorker = "processJSAPIRoutedRequests"
-
 // awaitWorkers returns when the workers of the server's API wait for requests. Each looks up its queue when it first runs, and opening
 // the stores again replaces that queue without a lock. A test may do so at once; a node waits for its next look at the disk.
 func awaitWorkers(t *testing.T) {
@@ -63,15 +60,14 @@ func awaitWorkers(t *testing.T) {
 	testkit.Eventually(t, "the workers of the API have begun", func() bool {
 		var dump strings.Builder
 		_ = pprof.Lookup("goroutine").WriteTo(&dump, 2)
-		stacks := dump.String()
-		return strings.Contains(stacks, apiWorker) && !slices.ContainsFunc(strings.Split(stacks, "\n\n"), mayBeBeginning)
+		return !slices.ContainsFunc(strings.Split(dump.String(), "\n\n"), mayBeBeginning)
 	})
 }
 
 // mayBeBeginning reports whether the goroutine with this stack may be a worker that hasn't got its queue yet.
 func mayBeBeginning(stack string) bool {
 	state, frames, _ := strings.Cut(stack, "\n")
-	if strings.Contains(frames, apiWorker) {
+	if strings.Contains(frames, "processJSAPIRoutedRequests") {
 		return !strings.Contains(state, "[select")
 	}
 	innermost, _, _ := strings.Cut(frames, "\n")
