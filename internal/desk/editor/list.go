@@ -131,8 +131,10 @@ func (b *batch) vetSettings(r ListRequest) error {
 
 // requestSites requests each new site once, and adds the conditions that its reply suggests.
 func (b *batch) requestSites(ctx context.Context, sites []Item) {
-	ctx, stop := context.WithTimeout(ctx, firstRequestsWait)
+	// No deadline: a socket could notice it before ctx does, and the site would get the blame.
+	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	defer time.AfterFunc(firstRequestsWait, stop).Stop()
 	var requests errgroup.Group
 	requests.SetLimit(requestsAtOnce)
 	for i := range sites {
