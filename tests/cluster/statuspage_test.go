@@ -67,6 +67,7 @@ func TestStatusPageOutlastsNodes(t *testing.T) {
 	run(t, second, "restore", backup)
 	s.Start()
 	s.Shows(last, "history/", `id="`+id, "We know why.", "New disks", "Completed")
+	awaitStatus(t, first, "replicas: 3 of 3") // Until then, the restored cluster takes no updates.
 	run(t, first, "incident", "resolve", id, "It was a disk.")
 	mailed(6)
 	s.Down("www.example.com") // By its mail, one that is sent twice has arrived.
