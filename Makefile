@@ -138,7 +138,7 @@ test-volume: ## the tests with thousands of notifications or random stories in f
 
 .PHONY: test-cluster
 test-cluster: ROUNDS = 6
-test-cluster: ## real nodes on this machine, killed, frozen and restarted (6 minutes)
+test-cluster: ## real nodes on this machine, killed, frozen and restarted (20 minutes)
 	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m -skip '$(FLOOD)' $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
 
 # Beside other clusters, the flood leaves its own node too little CPU time.

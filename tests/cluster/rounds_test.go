@@ -39,13 +39,15 @@ func TestKillRounds(t *testing.T) {
 	t.Logf("%d rounds, seed %d", *rounds, *seed)
 	var all table
 	t.Run("stages", func(t *testing.T) {
+		var playing sync.WaitGroup // With t.Parallel, the stages would begin after all other tests, and prolong the run.
 		for i := range stages {
-			n := (*rounds + i) / stages
-			t.Run(fmt.Sprint(i+1), func(t *testing.T) {
-				t.Parallel()
-				playStage(t, rand.New(rand.NewPCG(*seed, uint64(i))), n, &all)
+			playing.Go(func() {
+				t.Run(fmt.Sprint(i+1), func(t *testing.T) {
+					playStage(t, rand.New(rand.NewPCG(*seed, uint64(i))), (*rounds+i)/stages, &all)
+				})
 			})
 		}
+		playing.Wait()
 	})
 	all.print(*seed)
 }
