@@ -59,3 +59,10 @@ func TestCrashThatNoCheckHasSeenYet(t *testing.T) {
 		}
 	}
 }
+
+// A flapping check goes down in a silence, and flapping still covers that outage when the silence ends. Delays count from then.
+func TestFlappingOutlastsASilence(t *testing.T) {
+	for _, f := range NewService(1359620500).Run() {
+		t.Error(f)
+	}
+}

@@ -86,11 +86,8 @@ func (o *Outage) acknowledgement() *events.Remark {
 // freeSince returns from when on nothing but flapping has suppressed the outage, according to its remarks; at the latest, until.
 func (o *Outage) freeSince(until time.Time) time.Time {
 	cover := o.latest(events.Suppressed)
-	switch {
-	case cover == nil, cover.Cause == events.ByFlapping && cover.Step == 1:
-		return o.Opened
-	case cover.Cause == events.ByFlapping: // It has taken over from another cause.
-		return moment.Later(o.Opened, cover.Time)
+	if cover == nil || cover.Cause == events.ByFlapping {
+		return moment.Later(o.Opened, FlappingTookOver(cover))
 	}
 	free := moment.Sooner(cover.Until, until)
 	for _, r := range o.Remarks {
@@ -99,6 +96,15 @@ func (o *Outage) freeSince(until time.Time) time.Time {
 		}
 	}
 	return moment.Later(o.Opened, free)
+}
+
+// FlappingTookOver returns when flapping took the place of another cause, by a remark that suppresses an outage; zero: it didn't. Delays go on
+// while a check flaps, so they count from then.
+func FlappingTookOver(cover *events.Remark) time.Time {
+	if cover == nil || cover.Cause != events.ByFlapping || cover.Step <= 1 {
+		return time.Time{}
+	}
+	return cover.Time
 }
 
 // latest returns the last remark of a kind that isn't about the outage's end; nil if there is none.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -60,6 +61,8 @@ func (m *incident) free() (at time.Time, known bool) {
 		case r.Outage != m.outage():
 		case r.Cause == events.ByFor && r.Event == events.Opened:
 			at, known = oncall.Uncovered(m.Catalog, m.Silences, m.Windows, m.Check, r.Until), true
+		case r.Event == events.Opened && !series.FlappingTookOver(&r).IsZero():
+			at, known = r.Time, true
 		case r.Kind == events.Suppressed && r.Event == events.Opened:
 			known = (r.Cause == events.BySilence || r.Cause == events.ByMaintenance) && at.After(m.began)
 		case r.Kind == events.Reminded && !known:

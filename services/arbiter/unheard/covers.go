@@ -9,6 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/cover"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -135,7 +136,7 @@ func (w *Witness) checksOfHost(host string) []events.Check {
 // start returns from when on the delays of an outage's recipients count: from its beginning, from the end of what suppressed its first
 // notification, or from the end of a "Remind me". The earlier outages of a series bring that forward.
 func (v *covers) start(c *outageCase, s *story) time.Time {
-	start := c.opened
+	start := moment.Later(c.opened, series.FlappingTookOver(s.suppression))
 	if s.suppression != nil && !s.isSuppressedBy(events.ByFlapping) {
 		start = moment.Later(start, v.freeSince(c, s.suppression))
 	}

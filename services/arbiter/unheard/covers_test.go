@@ -54,6 +54,12 @@ func TestWhenACoverEnds(t *testing.T) {
 			w.silence(0, minute)
 			w.remark(until(events.BySilence, 9*hour))
 		}, "13m0s www"},
+		"also if flapping takes over from the silence": {7 * minute, func(w *world) {
+			w.silence(0, minute)
+			w.remark(until(events.BySilence, minute))
+			w.until(minute)
+			w.remark(events.Remark{Kind: events.Suppressed, Cause: events.ByFlapping, Step: 2, Until: noon.Add(5 * minute)})
+		}, "13m0s www"},
 		"maintenance was removed":       {0, func(w *world) { w.remark(until(events.ByMaintenance, 9*hour)) }, "5m0s www"},
 		"a reminder without a flapping": {0, func(w *world) { w.remark(events.Remark{Kind: events.Reminded}) }, "5m0s www"},
 	} {

@@ -142,7 +142,7 @@ func (w *world) flapped(how events.Outcome, answer string, at time.Time) {
 }
 
 func (w *world) remark(r events.Remark) {
-	r.Check, r.Outage, r.Step, r.Time = www, w.events[www].Outage, 1, w.now
+	r.Check, r.Outage, r.Step, r.Time = www, w.events[www].Outage, max(r.Step, 1), w.now
 	if r.Kind == events.Suppressed {
 		r.Event = events.Opened
 	}

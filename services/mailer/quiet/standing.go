@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/series"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -75,7 +76,7 @@ func (b *Book) Standing(c events.Check, outage string, now time.Time) (st Standi
 func (b *Book) freeSince(c events.Check, x *outage, now time.Time) time.Time {
 	from := x.opened
 	if x.withheld.ID == "" || x.withheld.Cause == events.ByFlapping {
-		return from
+		return moment.Later(from, series.FlappingTookOver(x.withheld))
 	}
 	if x.reminder.Step > 0 {
 		now = x.reminded

@@ -77,6 +77,10 @@ func TestStanding(t *testing.T) {
 		"the parent has just recovered": {behind, standing{from: 10 * minute, until: 11*minute + 10*time.Second}},
 		"and it was checked since":      {func(w *world) { behind(w); w.wait(2 * minute) }, standing{wakes: true, from: 10 * minute, word: events.Reminded, first: true}},
 		"flapping":                      {func(w *world) { w.flap(4); w.down("www/ssh") }, standing{wakes: true, from: 8 * minute, until: 13 * minute, word: events.Flapping}},
+		"flapping takes over from a silence": {
+			func(w *world) { w.flap(4); w.silence("www", 3*minute); w.down("www/ssh"); w.wait(4 * minute) },
+			standing{wakes: true, from: 11 * minute, until: 13 * minute, word: events.Flapping},
+		},
 	} {
 		w := newWorld(t, reachedBy(checks("gw/ping", "www/ssh"), "www", "gw"), 2)
 		c.play(w)
