@@ -101,7 +101,7 @@ func (m *incident) removedRecipients() string {
 // dueAfterCover reports whether what suppressed the outage has ended, and a notification has failed since or is in the queue.
 func (m *incident) dueAfterCover() bool {
 	start, known := m.start()
-	if m.onlyFlaps() {
+	if m.flapCover() != nil {
 		start, known = m.free()
 	}
 	until, _ := m.lasted()

@@ -73,22 +73,22 @@ func (m *incident) lostFlapNews() string {
 			lost = append(lost, d)
 		}
 	}
-	if len(lost) == 0 || !m.onlyFlaps() {
+	if len(lost) == 0 || m.flapCover() == nil {
 		return ""
 	}
 	return "; but FLAPPING did not reach " + alike.Few(recipients(lost)) + aside(lost[len(lost)-1].Answer)
 }
 
-// onlyFlaps reports whether flapping has suppressed the outage, and nothing else has. Its delays then count from its beginning.
-func (m *incident) onlyFlaps() (flaps bool) {
-	for _, r := range m.Remarks {
+// flapCover returns the last remark that has suppressed the outage, if its cause is flapping; otherwise nil.
+func (m *incident) flapCover() *events.Remark {
+	for _, r := range slices.Backward(m.Remarks) {
 		if r.Outage != m.outage() || r.Event != events.Opened {
 			continue
 		}
 		if r.Cause != events.ByFlapping {
-			return false
+			return nil
 		}
-		flaps = true
+		return &r
 	}
-	return flaps
+	return nil
 }

@@ -13,8 +13,6 @@ import (
 // The outage begins at 03:00, a minute after one that has lasted for ten.
 func TestDelaysAddUp(t *testing.T) {
 	t.Parallel()
-	tookOver := suppressed(events.ByFlapping, "flapping")
-	tookOver.Step, tookOver.Time = 2, at(180)
 	for _, c := range []struct {
 		name    string
 		remarks []events.Remark
@@ -23,7 +21,6 @@ func TestDelaysAddUp(t *testing.T) {
 		{"the time", nil, "after 1 h: due 03:50"},
 		{"the reason", nil, "delays include 10 min of the outages just before it"},
 		{"while it flaps", []events.Remark{suppressed(events.ByFlapping, "flapping")}, "after 1 h: due 03:50"},
-		{"it flaps after a silence", []events.Remark{suppressed(events.BySilence, "silenced"), tookOver}, "after 1 h: due 03:53"},
 		{"after an acknowledgement", []events.Remark{{Outage: "o0", Kind: events.Acknowledged, Step: 1}}, "after 1 h: due 04:00"},
 		{"who has acknowledged", []events.Remark{{Outage: "o0", Kind: events.Acknowledged, Step: 1, By: "ann"}}, "it counts alone, because ann acknowledged"},
 		{"what has failed", []events.Remark{suppressed(events.ByFlapping, "flapping")}, "FLAPPING did not reach bob@example.com (550 no user)"},

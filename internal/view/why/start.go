@@ -22,8 +22,8 @@ const (
 
 // start returns from when on delays count. known is false while it is open when a parent's outage ends.
 func (m *incident) start() (at time.Time, known bool) {
-	if m.onlyFlaps() {
-		return m.began, true
+	if cover := m.flapCover(); cover != nil { // Then there is no first notification to wait for.
+		return moment.Later(m.began, series.FlappingTookOver(cover)), true
 	}
 	at, known = m.free()
 	all := m.sendings("")
@@ -61,8 +61,6 @@ func (m *incident) free() (at time.Time, known bool) {
 		case r.Outage != m.outage():
 		case r.Cause == events.ByFor && r.Event == events.Opened:
 			at, known = oncall.Uncovered(m.Catalog, m.Silences, m.Windows, m.Check, r.Until), true
-		case r.Event == events.Opened && !series.FlappingTookOver(&r).IsZero():
-			at, known = r.Time, true
 		case r.Kind == events.Suppressed && r.Event == events.Opened:
 			known = (r.Cause == events.BySilence || r.Cause == events.ByMaintenance) && at.After(m.began)
 		case r.Kind == events.Reminded && !known:
