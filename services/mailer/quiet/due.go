@@ -141,7 +141,7 @@ func (b *Book) dueCovered(c events.Check, x *outage, cov Cover, flappedWith *out
 		return b.notify(c, x, events.Flapping, "the outages continue; "+nextWhenSteady, now), time.Time{}
 	}
 	nobodyKnows := x.informed().IsZero()
-	if nobodyKnows && (otherCover(x, cov, now) || b.isMoved(c, x, cov) || b.beginsToWaitAgain(c, x, cov)) {
+	if nobodyKnows && (otherCover(x, cov, now) || b.flapsAfterRemoval(c, x, cov, now) || b.isMoved(c, x, cov) || b.beginsToWaitAgain(c, x, cov)) {
 		if pauseEnds := x.nextCoverAt(cov); now.Before(pauseEnds) {
 			return Decision{}, moment.Sooner(pauseEnds, cov.Until)
 		}
@@ -190,6 +190,19 @@ func otherCover(x *outage, cov Cover, now time.Time) bool {
 		return false // Its end may count from a reminder, which each mailer has dated itself.
 	}
 	return !now.Before(x.withheld.Until) && !cov.Until.Equal(x.withheld.Until)
+}
+
+// flapsAfterRemoval reports whether the silence in the last remark has ended early, and flapping has taken its place.
+func (b *Book) flapsAfterRemoval(c events.Check, x *outage, cov Cover, now time.Time) bool {
+	if x.withheld.Cause != events.BySilence || cov.Cause != events.ByFlapping {
+		return false
+	}
+	for _, s := range b.silences {
+		if !s.Until.After(now) && b.catalog.Silenced(&s, c, x.withheld.Time) {
+			return true
+		}
+	}
+	return false
 }
 
 // A mailer whose clock is wrong sees other covers than the rest, and each would correct the other's remark at once. So after freeCovers

@@ -81,6 +81,17 @@ func TestStanding(t *testing.T) {
 			func(w *world) { w.flap(4); w.silence("www", 3*minute); w.down("www/ssh"); w.wait(4 * minute) },
 			standing{wakes: true, from: 11 * minute, until: 13 * minute, word: events.Flapping},
 		},
+		"or from one that was removed": {
+			func(w *world) {
+				w.flap(4)
+				s := w.silence("www", 3*minute)
+				w.down("www/ssh")
+				s.Until = w.now.Add(minute)
+				w.set(s)
+				w.wait(4 * minute)
+			},
+			standing{wakes: true, from: 9 * minute, until: 13 * minute, word: events.Flapping},
+		},
 	} {
 		w := newWorld(t, reachedBy(checks("gw/ping", "www/ssh"), "www", "gw"), 2)
 		c.play(w)
