@@ -124,7 +124,7 @@ func TestRules(t *testing.T) {
 		"behind a parent":      {because(events.ByParent), "the check is run once more", "due 0"},
 		"after a parent":       {sent(because(events.ByParent), ops.Address, 900, nil), "after 1 h: due 04:15", ""},
 		"flapping":             {because(events.ByFlapping), "others get FLAPPING when they are due; boss@example.com is notified after 1 h: due 04:00", "when that ends"},
-		"flapping takes over":  {sent(flapsAfterSilence, ops.Address, 300, nil), "due 04:03; delays count from 03:03:00", "the first attempt"},
+		"flapping takes over":  {sent(flapsAfterSilence, ops.Address, 300, nil), "due 04:03; delays count from 03:03:00, when only flapping", "the first attempt"},
 		"a slow server":        {sent(with(declared(), ops, boss), ops.Address, 300, nil), "delays count from 03:01:07", ""},
 		"nobody at once":       {with(declared(), boss), "delays count from 03:00:07, when the outage began", ""},
 		"next":                 {sent(inRota(20*time.Minute, "09:00"), "ann@x", 8, nil), "bob@x, next in rota ops, after 20 min); eve@x, next in rota ops, is notified after 40 min: due 03:40", ""},

@@ -71,7 +71,11 @@ func (m *incident) ahead() (parts []string) {
 func (m *incident) startsWith() string {
 	start, _ := m.start()
 	switch steps := m.steps(); {
-	case m.flapCover() == nil && len(steps) > 0 && !steps[0].Due.After(start):
+	case m.flapCover() != nil:
+		if start.After(m.began) {
+			return "when only flapping still suppressed the outage"
+		}
+	case len(steps) > 0 && !steps[0].Due.After(start):
 		return "the first attempt to notify somebody"
 	case start.After(m.began):
 		return "when the outage was no longer suppressed"
