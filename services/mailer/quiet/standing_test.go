@@ -109,6 +109,22 @@ func TestStanding(t *testing.T) {
 	}
 }
 
+// A mailer that hasn't read a silence yet must not take it for removed. An earlier silence that is over proves nothing.
+func TestFlappingTakesOverNoUnknownSilence(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, checks("www/ssh"), 1)
+	w.flap(4)
+	w.silence("www", minute)
+	w.wait(2 * minute)
+	s := w.silence("www", time.Hour)
+	w.down("www/ssh")
+	b := w.books[0]
+	delete(b.silences, s.ID)
+	if d, _ := b.Due(check("www/ssh"), w.now.Add(time.Second)); d.Remark != nil {
+		t.Errorf("it stores %+v", *d.Remark)
+	}
+}
+
 // Behind a flapping parent, delays count from the end of its cover, whether the parent is up or down at the moment.
 func TestDelaysBehindAFlappingParent(t *testing.T) {
 	t.Parallel()
