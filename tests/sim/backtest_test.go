@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"slices"
@@ -14,7 +15,13 @@ import (
 	"github.com/dmonitor/dmonitor/services/mailer/quiet"
 )
 
-var pastSeed = flag.Uint64("past", 0, "try only this edit on its past, and print both worlds")
+var (
+	pastSeed  = flag.Uint64("past", 0, "try only this edit on its past, and print both worlds")
+	pastCount = flag.Int("pasts", 0, "how many edits are tried on their pasts; 0: one for ten seeds")
+)
+
+// A backtest takes as long as several stories.
+var backtests = search{every: 10, percent: 10}
 
 // leeway is by how much real mailers may be earlier or later than a backtest says: they have latencies, and take turns to claim what waits.
 const leeway = 3 * time.Second
@@ -25,22 +32,26 @@ func TestBacktestNamesTheDifferences(t *testing.T) {
 	if *seed != 0 {
 		return
 	}
-	from, count := *first, *seeds
+	seedOf, count := fromFirst, cmp.Or(*pastCount, backtests.count())
 	if *pastSeed != 0 {
-		from, count = *pastSeed, 1
+		seedOf = func(uint64) uint64 { return *pastSeed }
+		count = 1
 	}
-	sum := Stats{}
-	for s := from; s < from+uint64(count); s++ {
-		for _, wrong := range tryEdit(s, sum) {
+	all := newTotal()
+	played := backtests.run(t, count, seedOf, func(s uint64) {
+		stats := Stats{}
+		for _, wrong := range tryEdit(s, stats) {
 			t.Errorf("%s (go test ./tests/sim -run %s -past %d)", wrong, t.Name(), s)
 		}
-	}
+		all.add(stats)
+	})
+	sum := all.sum
 	t.Log(sum)
 	if n := sum["close calls"]; n > 3+sum["compared"]/500 {
 		t.Errorf("%d of %d outages differ as close calls; usually one in a thousand does", n, sum["compared"])
 	}
 	for _, what := range pastMustHappen {
-		if sum[what] == 0 && *pastSeed == 0 && *first == 1 && count >= 20 {
+		if sum[what] == 0 && *pastSeed == 0 && *first == 1 && played >= 20 {
 			t.Errorf("no story had this: %s", what)
 		}
 	}
@@ -90,14 +101,14 @@ var pastsThatFailed = []uint64{
 }
 
 func TestPastsThatFailedOnce(t *testing.T) {
-	if *seed != 0 || *pastSeed != 0 {
+	if *seed != 0 || *pastSeed != 0 || !*oldOnes {
 		return
 	}
-	for _, s := range pastsThatFailed {
+	playEach(pastsThatFailed, func(s uint64) {
 		for _, wrong := range tryEdit(s, Stats{}) {
 			t.Errorf("%s (go test ./tests/sim -run TestBacktestNamesTheDifferences -past %d)", wrong, s)
 		}
-	}
+	})
 }
 
 var pastMustHappen = []string{

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-var putBack = flag.Bool("faults", false, "put each old fault back into the mailer, and play 300 stories with it")
+var putBack = flag.Bool("faults", false, "put each old fault back into the mailer, and play up to 300 stories with it")
 
 // oldFault is a fault that a mailer once had, as changes of today's packages outbox and oncall.
 type oldFault struct {
@@ -77,12 +77,14 @@ func TestOldFaultsAreFound(t *testing.T) {
 			if !*putBack {
 				return
 			}
-			out, _ := exec.CommandContext(t.Context(), "go", "test", "-overlay", overlay, "-vet=off", "-run", "^TestStories$", ".", "-seeds", "300", "-every").CombinedOutput()
-			found := regexp.MustCompile(`seed \d+: `+f.breaks).FindAll(out, -1)
-			if len(found) == 0 {
+			pattern := `seed \d+: ` + f.breaks
+			out, _ := exec.CommandContext(t.Context(), "go", "test", "-overlay", overlay, "-vet=off", "-timeout=0", "-run", "^TestStories$", ".",
+				"-seeds", "300", "-until", pattern).CombinedOutput()
+			found := regexp.MustCompile(pattern).Find(out)
+			if found == nil {
 				t.Fatalf("300 stories don't find it; want %q in:\n%s", f.breaks, out)
 			}
-			t.Logf("found %d times, such as by %s", len(found), found[0])
+			t.Logf("found by %s", found)
 		})
 	}
 }

@@ -4,17 +4,14 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"runtime"
 	"strings"
 	"testing"
-
-	"golang.org/x/sync/errgroup"
 )
 
 var hearingSeed = flag.Uint64("hearing", 0, "play this story about the safety net alone, and print it")
 
-// hearingEvery says how many other stories are played for each one about the safety net.
-const hearingEvery = 4
+// hearings is the search of each kind of story about the safety net. There are two kinds.
+var hearings = search{every: 4, percent: 15}
 
 // In these stories, the judge didn't know that a stand-in is due before her time, that a clock which is ahead holds an outage early,
 // that the five minutes add up over a pause, and that an outage may have reached somebody under another id.
@@ -44,30 +41,18 @@ func playHearings(t *testing.T, flagName string, only uint64, prepare func(seed 
 	if *hearingSeed != 0 || *serviceSeed != 0 || *seed != 0 {
 		return
 	}
-	all := make([]Stats, *seeds/hearingEvery)
-	var playing errgroup.Group
-	playing.SetLimit(runtime.GOMAXPROCS(0))
-	for i := range all {
-		playing.Go(func() error {
-			s := *first + uint64(i)
-			h := prepare(s)
-			for _, f := range h.Run() {
-				t.Errorf("%s (go test ./tests/sim -run %s -%s %d -v shows the story)", f, t.Name(), flagName, s)
-			}
-			all[i] = h.Stats
-			return nil
-		})
-	}
-	_ = playing.Wait() // None fails.
-	sum := Stats{}
-	for _, stats := range all {
-		for _, what := range mustHappen {
-			sum[what] += stats[what]
+	all := newTotal()
+	played := hearings.run(t, hearings.count(), fromFirst, func(s uint64) {
+		h := prepare(s)
+		for _, f := range h.Run() {
+			t.Errorf("%s (go test ./tests/sim -run %s -%s %d -v shows the story)", f, t.Name(), flagName, s)
 		}
-	}
-	fmt.Fprintf(os.Stderr, "%d stories about the safety net: %v\n", len(all), sum)
+		all.add(h.Stats)
+	})
+	sum := all.of(mustHappen...)
+	fmt.Fprintf(os.Stderr, "%d stories about the safety net: %v\n", played, sum)
 	for _, what := range mustHappen {
-		if sum[what] == 0 && *seeds >= 300 {
+		if sum[what] == 0 && hearings.isWide(played) {
 			t.Errorf("this never happened: %s", what)
 		}
 	}

@@ -5,18 +5,18 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"runtime"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 )
 
 var (
 	seed  = flag.Uint64("seed", 0, "play this story alone, and print it")
-	seeds = flag.Int("seeds", 20, "how many stories are played")
-	first = flag.Uint64("first", 1, "the first one")
 	every = flag.Bool("every", false, "go on after a story has failed")
+	until = flag.String("until", "", "go on after a story has failed, until a failure matches this pattern")
 )
 
 func TestMain(m *testing.M) {
@@ -404,14 +404,20 @@ func TestStoriesThatFailedOnce(t *testing.T) {
 		}
 		return
 	}
+	if !*oldOnes {
+		return // "make sim" plays them.
+	}
+	var mu sync.Mutex
 	excuses := tally{}
-	for _, s := range failedOnce {
+	playEach(failedOnce, func(s uint64) {
 		w := asItFailed(s)
 		for _, f := range w.Run() {
 			t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
 		}
+		mu.Lock()
+		defer mu.Unlock()
 		excuses.add(s, w)
-	}
+	})
 	fmt.Fprintf(os.Stderr, "limits in %d stories that failed once:\n%v", len(failedOnce), excuses)
 	excuses.check(t, "the stories that failed once", func(l limit) int { return l.failedOnce })
 }
@@ -423,6 +429,8 @@ const crewEvery, sleepersEvery, clocksEvery, stormEvery, strandedEvery = 4, 6, 4
 // heldUpEvery is the same for stories in which mailers don't wait for the leader of the configuration.
 const heldUpEvery = 4
 
+var plainStories = search{every: 1, percent: 50}
+
 // No story breaks a rule.
 func TestStories(t *testing.T) {
 	if *seed != 0 {
@@ -433,18 +441,9 @@ func TestStories(t *testing.T) {
 		mu             sync.Mutex
 		sum            = Stats{}
 		excuses, fixed = tally{}, tally{} // of all stories, and of those that the gate plays
-		next           = *first
-		all            sync.WaitGroup
+		wanted         = regexp.MustCompile(*until)
+		isFound        atomic.Bool
 	)
-	take := func() (uint64, bool) {
-		mu.Lock()
-		defer mu.Unlock()
-		if next >= *first+uint64(*seeds) || t.Failed() && !*every {
-			return 0, false
-		}
-		next++
-		return next - 1, true
-	}
 	play := func(s uint64) {
 		w := New(s)
 		failures := w.Run()
@@ -457,46 +456,52 @@ func TestStories(t *testing.T) {
 		}
 		for _, f := range failures {
 			t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
+			if wanted.MatchString(fmt.Sprintf("seed %d: %s", s, f)) {
+				isFound.Store(true)
+			}
 		}
 		mu.Unlock()
 	}
-	for range runtime.GOMAXPROCS(0) {
-		all.Go(func() {
-			for s, ok := take(); ok; s, ok = take() {
-				play(s)
-				if hasHeldUp(s) || hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) || hasStorm(s) {
-					continue
-				}
-				if s%heldUpEvery == 0 {
-					play(heldUpSeeds + s/heldUpEvery%crews)
-				}
-				if s%crewEvery == 0 {
-					play(crewSeeds + s/crewEvery%crews)
-				}
-				if s%sleepersEvery == 0 {
-					play(sleeperSeeds + s/sleepersEvery%crews)
-				}
-				if s%clocksEvery == 0 {
-					play(clockSeeds + s/clocksEvery%crews)
-				}
-				if s%stormEvery == 0 {
-					play(stormSeeds + s/stormEvery%crews)
-				}
-				if s%strandedEvery == 0 {
-					play(strandedSeeds + s/strandedEvery%crews)
-					play(backlogSeeds + s/strandedEvery%crews)
-				}
-			}
-		})
-	}
-	all.Wait()
-	fmt.Fprintf(os.Stderr, "%d stories: %v\nlimits:\n%v", next-*first, sum, excuses)
+	played := plainStories.runUntil(t, plainStories.count(), fromFirst, func(s uint64) {
+		play(s)
+		for _, other := range playedWith(s) {
+			play(other)
+		}
+	}, func() bool { return isFound.Load() && !*every })
+	fmt.Fprintf(os.Stderr, "%d stories: %v\nlimits:\n%v", played, sum, excuses)
 	fixed.check(t, "the stories of the gate", func(l limit) int { return l.gate })
 	for _, what := range mustHappen {
-		if sum[what] == 0 && next-*first >= 300 {
+		if sum[what] == 0 && plainStories.isWide(played) {
 			t.Errorf("this never happened: %s", what)
 		}
 	}
+}
+
+// playedWith returns the seeds of the special stories that are played together with a plain one.
+func playedWith(s uint64) (all []uint64) {
+	if hasHeldUp(s) || hasCrew(s) || hasSleepers(s) || hasWrongClocks(s) || hasStorm(s) {
+		return nil
+	}
+	if s%heldUpEvery == 0 {
+		all = append(all, heldUpSeeds+s/heldUpEvery%crews)
+	}
+	if s%crewEvery == 0 {
+		all = append(all, crewSeeds+s/crewEvery%crews)
+	}
+	if s%sleepersEvery == 0 {
+		all = append(all, sleeperSeeds+s/sleepersEvery%crews)
+	}
+	if s%clocksEvery == 0 {
+		all = append(all, clockSeeds+s/clocksEvery%crews)
+	}
+	if s%stormEvery == 0 {
+		all = append(all, stormSeeds+s/stormEvery%crews)
+	}
+	if s%strandedEvery == 0 {
+		all = append(all, strandedSeeds+s/strandedEvery%crews)
+		all = append(all, backlogSeeds+s/strandedEvery%crews)
+	}
+	return all
 }
 
 // mustHappen is what 300 stories have at least once.

@@ -3,14 +3,10 @@ package sim
 import (
 	"fmt"
 	"os"
-	"runtime"
 	"testing"
-
-	"golang.org/x/sync/errgroup"
 )
 
-// waitsEvery says how many other stories are played for each one with `for`.
-const waitsEvery = 4
+var storiesWithFor = search{every: 4, percent: 3}
 
 func TestStoriesWithForThatFailedOnce(t *testing.T) {
 	for _, s := range []uint64{
@@ -40,29 +36,13 @@ func TestStoriesWithFor(t *testing.T) {
 	if *seed != 0 {
 		return // TestStories plays that story alone.
 	}
-	all := make([]Stats, *seeds/waitsEvery)
-	var playing errgroup.Group
-	playing.SetLimit(runtime.GOMAXPROCS(0))
-	for i := range all {
-		playing.Go(func() error {
-			s := waitSeeds + (*first+uint64(i))%crews
-			w := New(s)
-			for _, f := range w.Run() {
-				t.Errorf("seed %d: %s (make sim SEED=%d shows the story)", s, f, s)
-			}
-			all[i] = w.Stats
-			return nil
-		})
-	}
-	_ = playing.Wait() // None fails.
-	sum := Stats{}
-	for _, what := range []string{waitsEnded, waitsAddedUp, waitsByTurn, waitsTooShort, waitsBlips, waitsEdited, waitsLost} {
-		for _, stats := range all {
-			sum[what] += stats[what]
-		}
-		if sum[what] == 0 && *seeds >= 300 {
+	all := newTotal()
+	played := storiesWithFor.run(t, storiesWithFor.count(), fromBase(waitSeeds), playInto(t, all))
+	sum := all.of(waitsEnded, waitsAddedUp, waitsByTurn, waitsTooShort, waitsBlips, waitsEdited, waitsLost)
+	for what, n := range sum {
+		if n == 0 && storiesWithFor.isWide(played) {
 			t.Errorf("this never happened: %s", what)
 		}
 	}
-	fmt.Fprintf(os.Stderr, "%d stories with for: %v\n", len(all), sum)
+	fmt.Fprintf(os.Stderr, "%d stories with for: %v\n", played, sum)
 }
