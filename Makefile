@@ -30,6 +30,8 @@ export GOFLAGS := $(filter-out $(RELEASED),$(shell $(GO) env GOFLAGS)) $(RELEASE
 # end, each program with it waits for other threads: a second, if nothing else is set.
 AT_ONCE := $(shell cores=$$(getconf _NPROCESSORS_ONLN); echo $$((cores < 4 ? 4 : cores)))
 TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race,$(GO) test -p $(AT_ONCE) -parallel 16)
+# "make lint" and "make alone" run the whole of "go vet".
+TEST += -vet=off
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
 TAGS := acme,alertmanager,bench,browser,cluster,compose,day,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,storm,system,upgrade,years
@@ -78,9 +80,20 @@ HANGS := 12m
 
 .PHONY: test
 test: ## all tests but those below; needs Linux, Go, make and git. "go test -short ./..." runs the quick ones
-	$(TEST) -timeout $(HANGS) $(TESTFLAGS) $(patsubst ./tests/...,$(SIMULATORS),$(PACKAGES)); code=$$?; \
-	$(if $(filter ./tests/...,$(PACKAGES)),$(TEST) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE) &&) exit $$code
+ifeq ($(filter ./tests/...,$(PACKAGES)),)
+	$(TEST_PARTS)
+else ifdef RACE
+	$(TEST_PARTS); code=$$?; $(TEST_WHOLE) && exit $$code
+else
+	@$(GO) list -e -export ./cmd/dmonitor >/dev/null # It compiles what both commands need. Otherwise each would do that.
+	$(TEST_WHOLE) & whole=$$!; $(TEST_PARTS); code=$$?; wait $$whole && exit $$code
+endif
 
+TEST_PARTS = $(TEST) -timeout $(HANGS) $(TESTFLAGS) $(if $(filter ./...,$(PACKAGES)),$(SLOW)) $(patsubst ./tests/...,$(SIMULATORS),$(PACKAGES))
+TEST_WHOLE = $(TEST) $(if $(RACE),,-p 2) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE)
+
+# Go begins with the packages that are named first. If a slow one came last, it would run alone at the end.
+SLOW = ./cmd/dmonitor ./services/mailer ./internal/bus ./plugins $(if $(filter ./tests/...,$(PACKAGES)),$(SIMULATORS))
 # Go's cache of passed tests sees changes in a test's own module only. These tests read the whole tree, so they always run.
 # The simulators only import the product. The benchmarks have no tests.
 WHOLE = $(filter-out $(GATE),$(shell $(GO) list ./tests/... | grep -v -e /tests/bench/ -e /tests/sim))
@@ -327,18 +340,21 @@ images: ## the Debian and the Docker images that test-deb and test-compose keep 
 fuzz: ## every fuzz target for FUZZTIME (10s); TARGETS="FuzzJudge FuzzWrite" tries those
 	@.ci/fuzz $(FUZZTIME) $(TARGETS)
 
-# "make sim" simulates SEEDS stories, beginning with number FIRST. With SEED it simulates only that one, and prints it.
-SEEDS ?= 3000
-FIRST ?= 1
+# "make sim" simulates SEEDS stories, beginning with number FIRST, and all that failed once. With SEED it simulates only that one, and
+# prints it. It tries PASTS backtests; 0 means one for ten seeds. With CPU_TIME=10m, the search ends after about that much CPU time.
+SEEDS    ?= 3000
+FIRST    ?= 1
+PASTS    ?= 0
+CPU_TIME ?= 0
 
 .PHONY: sim
 sim: ## thousands of simulated faults; SEED=7 prints one
-	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim -seeds $(SEEDS) -first $(FIRST) -seed $(SEED)
-	$(GO) test -count=1 -timeout 60m $(TESTFLAGS) ./tests/sim/beats -seeds $$(($(SEEDS) / 10 + 30)) -first $(FIRST) -seed $(SEED)
+	$(GO) test -C tests/sim -timeout 0 $(TESTFLAGS) -failed-once -seeds $(SEEDS) -first $(FIRST) -pasts $(PASTS) -cpu-time $(CPU_TIME) -seed $(SEED)
+	$(GO) test -count=1 -timeout 0 $(TESTFLAGS) ./tests/sim/beats -seeds $$(($(SEEDS) / 10 + 30)) -first $(FIRST) -seed $(SEED)
 
 .PHONY: sim-faults
 sim-faults: ## puts old faults back into the mailer, one at a time; 300 simulated stories must find each
-	$(GO) test -count=1 -timeout 30m -v ./tests/sim -run TestOldFaultsAreFound -faults
+	$(GO) test -count=1 -vet=off -timeout 0 -v ./tests/sim -run TestOldFaultsAreFound -faults
 
 .PHONY: mutants
 mutants: ## breaks the pure packages in 450 small ways, and lists what their tests miss; SAMPLE=2 takes others, ONLY="ID PATH" only those, SHELLS=1 takes 50 in the services
