@@ -86,8 +86,8 @@ func marshal(m Message) ([]byte, error) {
 }
 
 func unmarshal[T any](data []byte, m *T) error {
-	if p, ok := any(m).(jsonParser); ok {
-		if p.parseJSON(data) {
+	if s, ok := any(m).(*Summaries); ok {
+		if s.parseJSON(data) {
 			return nil
 		}
 		*m = *new(T)

@@ -1,15 +1,18 @@
 package events
 
-// A report or a status page reads tens of thousands of summaries.
-
+// parseJSON reads summaries as Encode writes them. It returns false for any other form, which is left to encoding/json.
+//
+// No other message has a reader of its own. A month's report on 2,000 checks reads 60,000 summaries, and encoding/json would need 0.3 s more
+// for them: longer than all of "dmonitor status" takes.
 func (s *Summaries) parseJSON(data []byte) bool {
 	in := scanner{rest: data, ok: true}
 	s.V = in.integer(`{"v":`)
 	s.Period = Period(in.text(`,"period":`))
 	s.Part = in.integer(`,"part":`)
 	s.From = in.time(`,"from":`)
-	s.Checks = listOf(&in, `,"checks":`, func() Summary { return in.summary(s.Period) })
-	return in.end()
+	s.Checks = listOf(&in, `,"checks":`, in.summary)
+	in.skip(`}`)
+	return in.ok && len(in.rest) == 0
 }
 
 // listOf returns a list whose items are read by item. An empty one isn't nil.
@@ -35,9 +38,10 @@ func optional[T any](s *scanner, key string, read func(key string) T) (value T) 
 	return value
 }
 
-func (s *scanner) summary(period Period) (one Summary) {
-	one.Period = Period(s.shared(`{"period":`, string(period)))
-	one.Check = s.check()
+func (s *scanner) summary() (one Summary) {
+	one.Period = Period(s.text(`{"period":`))
+	one.Host = s.text(`,"host":`)
+	one.Test = s.text(`,"test":`)
 	one.From = s.time(`,"from":`)
 	one.Up = s.millis(`,"up_ms":`)
 	one.Down = s.millis(`,"down_ms":`)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A field that parseJSON doesn't know would leave all summaries to encoding/json, which takes several times as long.
+// A field that parseJSON doesn't know would leave all summaries to encoding/json, which takes nearly twice as long.
 func TestSummariesWithEveryFieldAreParsed(t *testing.T) {
 	t.Parallel()
 	var want Summaries

@@ -105,20 +105,8 @@ const (
 	maxWord     = 32  // bytes of a phase, a fault or a transport
 )
 
-// timeKeys are the keys of a probe's times in JSON.
-var timeKeys = [...]string{`"name_ms":`, `"connect_ms":`, `"tls_ms":`, `"answer_ms":`}
-
-func (p *Probe) times() [len(timeKeys)]*Millis {
-	return [...]*Millis{&p.Name, &p.Connect, &p.TLS, &p.Answer}
-}
-
 // UnmarshalJSON reads a probe and cuts it to its limits. Evidence never makes a message invalid, so a probe that can't be read is empty.
 func (p *Probe) UnmarshalJSON(data []byte) error {
-	s := scanner{rest: data, ok: true}
-	*p = s.probe()
-	if s.ok && len(s.rest) == 0 {
-		return nil
-	}
 	type plain Probe
 	var read plain
 	if json.Unmarshal(data, &read) != nil {
@@ -146,7 +134,7 @@ func (p Probe) limited() Probe {
 	if !isWord(p.Transport) || !isWord(p.Failed) || !isWord(p.Fault) {
 		return Probe{}
 	}
-	for _, took := range p.times() {
+	for _, took := range [...]*Millis{&p.Name, &p.Connect, &p.TLS, &p.Answer} {
 		*took = measured(*took)
 	}
 	if p.Address.Zone() != "" { // A zone can be any text, and means nothing on another node.

@@ -69,24 +69,3 @@ func TestEvidenceMakesNoResultInvalid(t *testing.T) {
 		}
 	}
 }
-
-// Every arbiter reads every result, so no probe of the included plugins may need encoding/json.
-func TestProbesAreCheap(t *testing.T) {
-	allocations := func(probe string) float64 {
-		subject, data := withProbe(t, probe)
-		return testing.AllocsPerRun(100, func() {
-			if _, err := events.Decode[events.Result](subject, data); err != nil {
-				t.Fatal(err)
-			}
-		})
-	}
-	least := allocations(`{"connect_ms":1}`)
-	all := allocations(`{"name_ms":1,"connect_ms":2,"tls_ms":3,"answer_ms":4,"address":"::1","port":53,"transport":"udp","failed":"tls",` +
-		`"fault":"expired","expired":"2026-01-02T03:00:00Z","elsewhere":true,"others":[{"address":"::2","failed":"connect","fault":"refused"}]}`)
-	if newer := allocations(`{"place":2,"root":true,"status":502,"lost":true,"named":["::1"]}`); newer > least+3 {
-		t.Errorf("%v allocations with the other fields, %v with one", newer, least)
-	}
-	if slow := allocations(`{ "connect_ms":1}`); all > least+9 || slow <= least {
-		t.Errorf("%v allocations with all fields, %v with one, %v with a blank", all, least, slow)
-	}
-}
