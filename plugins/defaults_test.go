@@ -142,23 +142,21 @@ func TestPreviewSuggestsConditions(t *testing.T) {
 	const domain, password = `domain == "example.com"`, "status in [2xx, 401]"
 	for _, c := range []struct {
 		rule, plugin, args string
-		current            bool
 		want               []string
 	}{
-		{"the site answers itself", "", "/here", true, []string{domain}},
-		{"an older node couldn't read that", "", "/here", false, nil},
-		{"another site answers", "", "/away", true, nil},
-		{"it asks for a password", "", "/private", true, []string{password, domain}},
-		{"or refuses the check's key", "", "/private --header=X-Key:k", true, nil},
-		{"the check has its own rules", "", `/private --assert=status==401 --assert=domain!="a"`, true, nil},
-		{"an editor may not reach this machine", restrictedName, "/here", true, nil},
+		{"the site answers itself", "", "/here", []string{domain}},
+		{"another site answers", "", "/away", nil},
+		{"it asks for a password", "", "/private", []string{password, domain}},
+		{"or refuses the check's key", "", "/private --header=X-Key:k", nil},
+		{"the check has its own rules", "", `/private --assert=status==401 --assert=domain!="a"`, nil},
+		{"an editor may not reach this machine", restrictedName, "/here", nil},
 	} {
 		args := strings.Fields("--url=http://www.example.com:" + port + c.args + " --address=127.0.0.1")
 		name := webcheck.Plugin
 		if c.plugin != "" {
 			name, args = c.plugin, append([]string{name}, args...)
 		}
-		got := PreviewOf(withPatience(t), name, args).Conditions(func() bool { return c.current })
+		got := PreviewOf(withPatience(t), name, args).Conditions()
 		if fmt.Sprint(got) != fmt.Sprint(c.want) {
 			t.Errorf("%s: %q, want %q", c.rule, got, c.want)
 		}

@@ -25,12 +25,12 @@ type Preview struct {
 	AsksForPassword bool
 }
 
-// Conditions returns those that the check should get. Releases up to 1.3 can't read the one about the domain.
-func (p Preview) Conditions(nodesReadDomain func() bool) (all []string) {
+// Conditions returns those that the check should get.
+func (p Preview) Conditions() (all []string) {
 	if p.AsksForPassword {
 		all = append(all, "status in [2xx, 401]")
 	}
-	if p.Domain != "" && nodesReadDomain() {
+	if p.Domain != "" {
 		all = append(all, `domain == "`+p.Domain+`"`)
 	}
 	return all

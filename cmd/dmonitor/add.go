@@ -89,7 +89,7 @@ func (c addCmd) Run(a *app) error {
 	var preview plugins.Preview
 	if c.url != "" {
 		preview = plugins.PreviewOf(a.ctx, events.WebPlugin, c.webArgs())
-		c.Assert = append(c.Assert, preview.Conditions(func() bool { return a.nodesAreCurrent(&e) })...)
+		c.Assert = append(c.Assert, preview.Conditions()...)
 	}
 	runs, nodes := map[string]string{}, a.nodesUp()
 	for _, test := range c.Tests {

@@ -2,17 +2,13 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 
-	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/editor"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/plugins"
 )
@@ -70,20 +66,6 @@ func (c addCmd) webArgs() []string {
 		args = append(args, "--warn="+condition)
 	}
 	return args
-}
-
-// nodesAreCurrent reports whether all nodes have this release. If the cluster doesn't answer, that is only known of a single node.
-func (a *app) nodesAreCurrent(e *proc.Env) bool {
-	var nodes []feature.Node
-	err := a.ask(func(ctx context.Context, b *bus.Bus) (err error) {
-		nodes, err = feature.Nodes(ctx, b)
-		return err
-	})
-	if err != nil {
-		folder, _ := confdir.Read(os.DirFS(e.Config), e.Defaults()) // Only its nodes matter here.
-		return len(folder.Nodes) <= 1 && len(e.Nodes) <= 1
-	}
-	return feature.AllCurrent(nodes)
 }
 
 // noteWhoAnswers prints a note if the new web check won't see the page that its URL names.

@@ -168,7 +168,7 @@ func (m *member) scale(reports []memberReport, k *maintenance, now time.Time) bo
 			k.scaled = ""
 			return false
 		}
-		m.tidyConsumers(members)
+		m.tidyConsumers()
 	}
 	return true
 }

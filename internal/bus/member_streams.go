@@ -43,7 +43,7 @@ func (m *member) prepare(ctx context.Context) error {
 		}
 	}
 	if m.alone() { // In a cluster, scale does that.
-		m.tidyConsumers(nil)
+		m.tidyConsumers()
 	}
 	m.srv.Formed()
 	m.reportOutside(nil)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -12,16 +11,8 @@ import (
 )
 
 // Up to 1.3, OUTAGES and TROUBLES had a second consumer, from which the mailers handled each event once more. Data folders and backups
-// still have them, and each is a Raft group. A member of 1.3 waits for them, and creates them if they are missing. So they stay while there
-// is one, and come back after a downgrade.
-const (
-	secondConsumer = "fan-out-channels"
-	formatOf13     = 9
-)
-
-func needsSecondConsumers(members []memberReport) bool {
-	return slices.ContainsFunc(members, func(r memberReport) bool { return r.Format <= formatOf13 })
-}
+// of those releases still have them, and each is a Raft group.
+const secondConsumer = "fan-out-channels"
 
 func (b *Bus) deleteSecondConsumers(ctx context.Context) error {
 	ctx, stop := context.WithTimeout(ctx, callWait)
@@ -36,11 +27,8 @@ func (b *Bus) deleteSecondConsumers(ctx context.Context) error {
 	return nil
 }
 
-// tidyConsumers deletes the second consumers unless one of the members needs them. They do no harm until a later call succeeds.
-func (m *member) tidyConsumers(members []memberReport) {
-	if needsSecondConsumers(members) {
-		return
-	}
+// tidyConsumers deletes the second consumers. They do no harm until a later call succeeds.
+func (m *member) tidyConsumers() {
 	if err := m.deleteSecondConsumers(m.closing); err != nil {
 		m.log.Debug().Err(err).Msg("trying again later")
 	}

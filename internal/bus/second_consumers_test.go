@@ -10,7 +10,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// tests/upgrade does the same with a cluster, and with nodes of 1.3.
+// tests/upgrade does the same with the data of released clusters.
 func TestASingleNodeDeletesTheSecondConsumers(t *testing.T) {
 	o := bus.Options{Node: "alone", Data: t.TempDir(), ClientListen: "127.0.0.1:0"}
 	logs := []string{events.StreamOutages, events.StreamTroubles}

@@ -5,8 +5,6 @@
 package feature
 
 import (
-	"slices"
-
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -43,9 +41,4 @@ func tooOld(nodes []Node) map[string]events.Problem {
 		}
 	}
 	return all
-}
-
-// AllCurrent reports whether all nodes can do what this one can.
-func AllCurrent(nodes []Node) bool {
-	return !slices.ContainsFunc(nodes, func(n Node) bool { return n.Format < events.Format })
 }

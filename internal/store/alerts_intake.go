@@ -95,8 +95,7 @@ func (in *Intake) Take(ctx context.Context, reports []alert.Report) ([]alert.Rep
 	again := AlertBatch{Again: true}
 	for i, r := range all.Reports {
 		if after, ok := behind[r.ID()]; ok {
-			// One Tick stays free: an arbiter of format 6 puts a copy of a fast clock's report there.
-			r.Received = moment.Later(after, at).Add(time.Duration(len(again.Reports)+2) * alert.Tick)
+			r.Received = moment.Later(after, at).Add(time.Duration(len(again.Reports)+1) * alert.Tick)
 			again.Reports = append(again.Reports, r)
 			all.Reports[i] = r
 		}

@@ -134,8 +134,7 @@ func (a *Arbiter) reportCovered(ctx context.Context) {
 // mayReportOffline reports whether somebody would hear that a node is offline. Otherwise people hear of the blind checks.
 func (a *Arbiter) mayReportOffline() bool {
 	c := a.catalog.Load()
-	hasOperators := c == nil || len(c.Operators()) > 0
-	return hasOperators && a.formats.Oldest() >= trouble.OfflineFormat
+	return c == nil || len(c.Operators()) > 0
 }
 
 // notMonitored returns the checks that a node may run, and that no node can run now, sorted.

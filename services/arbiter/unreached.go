@@ -32,9 +32,7 @@ func (a *Arbiter) watchRecipients(ctx context.Context) {
 			a.putTrouble(ctx, trouble.Uncertified{Problems: uncertified(all)})
 			a.putTrouble(ctx, trouble.RefusedSenders{Problems: refusedSenders(all, time.Now())})
 			a.putTrouble(ctx, trouble.Answered{All: all})
-			if a.formats.Oldest() >= trouble.MistakesFormat {
-				a.putTrouble(ctx, trouble.Mistakes{All: all})
-			}
+			a.putTrouble(ctx, trouble.Mistakes{All: all})
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/refusal"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -23,7 +22,6 @@ type batch struct {
 	allowed    func() confdir.Editors
 	recipients func() []string
 	sites      func() (map[string]string, error) // see Editor.sites
-	nodes      func() ([]feature.Node, error)
 	room       func() (*room, error)
 
 	stored atomic.Bool // something waits for publish
@@ -42,7 +40,6 @@ func (e *Editor) begin(ctx context.Context) (*batch, error) {
 		allowed:    sync.OnceValue(e.readEditors),
 		recipients: sync.OnceValue(func() []string { return Recipients(cat) }),
 		sites:      askOnce(func() (map[string]string, error) { return e.sites(ctx, cat) }),
-		nodes:      askOnce(func() ([]feature.Node, error) { return feature.Nodes(ctx, e.o.Bus) }),
 		room: askOnce(func() (*room, error) {
 			all, err := e.List(ctx)
 			return newRoom(all, cat), err

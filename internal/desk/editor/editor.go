@@ -172,7 +172,7 @@ func (b *batch) put(r Request, text *string) edit {
 		if err != nil {
 			return "", "", err
 		}
-		joined, err := b.join(c, r)
+		joined, err := join(c, r)
 		if err != nil {
 			return "", "", err
 		}

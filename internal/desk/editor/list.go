@@ -120,7 +120,7 @@ func (b *batch) vetSettings(r ListRequest) error {
 		return refusal.New(refusal.Invalid, "the checks of a list get their hosts and names from their addresses; leave those empty")
 	}
 	if r.Form.Group != "" {
-		if err := b.vetGroup(r.Who, r.Form.Group); err != nil {
+		if err := vetGroup(r.Who, r.Form.Group); err != nil {
 			return err
 		}
 	}

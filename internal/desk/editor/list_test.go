@@ -13,7 +13,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/sitelist"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -151,7 +150,7 @@ func TestFirstRequestsEnd(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
 	t.Cleanup(server.Close)
-	b := &batch{Editor: &Editor{o: Options{Config: t.TempDir()}}, nodes: func() ([]feature.Node, error) { return nil, nil }}
+	b := &batch{Editor: &Editor{o: Options{Config: t.TempDir()}}}
 	if err := os.WriteFile(filepath.Join(b.o.Config, "editors.yaml"), []byte("networks: [127.0.0.1]"), 0o600); err != nil {
 		t.Fatal(err)
 	}

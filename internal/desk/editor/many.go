@@ -91,7 +91,7 @@ func MayGroup(who access.Person) error {
 }
 
 // join gives a check the group that the request names, and returns what the audit is to say; nothing if the check has that group.
-func (b *batch) join(c *store.Check, r Request) (detail string, err error) {
+func join(c *store.Check, r Request) (detail string, err error) {
 	if r.Group == nil || *r.Group == c.Group {
 		return "", nil
 	}
@@ -99,22 +99,16 @@ func (b *batch) join(c *store.Check, r Request) (detail string, err error) {
 	if c.Group == "" {
 		return "no group", MayGroup(r.Who)
 	}
-	return "group " + c.Group, b.vetGroup(r.Who, c.Group)
+	return "group " + c.Group, vetGroup(r.Who, c.Group)
 }
 
-// vetGroup returns nil if a person may give checks a group. A node of the last release would drop the group when it writes a check's record.
-func (b *batch) vetGroup(who access.Person, group string) error {
+// vetGroup returns nil if a person may give checks a group.
+func vetGroup(who access.Person, group string) error {
 	if err := MayGroup(who); err != nil {
 		return err
 	}
 	if err := events.ValidateGroup(group); err != nil {
 		return refusal.New(refusal.Invalid, err.Error())
 	}
-	nodes, err := b.nodes()
-	for _, n := range nodes {
-		if !n.Prober && n.Format < events.Format {
-			return refusal.Newf(refusal.Conflict, "node %s runs an older release, which would lose the group; upgrade it first", n.Name)
-		}
-	}
-	return err
+	return nil
 }

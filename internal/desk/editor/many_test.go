@@ -9,7 +9,6 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -190,17 +189,4 @@ func TestARenamedGroupKeepsItsPage(t *testing.T) {
 			t.Errorf("they can't move to a group that the page shows: %v", refused)
 		}
 	})
-}
-
-func TestNoGroupBesideAnOlderNode(t *testing.T) {
-	t.Parallel()
-	for _, isProber := range []bool{false, true} {
-		b := &batch{nodes: func() ([]feature.Node, error) {
-			return []feature.Node{{Name: "new", Format: events.Format}, {Name: "old", Format: feature.LastFormat, Prober: isProber}}, nil
-		}}
-		_, err := b.join(&store.Check{}, Request{Who: ann, Group: new("acme")})
-		if (err == nil) != isProber || err != nil && status(err) != http.StatusConflict {
-			t.Errorf("it is a remote prober: %t; %v", isProber, err)
-		}
-	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/dmonitor/dmonitor/internal/access"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/publish"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/plugins"
 )
 
@@ -34,13 +33,9 @@ func (b *batch) previewed(ctx context.Context, f Form) (_ Form, doubt string) {
 	if err != nil {
 		return f, ""
 	}
-	nodesReadDomain := func() bool {
-		nodes, err := b.nodes()
-		return err == nil && feature.AllCurrent(nodes)
-	}
 	p := plugins.PreviewOf(ctx, run.Plugin, run.Args)
 	f.Rules = slices.Clone(f.Rules)
-	for _, condition := range p.Conditions(nodesReadDomain) {
+	for _, condition := range p.Conditions() {
 		f.Rules = append(f.Rules, ruleOf(condition, false))
 	}
 	switch {

@@ -9,11 +9,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
-	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/internal/store"
-	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // Publish adds what has happened to the records of the pages, and puts them into f. Every node tries that, and the first one counts.
@@ -21,11 +18,8 @@ import (
 // Nothing that is stored can be taken back. So it decides anew, from facts that are no older than those of the node that wrote last.
 func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	due := f.Advance()
-	if len(due) == 0 && !f.CountsExpiry {
+	if len(due) == 0 {
 		return nil
-	}
-	if err := d.matchOlderNodes(ctx, f.Catalog); err != nil || len(due) == 0 {
-		return err
 	}
 	stored, err := d.readFromLeader(ctx, slices.Collect(maps.Keys(due)))
 	if err != nil {
@@ -65,26 +59,6 @@ func (d *Desk) Publish(ctx context.Context, f *customer.Facts) error {
 	f.Records, f.Updates, f.Outages, f.Now = d.last.Records, sure.Updates, sure.Outages, sure.Now
 	return err
 }
-
-// matchOlderNodes sets CountsExpiry for the next facts. It asks for the nodes only if that makes a difference to a page.
-func (d *Desk) matchOlderNodes(ctx context.Context, cat events.Catalog) (err error) {
-	var nodes []feature.Node
-	for c := range cat.Checks {
-		if uptime.WatchesExpiry(&cat, c) && Shows(cat, c) {
-			if nodes, err = feature.Nodes(ctx, d.bus); err != nil {
-				return err
-			}
-			break
-		}
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.last.CountsExpiry = slices.ContainsFunc(nodes, func(n feature.Node) bool { return !n.Prober && n.Format <= countsExpiryUntil })
-	return nil
-}
-
-// countsExpiryUntil is the last format in which a host or a group counts its certificates and domains.
-const countsExpiryUntil = 9
 
 // pagesAtOnce is how many records are read or written side by side. All pages change when a day ends, and nodes may be far apart.
 const pagesAtOnce = 32

@@ -287,7 +287,7 @@ func (f *Facts) checksOf(c events.Component) (all []events.Check) {
 		if _, ok := f.Catalog.Checks[one]; ok && err == nil { // Most patterns are one check, and there may be 100,000 others.
 			all = append(all, one)
 		} else {
-			isLeftOut := func(check events.Check) bool { return !f.counts(pattern, check) }
+			isLeftOut := func(check events.Check) bool { return !uptime.Counts(&f.Catalog, pattern, check) }
 			all = append(all, slices.DeleteFunc(f.matching(pattern), isLeftOut)...)
 		}
 	}
@@ -309,14 +309,11 @@ func (f *Facts) matching(pattern string) []events.Check {
 	return slices.DeleteFunc(all, func(c events.Check) bool { return !f.Catalog.Groups.Match(pattern, c) })
 }
 
-// counts reports whether a check counts for a pattern that matches it.
-func (f *Facts) counts(pattern string, check events.Check) bool {
-	return f.CountsExpiry || uptime.Counts(&f.Catalog, pattern, check)
-}
-
 // hasCheck reports whether a component has a check, or had it before the check was removed.
 func (f *Facts) hasCheck(c events.Component, check events.Check) bool {
-	return slices.ContainsFunc(c.Checks, func(pattern string) bool { return f.Catalog.Groups.Match(pattern, check) && f.counts(pattern, check) })
+	return slices.ContainsFunc(c.Checks, func(pattern string) bool {
+		return f.Catalog.Groups.Match(pattern, check) && uptime.Counts(&f.Catalog, pattern, check)
+	})
 }
 
 // Matches reports whether a pattern of a component matches a check, which may not count for it.

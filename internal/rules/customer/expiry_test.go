@@ -33,18 +33,18 @@ func TestDeletingACertificatesCheckOpensNoIncident(t *testing.T) {
 	w.want(30, "operational operational")
 }
 
-func TestBesideAnOlderNodeACertificateCounts(t *testing.T) {
+// Up to 1.3, a host counted its certificate. An incident that such a release has stored ends.
+func TestAnIncidentEndsWhenItsCertificateNoLongerCounts(t *testing.T) {
 	w := newWorld(t)
 	cert := events.Check{Host: "pay", Test: "cert"}
 	w.Catalog.Checks[cert] = events.Definition{}
-	w.component(1).Checks = []string{"pay"}
-	w.CountsExpiry = true
+	w.component(1).Checks = []string{"pay", "pay/cert"}
 	w.page(-60)
 	w.down(0, cert)
 	w.want(10, "operational partial; open detected@2")
-	w.CountsExpiry = false
+	w.component(1).Checks = []string{"pay"}
 	w.page(20)
 	if p := w.page(30); p.State != Operational || p.Incidents[0].Open() {
-		t.Errorf("after the upgrade: %s, %+v", p.State, p.Incidents)
+		t.Errorf("afterwards: %s, %+v", p.State, p.Incidents)
 	}
 }

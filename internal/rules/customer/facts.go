@@ -35,10 +35,6 @@ type Facts struct {
 
 	Unconfirmed bool // Now may be far ahead, so no day is finished, and nothing is forgotten
 
-	// CountsExpiry makes a host or a group count its certificates and domains, as format 9 does. While such a node keeps the records, too,
-	// each would otherwise undo what the other has written. Set it before SetCatalog.
-	CountsExpiry bool
-
 	NewPages   []string // those that this node has seen appear
 	Planned    []Planned
 	Departures map[string][]Departure // by outage

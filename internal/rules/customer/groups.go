@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
 	"github.com/dmonitor/dmonitor/internal/rules/history/membership"
+	"github.com/dmonitor/dmonitor/internal/rules/uptime"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -54,7 +55,9 @@ func (m *maker) pastMembers(c events.Component) (all []member) {
 	for _, check := range slices.Compact(checks) {
 		var times []interval
 		for _, p := range history.Periods(check.Host) {
-			counts := func(pattern string) bool { return p.Groups.Match(pattern, check) && m.counts(pattern, check) }
+			counts := func(pattern string) bool {
+				return p.Groups.Match(pattern, check) && uptime.Counts(&m.Catalog, pattern, check)
+			}
 			if p.Until.After(m.firstDay()) && slices.ContainsFunc(c.Checks, counts) {
 				times = extended(times, interval{p.From, p.Until})
 			}

@@ -37,17 +37,11 @@ func TestJSON(t *testing.T) {
 	for _, c := range []struct {
 		refusal Error
 		json    string
-		ours    bool // otherwise only 1.3 writes it
 	}{
-		{Error{Reason: NotFound, Text: "no"}, `{"why":"not_found","text":"no"}`, true},
-		{Error{Reason: Unconfirmed, Text: "no", Warnings: []string{"gap"}}, `{"why":"unconfirmed","text":"no","warnings":["gap"]}`, true},
-		{Error{Reason: StillDown, Text: "no"}, `{"why":"still-down","text":"no"}`, false},
-		{Error{Reason: Invalid, Text: "no"}, `{"Status":422,"Text":"no"}`, false},
-		{Error{Reason: Forbidden, Text: "no"}, `{"Status":403,"Text":"no"}`, false},
-		{Error{Reason: NotFound, Text: "no"}, `{"Status":404,"Text":"no"}`, false},
-		{Error{Reason: Conflict, Text: "no"}, `{"Status":409,"Text":"no"}`, false},
+		{Error{Reason: NotFound, Text: "no"}, `{"why":"not_found","text":"no"}`},
+		{Error{Reason: Unconfirmed, Text: "no", Warnings: []string{"gap"}}, `{"why":"unconfirmed","text":"no","warnings":["gap"]}`},
 	} {
-		if got, _ := json.Marshal(&c.refusal); c.ours && string(got) != c.json {
+		if got, _ := json.Marshal(&c.refusal); string(got) != c.json {
 			t.Errorf("got %s, want %s", got, c.json)
 		}
 		var read Error

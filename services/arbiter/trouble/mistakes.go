@@ -8,11 +8,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// MistakesFormat is the first format in which a file with a mistake is blind. An older arbiter would end such a trouble again and again,
-// because the check isn't configured.
-const MistakesFormat = 10
-
-// Mistakes has the health of the processes that have answered. The caller passes it regularly, unless a node is older than MistakesFormat.
+// Mistakes has the health of the processes that have answered. The caller passes it regularly.
 type Mistakes struct{ All []events.Health }
 
 func (Mistakes) input() {}

@@ -9,9 +9,6 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// OfflineFormat is the first format whose mailers can send the trouble about nodes that are offline.
-const OfflineFormat = 10
-
 // onlineAfter is how long no node may be offline before that trouble ends. It is short, so that a notification that has waited for the
 // uplink can say that it is over.
 const onlineAfter = 2 * events.PresenceInterval
