@@ -33,9 +33,6 @@ func Compile(f Folder, names Spelling, secrets Secrets, now time.Time) (events.C
 	fresh := names.snapshot(f.Snapshot)
 	fresh.Groups = confdir.HoldLists(f.Before.Groups, fresh.Groups, f.Accepted, now)
 	s := confdir.Keep(f.Before, fresh, names.problems(f.Problems)).ExpandParents()
-	for i, r := range s.Recipients {
-		s.Recipients[i] = names.forOldNodes(r)
-	}
 	recipients, err := secrets.seal(s.Recipients, s.Settings)
 	if err != nil {
 		return events.Contribution{}, err
@@ -55,7 +52,6 @@ func Compile(f Folder, names Spelling, secrets Secrets, now time.Time) (events.C
 		return next, fmt.Errorf("%w: %w", ErrNotPublishable, err)
 	}
 	SortByHost(&next)
-	addAddresses(&next)
 	correctDates(&next, f.Stored, now)
 	if (events.Contribution{Checks: next.Checks}).SameEntries(events.Contribution{Checks: f.Snapshot.Checks}) {
 		next.Checks = f.Snapshot.Checks // One list of a hundred thousand checks takes 30 MB.

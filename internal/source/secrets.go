@@ -2,7 +2,6 @@ package source
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/store"
@@ -87,22 +86,6 @@ func (s Secrets) sealFiles(files []events.Secret, values map[string]events.Secre
 		}
 	}
 	return out, nil
-}
-
-// addAddresses puts the addresses of hosts into their checks with secrets, as nodes of format 3 do. Otherwise their copy of such a check
-// would be in conflict with ours. The hosts must be sorted.
-func addAddresses(c *events.Contribution) {
-	for i := range c.Checks {
-		d := &c.Checks[i]
-		if d.Plugin != events.SecretsPlugin {
-			continue
-		}
-		address := ""
-		if at, ok := slices.BinarySearchFunc(c.Hosts, d.Host, func(h events.HostFile, host string) int { return strings.Compare(h.Host, host) }); ok {
-			address = c.Hosts[at].Address
-		}
-		d.Args = d.At(address).Args
-	}
 }
 
 // Renewed returns the encrypted settings and secrets that another key than that in use has encrypted, and what replaces them.

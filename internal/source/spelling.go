@@ -2,7 +2,6 @@ package source
 
 import (
 	"iter"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -162,35 +161,4 @@ func (s Spelling) problems(in confdir.Problems) confdir.Problems {
 		}
 	}
 	return out
-}
-
-// forOldNodes adds patterns to a recipient as nodes of format 3 do. Otherwise their copy of the file would be in conflict with ours. For each
-// host that matches only without regard to case it adds the pattern in capitals or small letters, or else the host's name.
-func (s Spelling) forOldNodes(r events.Recipient) events.Recipient {
-	if len(r.Hosts) == 0 || slices.ContainsFunc(r.Hosts, func(p string) bool { return events.GroupOf(p) != "" }) {
-		return r
-	}
-	matches := func(globs []string, host string) bool {
-		return slices.ContainsFunc(globs, func(g string) bool { ok, _ := path.Match(g, host); return ok })
-	}
-	globs := slices.Clone(r.Hosts)
-	for _, key := range slices.Sorted(maps.Keys(s)) {
-		host := s[key]
-		if anyTest := (events.Recipient{Hosts: r.Hosts}); !anyTest.Wants(events.Check{Host: host}) || matches(globs, host) {
-			continue
-		}
-		more := host
-		for _, g := range r.Hosts {
-			for _, variant := range []string{strings.ToUpper(g), strings.ToLower(g)} {
-				if matches([]string{variant}, host) {
-					more = variant
-				}
-			}
-		}
-		if len(globs) < events.MaxList {
-			globs = append(globs, more)
-		}
-	}
-	r.Hosts = globs
-	return r
 }

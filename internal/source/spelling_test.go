@@ -2,8 +2,8 @@ package source
 
 import (
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -30,29 +30,24 @@ func TestSpellingOfOneFolder(t *testing.T) {
 	}
 }
 
-// A recipient gets the same patterns as on a node of format 3, so equal files are no conflict during an upgrade.
-func TestPatternsForOldNodes(t *testing.T) {
+// A recipient is published with the patterns of its file. They match a host in any spelling.
+func TestPatternsMatchAnySpelling(t *testing.T) {
 	t.Parallel()
 	names := Spelling{}
-	for _, h := range []string{"DB1", "DB2", "web1", "Mail.Example.com"} {
-		names.Add(h)
+	names.Add("DB1")
+	names.Add("Mail.Example.com")
+	ops := events.Recipient{Address: "ops@example.com", Hosts: []string{"db*", "mail.*"}}
+	c, err := Compile(Folder{Name: "fra", Snapshot: confdir.Snapshot{Recipients: []events.Recipient{ops}}}, names, Secrets{}, time.Now())
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, tc := range []struct{ name, hosts, want string }{
-		{"nothing to add", "web*", "web*"},
-		{"capitals", "db*", "db* DB*"},
-		{"small letters", "WEB?", "WEB? web?"},
-		{"neither", "mail.*", "mail.* Mail.Example.com"},
-		{"everything", "", ""},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			r := events.Recipient{Address: "ops@example.com", Hosts: strings.Fields(tc.hosts), Tests: []string{"ssh"}}
-			once := names.forOldNodes(r)
-			if got := strings.Join(once.Hosts, " "); got != tc.want {
-				t.Errorf("%q, want %q", got, tc.want)
-			}
-			if twice := names.forOldNodes(once); !slices.Equal(once.Hosts, twice.Hosts) {
-				t.Errorf("the second time: %q", twice.Hosts)
-			}
-		})
+	got := events.Merge([]events.Contribution{c}).Recipient(ops.Address)
+	if !slices.Equal(got.Hosts, ops.Hosts) {
+		t.Errorf("the patterns are %q", got.Hosts)
+	}
+	for _, host := range names {
+		if !got.Wants(events.Check{Host: host, Test: "ssh"}) {
+			t.Errorf("the recipient misses %s", host)
+		}
 	}
 }

@@ -46,7 +46,7 @@ func (r Run) Unwrap() (run Run, secrets []string) {
 	return r.At(cmp.Or(address, r.Address)), secrets
 }
 
-// secretsAt is At for a run of SecretsPlugin. The node that has the file publishes the address that it knows, and Merge replaces it.
+// secretsAt is At for a run of SecretsPlugin. It replaces the address that a source of 1.4 or earlier has stored.
 func (r Run) secretsAt(address string) Run {
 	if len(r.Args) != 1 {
 		return r

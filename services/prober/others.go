@@ -25,7 +25,7 @@ func (p *Prober) survey(ctx context.Context, run events.Run, v plugin.Verdict) {
 		return
 	}
 	p.runs.Go(func() {
-		a := p.run(ctx, others.SurveyOf(p.withAddress(run)))
+		a := p.run(ctx, others.SurveyOf(run))
 		timeout := run.Timeout.Duration()
 		heldUp := stallReason(a.Elapsed, timeout) != "" || a.Usage.Waited > timeout/2 // Then an address may have timed out by this node's fault.
 		if a.Stopped || heldUp {

@@ -65,16 +65,15 @@ type Runner interface {
 type Options struct {
 	Bus         *bus.Bus
 	Node        string
-	Site        string                   // the node's name if empty
-	SiteProof   func() string            // returns the proof for it (key.Ring.SiteProof); nil: there is none
-	PluginDirs  []string                 // see child.Dirs
-	Concurrency int                      // plugins that run at once, and a quarter more in reserve; 0: DefaultConcurrency, for programs only
-	Limits      *child.Limits            // of each plugin; nil: the defaults
-	Socket      string                   // of the process that runs the plugins; empty: this one does
-	Secrets     Secrets                  // nil: there are none
-	Address     func(host string) string // returns the address in a host's _host; nil: only jobs say it
-	Editors     func() confdir.Editors   // returns what editors.yaml allows; nil: nothing more
-	Traces      bool                     // trace the paths to hosts
+	Site        string                 // the node's name if empty
+	SiteProof   func() string          // returns the proof for it (key.Ring.SiteProof); nil: there is none
+	PluginDirs  []string               // see child.Dirs
+	Concurrency int                    // plugins that run at once, and a quarter more in reserve; 0: DefaultConcurrency, for programs only
+	Limits      *child.Limits          // of each plugin; nil: the defaults
+	Socket      string                 // of the process that runs the plugins; empty: this one does
+	Secrets     Secrets                // nil: there are none
+	Editors     func() confdir.Editors // returns what editors.yaml allows; nil: nothing more
+	Traces      bool                   // trace the paths to hosts
 	Problems    problem.Reporter
 	HasBacklog  func() bool // reports whether the notifications of this process are behind; nil: never
 	Version     string      // of dmonitor

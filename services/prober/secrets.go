@@ -53,18 +53,7 @@ func (p *Prober) run(ctx context.Context, run events.Run) plugin.Answer {
 	if run.Plugin != events.SecretsPlugin {
 		return p.runner.Run(ctx, run)
 	}
-	return RunWithSecrets(ctx, p.runner, p.withAddress(run), p.o.Secrets)
-}
-
-// withAddress adds the host's address to a run with secrets. The scheduler may be of a version that adds none to such a run.
-func (p *Prober) withAddress(run events.Run) events.Run {
-	if run.Plugin != events.SecretsPlugin || p.o.Address == nil {
-		return run
-	}
-	if address := p.o.Address(run.Host); address != "" {
-		return run.At(address)
-	}
-	return run
+	return RunWithSecrets(ctx, p.runner, run, p.o.Secrets)
 }
 
 // withBuiltIn adds the reserved plugins that the prober itself provides to those of its runner.
@@ -117,5 +106,3 @@ func (m *merged) parentsOf(host string) []events.Check {
 	}
 	return nil
 }
-
-func (m *merged) address(host string) string { return m.catalog().Hosts[host].Address }

@@ -22,7 +22,6 @@ func TestRunWithSecrets(t *testing.T) {
 	}
 	defer r.Close()
 	p := &Prober{runner: r, o: Options{
-		Address: func(host string) string { return map[string]string{"db": "10.0.0.1"}[host] },
 		Secrets: func(name string) (events.SecretValue, error) {
 			if name == "absent" {
 				return events.SecretValue{}, errors.New("it is elsewhere")
@@ -33,7 +32,6 @@ func TestRunWithSecrets(t *testing.T) {
 	for _, c := range []struct{ host, head, want string }{
 		{"web", "queue:shop", "fail: FAIL web ***"},
 		{"web", "queue:shop@10.0.0.2", "fail: FAIL 10.0.0.2 ***"},
-		{"db", "queue:shop", "fail: FAIL 10.0.0.1 ***"},
 		{"db", "queue:shop,absent", "unknown: not run: it is elsewhere"},
 		{"db", "queue:ping", "unknown: not run: no check may use the secret ping"},
 		{"db", "queue:../cluster.key", "unknown: the plugin name dmonitor-secrets is reserved, and this node has nothing to run for it"},

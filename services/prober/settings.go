@@ -31,7 +31,7 @@ func part(p *proc.Process, arbiter *proc.Pulse) (proc.Part, error) {
 		PluginDirs: child.Dirs(p.Env.Config, p.Env.Plugins...), Concurrency: p.Env.Concurrency,
 		Limits: &limits, Socket: p.Env.PluginSocket, Problems: p.Problems, HasBacklog: p.Problems.HasBacklog,
 		Metrics: p.Metrics, SiteProof: siteProof(p), Arbiter: arbiter,
-		Secrets: config.secret, Address: config.address, Beats: p.Beats, Editors: editorsIn(p.Env.Config), Traces: p.Env.Traces != "off",
+		Secrets: config.secret, Beats: p.Beats, Editors: editorsIn(p.Env.Config), Traces: p.Env.Traces != "off",
 	})
 	if err != nil {
 		return proc.Part{}, err

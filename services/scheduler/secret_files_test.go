@@ -10,7 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-func TestAddAddresses(t *testing.T) {
+// A check with secrets runs at the address of its host, whether the source names that in the check, as 1.4 has stored it, or not.
+func TestChecksWithSecretsKeepTheirAddress(t *testing.T) {
 	run := func(host string) events.Definition {
 		d := definition(host, time.Minute)
 		d.Plugin = "q"
@@ -22,11 +23,19 @@ func TestAddAddresses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := slices.Concat(c.Checks[0].Args, c.Checks[1].Args); !slices.Equal(got, []string{"q:shop", "q:shop@10.0.0.1"}) {
-		t.Errorf("published: %q", got)
-	}
-	if !reflects(events.Merge([]events.Contribution{c}), c) {
-		t.Error("the node would publish its configuration again and again")
+	stored := c
+	stored.Checks = slices.Clone(c.Checks)
+	stored.Checks[1].Args = []string{"q:shop@10.0.0.1"}
+	for _, c := range []events.Contribution{c, stored} {
+		cat := events.Merge([]events.Contribution{c})
+		a, _ := cat.Checks[c.Checks[0].Check].Unwrap()
+		b, _ := cat.Checks[c.Checks[1].Check].Unwrap()
+		if len(a.Args) > 0 || !slices.Equal(b.Args, []string{"10.0.0.1"}) {
+			t.Errorf("published as %q, the checks run with %q and %q", c.Checks[1].Args, a.Args, b.Args)
+		}
+		if !reflects(cat, c) {
+			t.Error("the node would publish its configuration again and again")
+		}
 	}
 }
 
