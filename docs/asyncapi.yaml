@@ -3,7 +3,7 @@ asyncapi: 3.0.0
 id: urn:org:dmonitor
 info:
   title: dmonitor
-  version: 1.4.0
+  version: 1.5.0
   description: >-
     Several nodes run the same checks. People are notified of an outage only when two or more nodes report DOWN.
     All subjects that are not in this file are internal, and may change with any release.

@@ -4,7 +4,7 @@ asyncapi: 3.0.0
 id: urn:org:dmonitor:internal
 info:
   title: dmonitor's internal messages
-  version: 1.4.0
+  version: 1.5.0
 defaultContentType: application/json
 
 channels:

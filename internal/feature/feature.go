@@ -1,18 +1,12 @@
 // Package feature says which format each node and remote prober has, and so what it can do.
 //
 // Only the last release runs beside today's. An older node that is up is a problem, whichever features are in use. A node that is down counts
-// with the format that it had last, but LastFormat at least, until somebody forgets it.
+// with the format that it had last, but events.LastFormat at least, until somebody forgets it.
 package feature
 
 import (
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/pkg/events"
-)
-
-// The oldest release that runs beside today's.
-const (
-	LastFormat  = 9
-	lastRelease = "1.3"
 )
 
 // unsaid is the format of a node that doesn't say which it has.
@@ -32,10 +26,10 @@ type Node struct {
 func tooOld(nodes []Node) map[string]events.Problem {
 	all := map[string]events.Problem{}
 	for _, n := range nodes {
-		if n.Format < LastFormat {
+		if n.Format < events.LastFormat {
 			all[n.Name] = problem.New(problem.NodeLacksFeatures, events.Problem{
 				Subject: n.Name, Node: n.Name, Urgent: !n.Prober,
-				Text:   "node " + n.Name + " runs a release before " + lastRelease + ", which is too old for this cluster: outages may go unreported",
+				Text:   "node " + n.Name + " runs a release before " + events.LastRelease() + ", which is too old for this cluster: outages may go unreported",
 				Remedy: "upgrade " + n.Name,
 			})
 		}

@@ -21,8 +21,8 @@ func TestWhichNodeIsTooOld(t *testing.T) {
 		urgent bool
 	}{
 		"all are new":                   {signs{members: []bus.Member{tokyo}}, "", false},
-		"one has the last release":      {signs{members: []bus.Member{tokyo, {Name: "fra", Format: LastFormat}}}, "", false},
-		"one has the release before":    {signs{members: []bus.Member{tokyo, {Name: "fra", Format: LastFormat - 1}}}, "fra", true},
+		"one has the last release":      {signs{members: []bus.Member{tokyo, {Name: "fra", Format: events.LastFormat}}}, "", false},
+		"one has the release before":    {signs{members: []bus.Member{tokyo, {Name: "fra", Format: events.LastFormat - 1}}}, "fra", true},
 		"an old one embeds no bus":      {signs{present: []events.Presence{{Node: "fra", Arbiter: true}}}, "fra", true},
 		"an old remote prober":          {signs{present: []events.Presence{{Node: "fra"}}}, "fra", false},
 		"an old one is stopped":         {signs{members: []bus.Member{listing}, formats: map[string]int{"fra": 5}}, "", false},
@@ -49,7 +49,7 @@ func TestFormatOfANodeThatIsDown(t *testing.T) {
 		signs
 		want int
 	}{
-		"it was never seen":           {signs{}, LastFormat},
+		"it was never seen":           {signs{}, events.LastFormat},
 		"it was upgraded":             {signs{formats: map[string]int{"fra": events.Format}}, events.Format},
 		"it is forgotten, but listed": {signs{troubles: map[string]events.Trouble{"fra": {Event: events.Ended, Retired: true}}}, events.Format},
 	} {

@@ -65,7 +65,7 @@ func glance(ctx context.Context, b *bus.Bus) (s signs, err error) {
 func (s signs) nodes() []Node {
 	all := map[string]Node{}
 	down := func(name string, prober bool) {
-		format := max(s.formats[name], LastFormat) // An older one must be upgraded before it comes back.
+		format := max(s.formats[name], events.LastFormat) // An older one must be upgraded before it comes back.
 		all[name] = Node{Name: name, Format: format, Prober: prober, Down: true}
 	}
 	names, _ := bus.Listed(s.members)

@@ -14,7 +14,7 @@ func TestOutagesGetTheOldestFormat(t *testing.T) {
 		want  int
 	}{
 		"all are upgraded":               {[]Node{today}, []int{events.Format}, events.Format},
-		"an older node is down":          {[]Node{today, {Name: "nyc", Format: LastFormat, Down: true}}, nil, LastFormat},
+		"an older node is down":          {[]Node{today, {Name: "nyc", Format: events.LastFormat, Down: true}}, nil, events.LastFormat},
 		"only a remote prober is older":  {[]Node{today, {Name: "home", Format: 5, Prober: true}}, []int{5}, events.Format},
 		"at the start, nothing is known": {nil, nil, events.Format},
 		"at the start, presences count":  {nil, []int{0}, unsaid},

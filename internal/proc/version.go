@@ -7,7 +7,7 @@ import (
 )
 
 // baseVersion is the release that this source is, or leads to. packaging/version reads this line.
-const baseVersion = "1.4.0"
+const baseVersion = "1.5.0"
 
 // version is stamped by the build: -ldflags "-X github.com/dmonitor/dmonitor/internal/proc.version=v1.2.3".
 var version string

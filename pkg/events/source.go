@@ -5,10 +5,6 @@ import (
 	"time"
 )
 
-// Format is the format of this release: what it stores, and which features it has. Each node and prober says its own. One that
-// doesn't say is of format 3 or older.
-const Format = 10
-
 // RevokedName is the name under which the cluster publishes what no folder has: the revocations of dropped sources, and the known nodes.
 // No node may have it.
 const RevokedName = "dmonitor-revoked"

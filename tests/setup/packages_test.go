@@ -17,10 +17,10 @@ import (
 const root = "../.."
 
 // lastRelease is the commit of the older package.
-const lastRelease = "d9764724"
+const lastRelease = "771d2f1b"
 
 // The versions that the two packages and their programs have. For Debian, today's is an upgrade.
-const releasedVersion, todaysVersion = "1.3.0", "1.10.0"
+const releasedVersion, todaysVersion = "1.4.0", "1.10.0"
 
 // scratch is a folder for this run.
 var scratch string

@@ -14,21 +14,22 @@ const root = "../.."
 
 // The commits that released the formats of stored data and messages.
 const (
-	format1 = "244e19c"
-	format2 = "74aaddf"
-	format3 = "11b348a7"
-	format5 = "7f51d746" // No release had format 4.
-	format6 = "13e2ff08"
-	format7 = "8dd1abea"
-	format8 = "9b88b22a"
-	format9 = "d9764724"
+	format1  = "244e19c"
+	format2  = "74aaddf"
+	format3  = "11b348a7"
+	format5  = "7f51d746" // No release had format 4.
+	format6  = "13e2ff08"
+	format7  = "8dd1abea"
+	format8  = "9b88b22a"
+	format9  = "d9764724"
+	format10 = "771d2f1b"
 )
 
 // lastRelease is the only one whose nodes run beside today's. Of the others, today's program keeps the data.
-const lastRelease = format9
+const lastRelease = format10
 
 // formats has the number of each of them.
-var formats = map[string]int{format1: 1, format2: 2, format3: 3, format5: 5, format6: 6, format7: 7, format8: 8, format9: 9}
+var formats = map[string]int{format1: 1, format2: 2, format3: 3, format5: 5, format6: 6, format7: 7, format8: 8, format9: 9, format10: 10}
 
 // hasAllOf reports whether a release has what came with another one.
 func hasAllOf(commit, other string) bool { return formats[commit] >= formats[other] }

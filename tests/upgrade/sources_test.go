@@ -108,7 +108,7 @@ func keepsItsSource(t *testing.T, commit string) {
 // Somebody skips a release, and upgrades one node at a time. That is an urgent problem until the last older node is upgraded or stopped.
 func TestAnOlderNodeIsAProblem(t *testing.T) {
 	t.Parallel()
-	c := quick(t, format8)
+	c := quick(t, format9)
 	c.keyed = true
 	s := c.start(t, "www")
 	today := s.nodes[1]
@@ -119,7 +119,7 @@ func TestAnOlderNodeIsAProblem(t *testing.T) {
 			return slices.ContainsFunc(s.post.Letters(), func(l rig.Letter) bool { return l.Header.Get("Subject") == subject })
 		}
 	}
-	const tooOld = " runs a release before 1.3"
+	const tooOld = " runs a release before 1.4"
 	rig.Until(t, "the operator is notified", mailed("UPGRADE: a node is too old (dmonitor)"))
 	says(t, today, "status", "node-1"+tooOld, "upgrade node-1", "node-3"+tooOld)
 	if out, _ := today.Run("status"); strings.Count(out, tooOld) != 2 || strings.Contains(out, "which works") {

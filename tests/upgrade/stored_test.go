@@ -137,6 +137,7 @@ func storedHistory(t *testing.T, commit string) {
 	s.nodes[1].Start()
 	s.ready(0)
 	stillAnswers()
+	s.awaitOneConsumer()
 
 	if hasAllOf(commit, format3) { // Older nodes worded the reasons of a round differently.
 		s.mustRun("replay")
@@ -147,6 +148,19 @@ func storedHistory(t *testing.T, commit string) {
 	s.finished(0)
 	s.wantMails("past.example", map[events.Event]int{events.Opened: 1, events.Closed: 1})
 	s.wantMails("taken.example", map[events.Event]int{events.Opened: 1})
+}
+
+// awaitOneConsumer waits until the logs of outages and of troubles have one consumer each. Releases up to 1.3 have stored a second one.
+func (s *stage) awaitOneConsumer() {
+	s.t.Helper()
+	nc, js := s.connect(0)
+	defer nc.Close()
+	for _, name := range []string{events.StreamOutages, events.StreamTroubles} {
+		rig.Until(s.t, name+" has one consumer", func() bool {
+			stream, err := js.Stream(s.t.Context(), name)
+			return err == nil && stream.CachedInfo().State.Consumers == 1
+		})
+	}
 }
 
 // remember runs commands that print JSON. The function that it returns runs them again, and checks that their answers have lost nothing.

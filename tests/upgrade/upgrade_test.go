@@ -18,15 +18,11 @@ func TestUpgradeOneNodeAtATime(t *testing.T) {
 	old := quick(t, lastRelease)
 	old.keyed = true
 	r := beginRolling(old.start(t, "all.example", "long.example", "late.example", "quiet.example"))
-	r.roll("", 0, 1)
-	r.awaitConsumers(2)
-	r.roll("", 2)
-	r.awaitConsumers(1)
+	r.roll("", 0, 1, 2)
 	r.mustRun("silence", "quiet.example", "--for", "1h", "--because", "new disks")
 	accept := r.downAndRefused("late.example")
 	r.awaitRecords()
 	r.roll(old.binary, 0, 1, 2)
-	r.awaitConsumers(2)
 	// Each step has caused attempts, and an old mailer doubles its pause with each, to several minutes. One more step ends that pause.
 	r.post.Watch(nil)
 	r.roll(old.binary, 0)
@@ -79,19 +75,6 @@ func (r *rolling) roll(binary string, nodes ...int) {
 	for _, i := range nodes {
 		r.replace(i, binary)
 		r.turn()
-	}
-}
-
-// awaitConsumers waits until the logs of outages and of troubles have so many consumers each. Only 1.3 needs a second one.
-func (r *rolling) awaitConsumers(want int) {
-	r.t.Helper()
-	nc, js := r.connect(0)
-	defer nc.Close()
-	for _, name := range []string{events.StreamOutages, events.StreamTroubles} {
-		rig.Until(r.t, name+" has "+events.Count(want, "consumer"), func() bool {
-			stream, err := js.Stream(r.t.Context(), name)
-			return err == nil && stream.CachedInfo().State.Consumers == want
-		})
 	}
 }
 

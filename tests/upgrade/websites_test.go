@@ -12,16 +12,10 @@ import (
 )
 
 // Somebody pastes a list during an upgrade. The old nodes take its checks, a paused check of a certificate, and a page with a monthly mail.
-// They would lose a group, so that is refused until they are upgraded.
+// The list's group holds on all nodes.
 func TestManyWebsitesNextToTheLastRelease(t *testing.T) {
 	t.Parallel()
 	s, old, today := mixed(t, "web.example")
-	add := func(flags ...string) (string, error) {
-		cmd := exec.CommandContext(t.Context(), rig.Binary(t), append([]string{"add", "-", "--no-domains"}, flags...)...)
-		cmd.Env, cmd.Stdin = today.Environ(), strings.NewReader("http://127.0.0.21:9/\nhttp://127.0.0.22:9/\n")
-		out, err := cmd.CombinedOutput()
-		return string(out), err
-	}
 	write(t, today, "people.d/eva", "role: admin\n", 0o644)
 	token := prints(t, today, "creds token eva")
 	for _, n := range s.nodes {
@@ -34,21 +28,12 @@ func TestManyWebsitesNextToTheLastRelease(t *testing.T) {
 		t.Fatalf("the pause gets %d", code)
 	}
 
-	if out, err := add("--group", "acme"); err == nil || !strings.Contains(out, "runs an older release") {
-		t.Errorf("a list with a group: %v\n%s", err, out)
+	cmd := exec.CommandContext(t.Context(), rig.Binary(t), "add", "-", "--no-domains", "--group", "acme")
+	cmd.Env, cmd.Stdin = today.Environ(), strings.NewReader("http://127.0.0.21:9/\nhttp://127.0.0.22:9/\n")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
 	}
-	if out, err := add(); err != nil {
-		t.Fatalf("a list without a group: %v\n%s", err, out)
-	}
-	prints(t, old, "checks", "127.0.0.21/web", "127.0.0.22/web")
+	prints(t, old, "checks @acme", "127.0.0.21/web", "127.0.0.22/web")
 	write(t, today, "status.d/shop/page", "components: {Websites: 127.0.0.22}\nrecipients: owner@example.com\nreport: monthly\n", 0o644)
 	shows(t, old, "Websites")
-
-	s.replace(0, "")
-	s.replace(2, "")
-	rig.Until(t, "the list joins a group", func() bool {
-		_, err := add("--group", "acme")
-		return err == nil
-	})
-	prints(t, old, "checks @acme", "127.0.0.21/web", "127.0.0.22/web")
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/setup/plan"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/packaging"
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // programs returns the packages; without any, this program.
@@ -67,7 +68,8 @@ func readPackage(file string) (plan.Program, error) {
 		return plan.Program{}, fmt.Errorf("it has the package %q, not dmonitor", field["Package"])
 	}
 	if plan.IsTooOld(field["Version"]) {
-		return plan.Program{}, fmt.Errorf("it has %s, and this setup installs only 1.3 or later; use the setup of that release", field["Version"])
+		return plan.Program{}, fmt.Errorf("it has %s, and this setup installs only %s or later; use the setup of that release",
+			field["Version"], events.LastRelease())
 	}
 	return plan.Program{File: file, Package: true, Arch: field["Architecture"], Version: field["Version"], Sum: fmt.Sprintf("%x", sha256.Sum256(data))}, nil
 }

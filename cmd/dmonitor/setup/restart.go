@@ -77,7 +77,7 @@ func (s *Setup) stop(ctx context.Context, p *plan.Plan, on *plan.Place) error {
 }
 
 // awaitTakenOut waits until a node that has left the list no longer counts in the majority. If the remaining nodes are a majority even with
-// all that leave, it goes on after takenOutWait: a leader of 1.3 doesn't say who counts.
+// all that leave, it goes on after takenOutWait: a leader that lacks the name of a dead node doesn't say who counts.
 func (s *Setup) awaitTakenOut(ctx context.Context, p *plan.Plan, on *plan.Place) error {
 	if len(p.List) < 2 {
 		return nil

@@ -107,7 +107,7 @@ func (c *cluster) checkHeirs(l *Place) error {
 }
 
 // checkRemoval refuses to stop so many nodes that the others need to have taken them out of the majority, unless a node will say when they
-// have. A leader of 1.3 doesn't, and neither does one that lacks the name of a dead node.
+// have. A leader that lacks the name of a dead node doesn't.
 func (m *maker) checkRemoval() error {
 	stopsNode := slices.ContainsFunc(m.Steps, func(s Step) bool { return s.Do == Stop && s.On.Active && s.On.Service != ProberUnit })
 	hasLeader := slices.ContainsFunc(m.nodes, func(p *Place) bool { return p.Member && p.View != nil && p.View.Trouble == "" })

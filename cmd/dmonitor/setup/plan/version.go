@@ -4,14 +4,16 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // versionRun matches a text and the number after it, without its leading zeros. Both may be empty.
 var versionRun = regexp.MustCompile(`^(\D*)0*(\d*)`)
 
-// IsTooOld reports whether a program is from before 1.3. It can't run beside this release.
+// IsTooOld reports whether a program is from before the last release. It can't run beside this release.
 func IsTooOld(version string) bool {
-	return compareVersions(strings.TrimPrefix(version, "v"), "1.3~") < 0
+	return compareVersions(strings.TrimPrefix(version, "v"), events.LastRelease()+"~") < 0
 }
 
 // compareVersions orders the versions of two packages as dpkg does, which the machine that runs setup may lack.

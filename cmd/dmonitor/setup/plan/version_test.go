@@ -65,7 +65,7 @@ func TestAReleaseDowngradesNothing(t *testing.T) {
 
 func TestAProgramBefore13IsUpgradedFirst(t *testing.T) {
 	t.Parallel()
-	for version, want := range map[string]bool{"0.4.0": true, "v1.2.0": true, "1.3.0~git20270101.gabc": false, "v1.3.0": false, "1.10.0": false} {
+	for version, want := range map[string]bool{"0.4.0": true, "v1.3.0": true, "1.4.0~git20270106.gabc": false, "v1.4.0": false, "1.10.0": false} {
 		if IsTooOld(version) != want {
 			t.Errorf("%s: want %t", version, want)
 		}
