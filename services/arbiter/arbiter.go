@@ -12,11 +12,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/alerts"
 	"github.com/dmonitor/dmonitor/services/arbiter/causes"
@@ -74,7 +74,7 @@ type Arbiter struct {
 	writing atomic.Int64 // proposals that are being written
 	tasks   sync.WaitGroup
 	stored  storedConfig
-	formats *feature.Watch
+	formats *nodes.Watch
 	starts  starts
 	hearing *hearing
 	alerts  *alerts.Keeper                 // has all that is about alerts; the state machines never hear of them
@@ -138,7 +138,7 @@ func New(o Options) (*Arbiter, error) {
 	}
 	a.dismissals = rate.NewLimiter(rate.Every(dismissedEvery), dismissedAtOnce)
 	a.metrics = newMetrics(o.Metrics)
-	a.formats = feature.NewWatch(o.Bus, nil) // The scheduler reports the nodes that are too old.
+	a.formats = nodes.NewWatch(o.Bus, nil) // The scheduler reports the nodes that are too old.
 	a.starts = newStarts()
 	a.hearing = newHearing(o)
 	a.alerts = alerts.New(alerts.Options{

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -37,7 +37,7 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 		if known == nil || p.Leaving || !s.leading.Load() {
 			return
 		}
-		if n := feature.KnownFrom(&p); !slices.Contains(*known, n) {
+		if n := nodes.KnownFrom(&p); !slices.Contains(*known, n) {
 			replaceLatest(heard, n)
 		}
 	})
@@ -76,13 +76,13 @@ func (s *Scheduler) keepKnown(ctx context.Context) error {
 }
 
 // addKnown adds a node to the known ones, in place of this node's former names. The first list also gets those that are down, and
-// has to wait while the cluster forms: see feature.Known. Without a list, auto means two sites.
+// has to wait while the cluster forms: see nodes.Known. Without a list, auto means two sites.
 func (s *Scheduler) addKnown(ctx context.Context, n events.KnownNode, waited bool) (err error) {
 	ctx, stop := context.WithTimeout(ctx, callTimeout)
 	defer stop()
 	var first []events.KnownNode
 	if len(*s.known.Load()) == 0 {
-		if first, err = feature.Known(ctx, s.o.Bus, s.o.Node, waited); len(first) == 0 {
+		if first, err = nodes.Known(ctx, s.o.Bus, s.o.Node, waited); len(first) == 0 {
 			return err
 		}
 	}

@@ -17,12 +17,12 @@ import (
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/scheduler/plan"
 )
@@ -64,7 +64,7 @@ type Scheduler struct {
 	catalog     atomic.Pointer[events.Catalog]
 	known       atomic.Pointer[[]events.KnownNode] // as published; nil until they are needed
 	versions    store.Versions
-	formats     *feature.Watch
+	formats     *nodes.Watch
 	merged      chan struct{}        // the merged configuration has changed
 	rotas       chan *events.Catalog // that configuration, for recordShifts
 	regrouped   chan struct{}        // like merged, for recordMemberships
@@ -89,7 +89,7 @@ func New(o Options) (*Scheduler, error) {
 	}
 	s := &Scheduler{
 		o: o, log: o.Log, state: newState(), dropped: make(chan struct{}), merged: make(chan struct{}, 1),
-		versions: store.NewVersions(o.Bus), formats: feature.NewWatch(o.Bus, o.Problems), rotas: make(chan *events.Catalog, 1),
+		versions: store.NewVersions(o.Bus), formats: nodes.NewWatch(o.Bus, o.Problems), rotas: make(chan *events.Catalog, 1),
 		regrouped: make(chan struct{}, 1),
 		contrib:   newContributor(busStore{o.Bus, source.NewShelf(o.Bus)}, o.Node, o.Dir, o.Log, o.Problems),
 		leads: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{

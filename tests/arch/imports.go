@@ -24,7 +24,7 @@ var floors = [][]string{
 	{"internal/store"},
 	{"internal/access", "internal/acme", "internal/source"},
 	{"internal/view"},
-	{"internal/feature", "internal/mail"},
+	{"internal/mail"},
 	{"internal/desk"},
 }
 
@@ -62,7 +62,6 @@ var house = []layer{
 	onFloor("internal/acme"),
 	onFloor("internal/source"),
 	onFloor("internal/view"),
-	onFloor("internal/feature"),
 	onFloor("internal/mail"),
 	onFloor("internal/desk/editor", "plugins"), // It asks the included plugins whether they accept a check.
 	onFloor("internal/desk"),

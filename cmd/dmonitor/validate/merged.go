@@ -10,12 +10,12 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/apply"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/view"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -98,12 +98,12 @@ func (m *mergedFolder) onNodes(ask Ask, refused confdir.Problems, folder *events
 	if m == nil || !m.live || !matters {
 		return refused
 	}
-	var nodes []feature.Node
+	var all []nodes.Node
 	_ = ask(func(ctx context.Context, b *bus.Bus) (err error) { // Without an answer, the folder is judged alone.
-		nodes, err = feature.Nodes(ctx, b)
+		all, err = nodes.List(ctx, b)
 		return err
 	})
-	return apply.OnNodes(refused, folder, m.next, nodes)
+	return apply.OnNodes(refused, folder, m.next, all)
 }
 
 // knownNodes returns the nodes and remote probers that are up, or whose absence is a problem. It listens for a moment.

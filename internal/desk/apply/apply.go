@@ -8,10 +8,10 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/desk/backtestdesk"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -47,7 +47,7 @@ type Applier struct {
 	CreatePing func() (notes []string, err error)
 
 	// For tests.
-	nodes  []feature.Node   // nil: ask the bus
+	nodes  []nodes.Node     // nil: ask the bus
 	before func(step) error // an error ends the apply as the death of its process would
 }
 
@@ -67,7 +67,7 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 	}
 	ctx, stop := context.WithTimeout(ctx, Wait)
 	defer stop()
-	nodes, err := a.reach(ctx)
+	cluster, err := a.reach(ctx)
 	if err != nil {
 		return result, err
 	}
@@ -77,7 +77,7 @@ func (a Applier) Apply(ctx context.Context, r Request) (result Result, err error
 		if err != nil {
 			return err
 		}
-		s.nodes = nodes
+		s.nodes = cluster
 		p := a.plan(r, s, a.Now())
 		if len(p.jobsAtRisk) > 0 { // That is rare, and the history of all jobs is large.
 			if s.reported.Jobs, err = store.NewBeats(a.Bus).Reported(ctx, p.jobsAtRisk); err != nil {

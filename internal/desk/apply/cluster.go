@@ -5,18 +5,18 @@ import (
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/feature"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 // OnNodes corrects the problems of a folder by what the nodes of a running cluster say. Arguments that an included plugin refuses are no
 // problem if a node has its own plugin of that name. An entry of check_from is one if the cluster knows none of its nodes.
-func OnNodes(problems confdir.Problems, folder *events.Cluster, after events.Catalog, nodes []feature.Node) confdir.Problems {
-	if len(nodes) == 0 {
+func OnNodes(problems confdir.Problems, folder *events.Cluster, after events.Catalog, cluster []nodes.Node) confdir.Problems {
+	if len(cluster) == 0 {
 		return problems
 	}
 	var names, own []string
-	for _, n := range nodes {
+	for _, n := range cluster {
 		names = append(names, n.Name)
 		own = append(own, n.Own...)
 	}

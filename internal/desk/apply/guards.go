@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,7 +34,7 @@ func taken(name string, s state) string {
 		return err.Error()
 	}
 	switch {
-	case slices.ContainsFunc(s.nodes, func(n feature.Node) bool { return n.Name == name }), s.stored != nil && s.stored.OfNode():
+	case slices.ContainsFunc(s.nodes, func(n nodes.Node) bool { return n.Name == name }), s.stored != nil && s.stored.OfNode():
 		return name + " is a node"
 	case s.stored != nil && s.stored.Source.Kind != events.SourceApplied:
 		return fmt.Sprintf("the source %s is stored under the name %s", s.stored.Name(), name)
@@ -96,9 +96,9 @@ func lockedOut(r Request, before, after events.Catalog) []string {
 
 // flaws returns what can never work: in the folder's files, and in other files because of this apply. It begins with all that has no
 // recipients, in whichever source.
-func flaws(before, after events.Catalog, t tree, nodes []feature.Node, now time.Time) (notes []string) {
+func flaws(before, after events.Catalog, t tree, cluster []nodes.Node, now time.Time) (notes []string) {
 	var names []string
-	for _, n := range nodes {
+	for _, n := range cluster {
 		names = append(names, n.Name)
 	}
 	of := func(c events.Catalog) confdir.Problems {

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/confdir"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/change"
 	"github.com/dmonitor/dmonitor/internal/rules/guard"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -22,7 +22,7 @@ type state struct {
 	stored  *events.Contribution // under the name; nil: nothing
 	history store.History        // settled
 	files   []files.File         // of its newest version, without folders
-	nodes   []feature.Node
+	nodes   []nodes.Node
 	outages []events.Check // the checks that had one, for the spelling of their hosts
 
 	reported  guard.Reported

@@ -11,10 +11,10 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/base/sleep"
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,19 +24,19 @@ const (
 )
 
 // reach waits for a majority, and returns the nodes. To listen for them takes time, in which nobody should hold the lease.
-func (a Applier) reach(ctx context.Context) ([]feature.Node, error) {
+func (a Applier) reach(ctx context.Context) ([]nodes.Node, error) {
 	waiting, stop := context.WithTimeout(ctx, reachFor)
 	defer stop()
 	for {
-		nodes := a.nodes
+		all := a.nodes
 		asking, ctx := errgroup.WithContext(ctx)
 		asking.Go(func() error { _, err := a.Bus.Sources(waiting); return err })
-		if nodes == nil {
-			asking.Go(func() (err error) { nodes, err = feature.Nodes(ctx, a.Bus); return err })
+		if all == nil {
+			asking.Go(func() (err error) { all, err = nodes.List(ctx, a.Bus); return err })
 		}
 		err := asking.Wait()
 		if err == nil {
-			return nodes, nil
+			return all, nil
 		}
 		if !sleep.For(waiting, reachEvery) {
 			return nil, err

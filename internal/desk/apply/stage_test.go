@@ -16,12 +16,12 @@ import (
 	"github.com/dmonitor/dmonitor/internal/bus/bustest"
 	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/faketime"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/key"
 	"github.com/dmonitor/dmonitor/internal/source"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/internal/store/files"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -101,7 +101,7 @@ func newStage(t *testing.T) *stage {
 	return &stage{
 		t:   t,
 		Bus: faketime.Member(t).Bus(0), Node: Node{Name: "fra"}, Key: func() *key.Ring { return ring }, Now: time.Now,
-		nodes: []feature.Node{{Name: "fra", Format: events.Format}, {Name: "tokyo", Format: events.Format, Down: true}},
+		nodes: []nodes.Node{{Name: "fra", Format: events.Format}, {Name: "tokyo", Format: events.Format, Down: true}},
 	}
 }
 

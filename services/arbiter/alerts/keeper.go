@@ -17,10 +17,10 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/feature"
 	"github.com/dmonitor/dmonitor/internal/rules/alert"
 	"github.com/dmonitor/dmonitor/internal/rules/problem"
 	"github.com/dmonitor/dmonitor/internal/store"
+	"github.com/dmonitor/dmonitor/internal/view/nodes"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -35,7 +35,7 @@ type Options struct {
 	Problems problem.Reporter
 	Log      zerolog.Logger
 	Metrics  prometheus.Registerer
-	Formats  *feature.Watch // nil: no node is older than this one
+	Formats  *nodes.Watch // nil: no node is older than this one
 }
 
 // Keeper turns reports into committed events. It runs once. Its other methods may be called at any time, from any goroutine.

@@ -1,8 +1,8 @@
-// Package feature says which format each node and remote prober has, and so what it can do.
+// Package nodes says which nodes and remote probers there are, and which format each has.
 //
-// Only the last release runs beside today's. An older node that is up is a problem, whichever features are in use. A node that is down counts
-// with the format that it had last, but events.LastFormat at least, until somebody forgets it.
-package feature
+// Only the last release runs beside today's. An older node that is up is a problem. A node that is down counts with the
+// format that it had last, but events.LastFormat at least, until somebody forgets it.
+package nodes
 
 import (
 	"github.com/dmonitor/dmonitor/internal/rules/problem"

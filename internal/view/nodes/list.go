@@ -1,4 +1,4 @@
-package feature
+package nodes
 
 import (
 	"cmp"
@@ -15,8 +15,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Nodes returns the nodes and probers that are up, and those that may come back, sorted. It takes up to two seconds.
-func Nodes(ctx context.Context, b *bus.Bus) ([]Node, error) {
+// List returns the nodes and probers that are up, and those that may come back, sorted. It takes up to two seconds.
+func List(ctx context.Context, b *bus.Bus) ([]Node, error) {
 	s, err := look(ctx, b)
 	if err != nil {
 		return nil, err
