@@ -687,7 +687,7 @@ components:
         response_ms: {$ref: '../asyncapi.yaml#/components/schemas/Millis', description: 'How long the host took, by the plugin''s own measurement.'}
         probe: {$ref: '../asyncapi.yaml#/components/schemas/Probe'}
         reply: {type: string, maxLength: 1200, description: 'What a web server said with a failing status: up to 300 characters of its text, or a page''s title.'}
-        failed_tries: {type: integer, minimum: 0, description: 'How many tries of this run failed, with the last one of a run that is down. Older nodes leave it out.'}
+        failed_tries: {type: integer, minimum: 0, description: 'How many tries of this run failed, with the last one of a run that is down.'}
         failed_output: {type: string, maxLength: 4096, description: 'In a run that is up, the output of the latest failed try.'}
         awaits_beat: {type: boolean, description: 'A heartbeat check whose job has never reported.'}
     Perf:
@@ -1196,7 +1196,7 @@ components:
         edited: {type: string, format: date-time}
         rings_again: {type: boolean, description: 'The settings of a call have the key tries.'}
         interactive: {type: boolean, description: 'The settings of a recipient in Slack have the key answers or mention.'}
-        operator_by: {type: string, description: 'Why a channel without hosts and tests is an operator: default, or file if its file says so. Missing: an older node has read the file.'}
+        operator_by: {type: string, description: 'Why a channel without hosts and tests is an operator: default, or file if its file says so. Missing in what releases before 1.4 have stored.'}
         mentioned_rotas: {type: array, items: {type: string}, description: 'The rotas in the setting mention, as rota/NAME.'}
         sealed: {type: string, maxLength: 65536, description: 'The url and settings of a channel, encrypted with the cluster key.'}
         holder: {$ref: '../asyncapi.yaml#/components/schemas/Node', description: 'Without a cluster key, url and settings stay on this node.'}

@@ -92,7 +92,7 @@
 //   - A backup is the server's snapshot of each stream on disk, so a new stream needs no code there. A restore makes it the store of a node
 //     that ran alone. Each notification that was owed gets a delivery, or mailers would send it again (restore_owed.go).
 //   - Streams and consumers exist even if nothing uses them, although each is a Raft group. The last release waits for them, or creates them again.
-//   - New kinds of records get a subject in RECORDS, because older members reset the settings of the streams that they know.
+//   - New kinds of records get a subject in RECORDS, because members of the last release reset the settings of the streams that they know.
 //   - TLS between members costs 1.2 times the processor time per message, and 5 % more round-trip time (BenchmarkRoutes).
 //
 // # Wrong clocks

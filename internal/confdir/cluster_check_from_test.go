@@ -110,7 +110,7 @@ func TestAutoAgree(t *testing.T) {
 	}
 }
 
-// A node of 1.3 has the default 2. During an upgrade, the same file on both nodes is no conflict, also if they are at one site.
+// A source that 1.3 has stored has the default 2. The same file on one of today's nodes is no conflict, also if they are at one site.
 func TestAutoBesideTheNumber(t *testing.T) {
 	t.Parallel()
 	files := fstest.MapFS{"hosts.d/www/ssh": {}, "hosts.d/www/ping": {Data: []byte("nodes: [a, b]")}}

@@ -77,7 +77,7 @@ func TestWindowsAddUp(t *testing.T) {
 	}
 }
 
-// Release 1.3 refuses a contribution in which the field maintenance of a host has over 64 windows. They count all the same.
+// A reader refuses a contribution in which the field maintenance of a host has over 64 windows. They count all the same.
 func TestFullFilesOfWindowsAddUp(t *testing.T) {
 	t.Parallel()
 	c := received(t, "fra", plannedFolder(t, map[string]string{
@@ -87,7 +87,7 @@ func TestFullFilesOfWindowsAddUp(t *testing.T) {
 	var old struct{ Maintenance []any }
 	data, _ := json.Marshal(c.Hosts[0])
 	if err := json.Unmarshal(data, &old); err != nil || len(old.Maintenance) != 64 {
-		t.Errorf("release 1.3 reads %d windows: %v", len(old.Maintenance), err)
+		t.Errorf("the field has %d windows: %v", len(old.Maintenance), err)
 	}
 	if got := len(events.Merge([]events.Contribution{c}).Hosts["a"].Windows); got != 128 {
 		t.Errorf("%d windows are in force", got)

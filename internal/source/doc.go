@@ -7,7 +7,7 @@
 // Suppose a machine is replaced, and the new one has the same name and an empty folder. Its first contribution would remove all checks of the
 // old one. So a source belongs to a folder and not to a name: each data folder has a random Identity. A node that finds another identity under
 // its name, or whose folder is lost, first publishes that contribution again as an old source (old.go). If only a part of the folder is
-// emptied, emptied.go says what stays. Nodes of format 3 know no kinds of sources, and take an old or applied one for that of a retired node.
+// emptied, emptied.go says what stays.
 //
 // Two people may apply a folder at the same time, and the pieces that they write would have the same keys. So a lease keeps them apart
 // (Exclusively).

@@ -12,7 +12,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// This file has the edits of checks and people. Nodes of format 3 record them, too, so their fingerprints never change.
+// This file has the edits of checks and people. The audit has stored their fingerprints since format 3, so those never change.
 
 // edit is an entry about a file, and the fingerprint of its target afterwards.
 type edit struct {
@@ -22,7 +22,7 @@ type edit struct {
 	quiet bool // people get no entry: only the fingerprint is stored
 }
 
-// firstSettings is how many settings of a person, or of login.yaml, format 3 follows. The others are among the other files.
+// firstSettings is how many settings of a person, or of login.yaml, the fingerprints of format 3 cover. The others are among the other files.
 const firstSettings = 4
 
 // fromFile reports whether a file defines a check. Whoever changes one by the API is recorded there, with the name.

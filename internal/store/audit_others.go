@@ -10,8 +10,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// subjectAuditOthers has the edits of the files that nodes of format 3 don't follow. On their subject, they would take our fingerprint
-// of the configuration for one that they haven't seen, and record an edit again.
+// subjectAuditOthers has the edits of the files that the audit of format 3 didn't cover. Each of the two subjects has stored
+// a fingerprint of its own part of the configuration.
 const subjectAuditOthers = "dmonitor.audit.config"
 
 // otherKinds are these kinds of files. Each is an AuditKind, too. Of people, only what comes after firstSettings counts here.

@@ -247,7 +247,7 @@ var (
 		unreadable: isAbsent,                                             // A newer version may have other stages.
 		share:      estimated(usage{largePages * 365 * largeYears, 600}), // one a day on each page
 	}
-	// Public maintenance that has begun. Only nodes of format 3 write it.
+	// Public maintenance that has begun. Format 3 has stored it, and nothing writes it any more.
 	maintenanceKind = kind[customer.Planned]{
 		name:       events.RecordMaintenance,
 		encoding:   validJSON[customer.Planned](),
@@ -255,7 +255,7 @@ var (
 		unreadable: isAbsent,
 		share:      estimated(usage{largePages * 52, 900}), // one a week on each page, for a year
 	}
-	// The host of an outage has left a group that is on a page. Only nodes of format 3 write it.
+	// The host of an outage has left a group that is on a page. Format 3 has stored it, and nothing writes it any more.
 	departureKind = kind[customer.Departure]{
 		name:       "departure",
 		encoding:   validJSON[customer.Departure](),

@@ -40,7 +40,7 @@ type Bulletin struct {
 	Incident string `json:"incident,omitempty"` // the key of the incident; empty: Key
 	Ends     bool   `json:"ends,omitempty"`     // the bulletin ends the incident instead of opening it
 
-	// Report says the same as Text. Its Kind is BulletinIncident, so that older mailers add no link for operators.
+	// Report says the same as Text. Its Kind is BulletinIncident, so that mailers add no link for operators.
 	Report *PageReport `json:"report,omitempty"`
 }
 

@@ -44,7 +44,7 @@ type Definition struct {
 	NoRecipients bool   `json:"no_recipients,omitempty"` // recipients: none. Nobody is wanted, whatever alert.d says
 	For          Millis `json:"for_ms,omitempty"`        // people are notified when an outage has lasted so long; 0: at once
 
-	OwnAgree  bool `json:"own_agree,omitempty"`  // its text has the key agree; format 8 and older don't say that
+	OwnAgree  bool `json:"own_agree,omitempty"`  // its text has the key agree; sources that were stored before format 9 don't say that
 	AutoAgree bool `json:"auto_agree,omitempty"` // Agree is from the default auto, and Merge lowers it to 1 if only one site may run the check
 	CheckFrom bool `json:"check_from,omitempty"` // Nodes are from check_from; set by Merge
 
@@ -172,12 +172,13 @@ type Recipient struct {
 	// WarningHours are the hours in which WarningsNow means at once. Other warnings wait until they begin. Empty: always.
 	WarningHours []Window `json:"warning_hours,omitempty"`
 
-	RingsAgain bool `json:"rings_again,omitempty"` // it is a call whose ChannelSettings have the key tries, which nodes of format 5 refuse
+	RingsAgain bool `json:"rings_again,omitempty"` // it is a call whose ChannelSettings have the key tries
 
-	// Interactive is set for a recipient in Slack whose ChannelSettings have the key answers or mention, which nodes of format 6 refuse.
+	// Interactive is set for a recipient in Slack whose ChannelSettings have the key answers or mention.
 	Interactive bool `json:"interactive,omitempty"`
 
-	// OperatorBy tells Merge whether a status page may take the channel's outages away. Operator is set either way, as older nodes expect.
+	// OperatorBy tells Merge whether a status page may take the channel's outages away. Operator is set either way. Sources that
+	// were stored before format 10 lack it.
 	OperatorBy OperatorBy `json:"operator_by,omitempty"`
 
 	// MentionedRotas are the rotas in its setting mention, as rota/NAME. Not every reader can open the ChannelSettings.

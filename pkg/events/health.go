@@ -38,7 +38,7 @@ type Problem struct {
 	// Recipient can't be notified from this process: a recipient, or EverybodyByMail.
 	Recipient string `json:"recipient,omitempty"`
 
-	// Code says which problem it is, whatever the text: "disk-full". Newer versions add codes, and nodes of 1.0.0 send none.
+	// Code says which problem it is, whatever the text: "disk-full". Newer versions add codes.
 	Code string `json:"code,omitempty"`
 	// Subject is what has the problem, such as a recipient or a file; empty: the node as a whole.
 	Subject string `json:"subject,omitempty"`

@@ -37,7 +37,7 @@ type HostFile struct {
 	PlannedGroup string   `json:"planned_group,omitempty"` // the same for _maintenance
 
 	// Plans has each _maintenance of a host that has several; see SetPlans. Windows then has the windows of all of them, but on the bus
-	// only the first MaxWindows, because release 1.3 refuses more. Planned and PlannedGroup are about the first file.
+	// only the first MaxWindows, which is all that a reader accepts. Planned and PlannedGroup are about the first file.
 	Plans []Plan `json:"plans,omitempty"`
 }
 

@@ -193,12 +193,12 @@ type Delivery struct {
 	By        string    `json:"by"`               // the mailer
 
 	// Code says to programs what Answer says to people, such as "needless" for a notice that needed no message of its own. "plain" adds
-	// nothing to Outcome, and readers treat a value that they don't know like that. It is empty in the deliveries of older mailers.
+	// nothing to Outcome, and readers treat a value that they don't know like that. It is empty in old stored deliveries.
 	Code string `json:"code,omitempty"`
 
 	// InVain says of a failed call whether the reason is that the phone rang, and woke nobody: "no", "unanswered" (also declined or busy),
 	// "unacknowledged" (answered, perhaps by a mailbox) or "not_repeated" (it rang in vain in an earlier round, and wasn't rung again).
-	// Readers treat a value that they don't know as "unanswered". It is empty in all other deliveries, and in those of older mailers.
+	// Readers treat a value that they don't know as "unanswered". It is empty in all other deliveries, and in old stored ones.
 	InVain string `json:"in_vain,omitempty"`
 }
 

@@ -37,7 +37,7 @@ type Outage struct {
 	// Paused is set in a removed event if somebody has only paused the check.
 	Paused bool `json:"paused,omitempty"`
 
-	// Format is set in an opened event: the oldest format among the nodes at that moment; 0: its arbiter is older than format 6.
+	// Format is set in an opened event: the oldest format among the nodes at that moment; 0: it was stored before format 6.
 	// Rules that change who is notified apply only to outages that began after the last node had them.
 	Format int `json:"format,omitempty"`
 

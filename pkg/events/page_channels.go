@@ -73,7 +73,7 @@ func (c *Catalog) limitPageChannels(sorted []Contribution) {
 	}
 }
 
-// operatorByOfCopies returns what other copies of a channel's file say, when an older node's copy is in force. "operator: true" wins.
+// operatorByOfCopies returns what other copies of a channel's file say, when the copy in force was stored before format 10. "operator: true" wins.
 func operatorByOfCopies(sorted []Contribution, channel string) (by OperatorBy) {
 	for i := range sorted {
 		for _, r := range sorted[i].AllRecipients() {

@@ -33,7 +33,7 @@ type Presence struct {
 	Leaving  bool     `json:"leaving"`  // the prober is stopping; this is its last message
 	// Withheld are plugins that are installed but would not work, so they are not in Plugins. They are sorted by name.
 	Withheld []Withheld `json:"withheld,omitempty"`
-	// Own are those of Plugins that have the name of an included plugin, but are people's own. Format 9 and older don't say that.
+	// Own are those of Plugins that have the name of an included plugin, but are people's own.
 	Own []string `json:"own,omitempty"`
 	// SiteProof shows that the node really is at Site. Without it, its votes don't count while another node proves that it is there.
 	SiteProof string `json:"site_proof,omitempty"`

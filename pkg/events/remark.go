@@ -66,7 +66,7 @@ type Remark struct {
 	Reason string     `json:"reason"` // one sentence for people
 
 	// Code says to programs what Reason says to people, such as "first" for a reminder that is the first notification. "plain" adds
-	// nothing to Kind, and readers treat a value that they don't know like that. It is empty in the remarks of older nodes.
+	// nothing to Kind, and readers treat a value that they don't know like that. It is empty in old stored remarks.
 	Code string `json:"code,omitempty"`
 	For  Millis `json:"for_ms,omitempty"` // of an opening that is suppressed ByFor: how long the outage has to last
 }

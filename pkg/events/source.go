@@ -21,7 +21,7 @@ const (
 	SourceRevoked SourceKind = "revoked" // RevokedName
 )
 
-// Source says where a contribution comes from. Nodes of format 3 take every contribution for that of a node.
+// Source says where a contribution comes from. It is empty in those that format 3 has stored.
 type Source struct {
 	Kind    SourceKind `json:"kind,omitempty"`    // empty: see Contribution.About
 	Name    string     `json:"name,omitempty"`    // what people call it, such as tokyo.old; empty: Contribution.Node

@@ -55,7 +55,7 @@ type States struct {
 	Suggested []CheckFrom `json:"suggested,omitempty"`
 
 	Open    []LoggedOutage `json:"open,omitempty"`
-	HasOpen bool           `json:"has_open,omitempty"` // Open is complete; a node of format 9 doesn't know that request
+	HasOpen bool           `json:"has_open,omitempty"` // Open is complete; false if the node couldn't read the log
 }
 
 // LoggedOutage is an event with its place in the log.

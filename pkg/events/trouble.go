@@ -128,7 +128,7 @@ type Trouble struct {
 	// Prober: the node is a remote prober, which connects to the members and is not in nodes.txt. Only for TroubleNode.
 	Prober bool `json:"prober,omitempty"`
 	// NotMonitored are the checks that no node can run without this one, sorted, at most MaxBlindListed. NotMonitoredTotal also counts
-	// those that aren't listed. Only for the beginning of TroubleNode; older arbiters leave both out.
+	// those that aren't listed. Only for the beginning of TroubleNode; old stored events lack both.
 	NotMonitored      []Check `json:"not_monitored,omitempty"`
 	NotMonitoredTotal int     `json:"not_monitored_total,omitempty"`
 
@@ -136,7 +136,7 @@ type Trouble struct {
 	By     string `json:"by"`     // the arbiter whose proposal was committed
 
 	// Code says to programs what Reason says to people, such as "overload" for checks that are blind because nodes drop them. "plain"
-	// adds nothing to Kind, and readers treat a value that they don't know like that. It is empty in the events of older arbiters.
+	// adds nothing to Kind, and readers treat a value that they don't know like that. It is empty in old stored events.
 	Code string `json:"code,omitempty"`
 	// Quotes is a fingerprint of the Problem that Reason quotes; empty if there is none, and in old stored events.
 	Quotes string `json:"quotes,omitempty"`

@@ -44,7 +44,7 @@ var defaultTiming = timing{
 
 // request begins a backtest.
 type request struct {
-	Format int    `json:"format"` // see settingsFormat; an older mailer would overlook the settings that it doesn't know
+	Format int    `json:"format"` // see settingsFormat; a mailer of an earlier format would overlook the settings that it doesn't know
 	By     string `json:"by"`
 	Since  Since  `json:"since"`
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// A notice has sentences that were true when it was queued, perhaps by an older node. The letter says what is true when it is sent.
+// A notice has sentences that were true when it was queued, perhaps by an earlier release. The letter says what is true when it is sent.
 
 // stateAcknowledged is the state in a notification that only says that somebody has acknowledged an outage.
 const stateAcknowledged = "ACKNOWLEDGED"

@@ -31,7 +31,7 @@ type Item struct {
 	Acknowledged *events.Remark // set if the outage is acknowledged at the moment of sending
 	Correction   bool           // the notice repeats the current state, because an outdated message may have arrived after the newer one
 	Incident     string         // key of the incident or siren at a service; empty: the outage's id
-	Closes       []string       // further keys that the item ends, if it ends something: those of an older node, or of one without a majority
+	Closes       []string       // further keys that the item ends, if it ends something: those that an earlier release has used, or a node without a majority
 }
 
 // Warned is a warning that lasted when its check went down.

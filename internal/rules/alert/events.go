@@ -13,7 +13,7 @@ import (
 
 // An event has the time at which its report was received, and ids that follow from it. So all arbiters word it alike.
 
-// testField marks the alert of a sender's test. It is one of the Fields, which older nodes pass on.
+// testField marks the alert of a sender's test. It is one of the Fields, and stored alerts have it there.
 var testField = events.AlertLabel{Name: "dmonitor_test", Value: "true"}
 
 // IsTest reports whether an alert is only its sender's test.

@@ -113,7 +113,7 @@ func rotas(c *events.Catalog) map[string]File {
 		var turns strings.Builder
 		for _, t := range r.Turns {
 			fmt.Fprintf(&turns, "%s %d %q %q %q %q %q\n", window(t.Window), t.Days, t.First, t.At, cmp.Or(t.Zone, "UTC"), t.People, t.Because)
-			if t.Hours > 0 || len(t.Only) > 0 { // For other lines, the text stays as older nodes write it.
+			if t.Hours > 0 || len(t.Only) > 0 { // For other lines, the text stays, because the audit has stored its fingerprint.
 				fmt.Fprintf(&turns, "  %d %s\n", t.Hours, windows(t.Only))
 			}
 		}
@@ -149,7 +149,7 @@ func people(c *events.Catalog) map[string]File {
 	return all
 }
 
-// onCall returns nothing for a person without these keys, so that her file has the fingerprint that nodes of format 4 compute.
+// onCall returns nothing for a person without these keys, so that her file keeps the fingerprint that the audit has stored.
 func onCall(p *events.Person) []Setting {
 	if len(p.Steps)+len(p.Away) == 0 && p.Zone == "" {
 		return nil
@@ -237,7 +237,7 @@ func oauth(f *events.Cluster) []Setting {
 	}
 }
 
-// heartbeat returns nothing for a file without the key, so that its fingerprint in the audit is the same on older nodes.
+// heartbeat returns nothing for a file without the key, so that it keeps the fingerprint that the audit has stored.
 func heartbeat(f *events.Cluster) []Setting {
 	if f.Heartbeat == "" && len(f.HeartbeatNames) == 0 {
 		return nil

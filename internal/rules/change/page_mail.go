@@ -7,8 +7,8 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// subscribing returns how people subscribe to a page. A page without mail has only the one setting, so that its fingerprint in the audit is
-// the same on older nodes.
+// subscribing returns how people subscribe to a page. A page without mail has only the one setting, so that it keeps the fingerprint that
+// the audit has stored.
 func subscribing(p *events.StatusPage) []Setting {
 	m := p.Mail
 	if m == nil {

@@ -24,7 +24,7 @@ func senders(c *events.Catalog) map[string]File {
 			{"expire", expire, ByValue},
 		}
 		settings = append(settings, routing(&in)...)
-		if in.For > 0 { // A file without it compares as it does on older nodes.
+		if in.For > 0 { // A file without it keeps the fingerprint that the audit has stored.
 			settings = append(settings, Setting{"for", setting.Duration(in.For.Duration()), ByValue})
 		}
 		all["inbound.d/"+name] = File{"inbound.d/" + name, settings, in.From, in.Edited, name}
@@ -32,7 +32,7 @@ func senders(c *events.Catalog) map[string]File {
 	return all
 }
 
-// routing returns host_labels and the rules as settings. A file without them has none, so it compares as it does on older nodes.
+// routing returns host_labels and the rules as settings. A file without them has none, and so keeps its stored fingerprint.
 func routing(in *events.Inbound) []Setting {
 	if len(in.HostLabels)+len(in.Rules) == 0 {
 		return nil

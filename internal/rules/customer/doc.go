@@ -22,8 +22,7 @@
 // availability. A clock that is months ahead completes planned maintenance, and once it is confirmed makes a page drop its past. An incident
 // that is open when the clock is set back by days gets that moment as its beginning.
 //
-// The monthly report is made of the Record's days and incidents, so it says what the page has said (monthly.go). A node of format 9 drops
-// Record.Monthly. That sends no second report, but loses one that is due and not yet queued.
+// The monthly report is made of the Record's days and incidents, so it says what the page has said (monthly.go).
 //
 // Maintenance on several days of the week is announced to subscribers in one mail, as daily or with its next 14 days. Later subscribers see
 // it only on the page.

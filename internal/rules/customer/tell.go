@@ -217,7 +217,7 @@ func (m *maker) incidentOf(u Update) *story {
 
 // endOrReopen applies the stage of an update to an incident that isn't withdrawn.
 func (m *maker) endOrReopen(s *story, u Update) {
-	// Before a page had its first Record, nodes of format 3 computed its incidents from the log. They showed one whose outages they didn't
+	// Before a page had its first Record, release 0.3 computed its incidents from the log. It showed one whose outages it didn't
 	// find as over. It stays so, and nobody gets a late end.
 	shownAsOver := m.first && !s.ByHand && !s.measured()
 	// There, any update during an outage let an automatic incident end by itself.

@@ -19,8 +19,8 @@ var otherHeadings = map[events.TroubleKind]Anchor{
 	events.TroubleSender:   KindInbound,
 }
 
-// Runbook returns the heading that says what to do about a kind of problem or trouble. Older nodes report kinds, too. The kind of a newer
-// node may have no heading here, and browsers then show the top of the runbook.
+// Runbook returns the heading that says what to do about a kind of problem or trouble. The kind that a newer node reports
+// may have no heading here, and browsers then show the top of the runbook.
 func Runbook[Kind string | events.TroubleKind](kind Kind) Anchor {
 	return cmp.Or(otherHeadings[events.TroubleKind(kind)], Anchor(kind))
 }

@@ -47,7 +47,6 @@ type Mailing struct {
 	Loss      Loss       `json:"loss,omitzero"`
 	Gone      int        `json:"gone,omitempty"` // addresses that were set aside since an update was last accepted
 
-	// A node of 1.0 drops these. That costs one more probe, and a skipped update may not be counted.
 	Probed  time.Time `json:"probed,omitzero"`    // when the account was last tried without a mail
 	AtLogin bool      `json:"at_login,omitempty"` // a probe would meet Failure, too, and so can end it
 	Suspect ID        `json:"suspect,omitempty"`  // the first address that has failed since a mail was accepted

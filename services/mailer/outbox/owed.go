@@ -220,8 +220,8 @@ func (o *owing) line(to string) []*row {
 	return nil
 }
 
-// noReminders returns the remark that acknowledges an outage whose check was removed while it was down. Mailers of format 3 owe it, too,
-// until it is in the log. So a removal leaves the same history whichever mailer handles it.
+// noReminders returns the remark that acknowledges an outage whose check was removed while it was down. The command `why` expects
+// it: it takes an acknowledgement at the time of a removal for this one, and not for a person's.
 func noReminders(o *events.Outage) *events.Remark {
 	return &events.Remark{
 		ID: events.RemarkID(o.Outage, events.Acknowledged, 1), Outage: o.Outage, Check: o.Check, Kind: events.Acknowledged, Step: 1,

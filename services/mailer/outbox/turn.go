@@ -237,8 +237,8 @@ func (x *story) endedAsAnother() bool {
 	})
 }
 
-// claimOf returns the message that this mailer notifies people of an event. It names no channels: mailers, also those of format 3,
-// take a claim to be for all of them (see object).
+// claimOf returns the message that this mailer notifies people of an event. It names no channels: mailers take a claim to be for all of them
+// (see object).
 func (s *State) claimOf(o told.Order) *events.Told {
 	e := Event{Outage: o.Outage, Trouble: o.Trouble}.told()
 	mails := slices.DeleteFunc(slices.Clone(o.Recipients), isChannel)

@@ -132,7 +132,7 @@ func (c *Call) answerWithin(p Patience) time.Duration {
 	return p.Reply
 }
 
-// end returns when the call has ended, or by when it will have. Nodes of format 5 don't store that.
+// end returns when the call has ended, or by when it will have. A call that format 5 has stored doesn't say that.
 func (c *Call) end() time.Time {
 	if !c.ended() {
 		return c.Dialed.Add(longest)

@@ -41,7 +41,7 @@ func (s *step) headlineText() string {
 }
 
 // Title returns the title of the news at an address. It begins like the summary, because people filter their mail by that. If its reader
-// gains time, and the summary doesn't say so, that follows. It comes from the text, because older nodes refuse a book with more fields.
+// gains time, and the summary doesn't say so, that follows. It comes from the text, because a stored book has no field for it.
 func (c Change) Title(cat events.Catalog, address string) string {
 	readers := []string{address}
 	for _, p := range cat.Logins.People {

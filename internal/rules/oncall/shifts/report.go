@@ -24,7 +24,7 @@ type Report struct {
 	People []Line    `json:"people"`       // by name; none: no rota is recorded in this month
 	Notes  []string  `json:"not_recorded"` // what the figures lack
 
-	Checks []Loud `json:"checks,omitempty"` // those that notified the people most; a report that an older node has stored has none
+	Checks []Loud `json:"checks,omitempty"` // those that notified the people most; old stored reports have none
 }
 
 // Line has the figures of a person, or of an address in a rota.
