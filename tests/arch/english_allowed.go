@@ -19,7 +19,7 @@ var mayRead = map[string][]string{
 	"the errors of other libraries; those of NATS belong in internal/base/natstext": {
 		"internal/bus/embed/log.go explainHandshake",
 		"internal/access/provider.go verify", "internal/mail/smtp/login.go isNetwork", "internal/bus/embed/probe.go handshakeError",
-		"internal/rules/problem/cause.go", "internal/confdir/yaml.go parse", "services/api/v1/call.go decode", "services/mailer/channels/failure.go unanswered",
+		"internal/rules/problem/cause.go", "internal/confdir/yaml.go parse", "services/mailer/channels/failure.go unanswered",
 	},
 	"what ssh, Linux and other people's servers say": {
 		"cmd/dmonitor/setup/look.go", "cmd/dmonitor/setup/ssh.go realHost", "internal/base/child/stray_killer_linux.go markFromProc",

@@ -2,14 +2,16 @@ package v1
 
 import (
 	"bytes"
-	"encoding/json"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
-	"io"
 	"maps"
 	"net/http"
 	"net/url"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dmonitor/dmonitor/internal/access"
@@ -69,32 +71,46 @@ func (c *call) check() (events.Check, error) {
 // decode reads a body that is one JSON object. It refuses unknown fields, and ignores Content-Type, which `curl -d` gets wrong.
 func decode[T any](body []byte) (T, error) {
 	var v T
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	err := d.Decode(&v)
-	if err == nil && len(bytes.TrimSpace(body[d.InputOffset():])) > 0 {
-		err = errors.New("more text follows the object")
+	if len(bytes.TrimSpace(body)) == 0 {
+		return v, fail(http.StatusBadRequest, "the body is empty: send a JSON object")
 	}
-	if err == nil {
+	d := jsontext.NewDecoder(bytes.NewReader(body), bodyOptions)
+	err := json.UnmarshalDecode(d, &v)
+	offset := d.InputOffset()
+	if err == nil && len(bytes.TrimSpace(body[offset:])) == 0 {
 		return v, nil
 	}
-	f := fail(http.StatusBadRequest, "the body is not the expected JSON: %s", events.Cut(strings.TrimPrefix(err.Error(), "json: "), events.MaxReason))
-	offset := d.InputOffset()
-	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		offset = syntax.Offset
-	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		offset, f.Text = wrong.Offset, "the body must be a JSON object"
-		if wrong.Field != "" {
-			f.Text = wrong.Field + ": a JSON " + wrong.Value + " is wrong here" + wantedShape(wrong.Type)
-			f.Text += "; see the examples in " + Prefix + "/openapi.yaml"
-		}
-	} else if errors.Is(err, io.EOF) {
-		return v, fail(http.StatusBadRequest, "the body is empty: send a JSON object")
-	} else if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
-		offset = int64(max(0, bytes.Index(body, []byte(name))))
+	text := notExpected + "more text follows the object"
+	if syntax, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
+		offset, text = syntax.ByteOffset, notExpected+syntax.Err.Error()
+	} else if wrong, ok := errors.AsType[*json.SemanticError](err); ok {
+		offset, text = wrong.ByteOffset, wrongValue(wrong)
 	}
+	f := fail(http.StatusBadRequest, "%s", events.Cut(text, events.MaxReason))
 	f.Line = 1 + bytes.Count(body[:min(offset, int64(len(body)))], []byte("\n"))
 	return v, f
+}
+
+const notExpected = "the body is not the expected JSON: "
+
+// bodyOptions accept what encoding/json does, such as names in any case, but give errors that have their facts in fields.
+var bodyOptions = json.JoinOptions(jsonv1.DefaultOptionsV1(), jsonv1.ReportErrorsWithLegacySemantics(false), json.RejectUnknownMembers(true))
+
+// kindNames has the names of JSON's values, by their first character.
+var kindNames = map[jsontext.Kind]string{'{': "object", '[': "array", '"': "string", '0': "number", 't': "bool", 'f': "bool"}
+
+// wrongValue says what is wrong with a body that is valid JSON.
+func wrongValue(e *json.SemanticError) string {
+	field := strings.Join(slices.Collect(e.JSONPointer.Tokens()), ".")
+	switch {
+	case errors.Is(e, json.ErrUnknownName):
+		return notExpected + "unknown field " + strconv.Quote(e.JSONPointer.LastToken())
+	case field == "":
+		return "the body must be a JSON object"
+	case e.Err != nil:
+		return notExpected + field + ": " + e.Err.Error()
+	}
+	return field + ": a JSON " + kindNames[e.JSONKind] + " is wrong here" + wantedShape(e.GoType) + "; see the examples in " + Prefix + "/openapi.yaml"
 }
 
 // wantedShape says which JSON value a field takes, after a colon. It is empty for a type that reads its JSON itself.
