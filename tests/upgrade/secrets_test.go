@@ -32,6 +32,22 @@ func TestSecretsNextToTheLastRelease(t *testing.T) {
 	s.reportOK([]int{1, 2, 3}, name, "own", "web", "http")
 }
 
+// The last release writes the host's address into a check with secrets, and today's leaves that to the merge. Whichever has published the
+// check, nodes of both versions run it at that address.
+func TestAddressOfACheckWithSecretsNextToTheLastRelease(t *testing.T) {
+	t.Parallel()
+	s, old, today := mixed(t, "shop.example")
+	for _, n := range s.nodes {
+		write(t, n, "plugins/check_own", "#!/bin/sh\n"+`[ "$1" = 127.0.0.7 ] && echo OK || echo FAIL it got "$1"`, 0o755)
+	}
+	write(t, old, "secrets.d/shop", "ann:geheim\n", 0o600)
+	for host, n := range map[string]*rig.Node{"old.example": old, "today.example": today} {
+		write(t, n, "hosts.d/"+host+"/_host", "address: 127.0.0.7\n", 0o644)
+		write(t, n, "hosts.d/"+host+"/own", "interval: 3s\nsecrets: [shop]\n", 0o644)
+		s.reportOK([]int{1, 2, 3}, host, "own")
+	}
+}
+
 // reportOK waits until the nodes with these numbers have a new result OK for these checks of a host.
 func (s *stage) reportOK(nodes []int, host string, tests ...string) {
 	s.t.Helper()

@@ -36,6 +36,9 @@ func TestStoredDataOpens(t *testing.T) {
 		if hasAllOf(commit, format9) {
 			t.Run("sites", func(t *testing.T) { t.Parallel(); storedSites(t, commit) })
 		}
+		if hasAllOf(commit, format10) {
+			t.Run("websites", func(t *testing.T) { t.Parallel(); storedWebsites(t, commit) })
+		}
 	})
 }
 
