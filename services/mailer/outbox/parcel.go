@@ -87,18 +87,22 @@ func (s *State) prepare(p *parcel) {
 	}
 }
 
+// has reports whether a row is still in the parcel.
+func (p *parcel) has(r *row) bool { return r.hand != nil && r.hand.parcel == p }
+
 // dropSettled removes the rows that have left the parcel.
 func (p *parcel) dropSettled() {
-	p.rows = slices.DeleteFunc(p.rows, func(r *row) bool { return r.hand == nil || r.hand.parcel != p })
+	p.rows = slices.DeleteFunc(p.rows, func(r *row) bool { return !p.has(r) })
 }
 
 // sift settles the rows that need no message any more, and gives back what this mailer can't send.
 func (s *State) sift(p *parcel) (time.Time, bool) {
 	for _, r := range p.rows {
-		if r.hand == nil || r.hand.parcel != p || s.settleIfNeedless(r) {
+		if !p.has(r) || s.settleIfNeedless(r) {
 			continue
 		}
-		if h := r.hand; !s.stopped.IsZero() || s.now.Sub(h.taken) > longestHeld || (h.seq != 0 || !h.claims()) && !s.permitted(r, s.now) {
+		awaitsClaim := r.hand.claims() && r.hand.seq == 0 // It has no permit yet that it could have lost.
+		if !s.stopped.IsZero() || s.now.Sub(r.hand.taken) > longestHeld || !awaitsClaim && !s.permitted(r, s.now) {
 			s.letGo(r, false, 0)
 		}
 	}
@@ -135,13 +139,14 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 	for _, r := range p.rows {
 		h := r.hand
 		f, found := p.found[r.id]
+		recordIsUnchanged := f.Record != nil && r.round == h.round && r.waitsAs(f.Record)
 		switch {
-		case h.turn != nil && len(h.tasks) == 0 && !r.final() && (f.Place > 0 || f.Record != nil && s.isPaused(r)) && s.queueWorks(p, h.turn):
+		case s.busTakesOver(p, r, f):
 			s.letGo(r, false, 0) // Another mailer may have that task, or claim that record.
-		case r.final() || h.seq != 0 || h.turn != nil:
+		case r.final() || r.hasTurn() || h.seq != 0: // It needs no claim, or has one.
 		case !h.claims():
 			s.keepTask(p, r, f)
-		case !found || f.Record == nil || !s.free(r) || r.round != h.round || !r.waitsAs(f.Record):
+		case !recordIsUnchanged || !s.free(r):
 			p.passed = append(p.passed, r)
 			if !found {
 				h.round = -1
@@ -170,9 +175,15 @@ func (s *State) claimAll(p *parcel) (time.Time, bool) {
 	return time.Time{}, p.claims == 0
 }
 
-// queueWorks reports whether the queue seems to hand out the notices of a turn: the probe says so, or another mailer is sending one.
-func (s *State) queueWorks(p *parcel, t *turn) bool {
-	return !p.asked.IsZero() && (!s.handsOut.Before(p.asked) || s.told.ClaimedByOthers(t.About(), s.now))
+// busTakesOver reports whether a row whose only permit is a turn can be left to the bus: its notice is stored there, and the queue seems
+// to work again. Either the probe says so, or another mailer is sending one of the turn's notices.
+func (s *State) busTakesOver(p *parcel, r *row, f Found) bool {
+	if onlyByTurn := r.hasTurn() && len(r.hand.tasks) == 0; !onlyByTurn || r.final() || p.asked.IsZero() {
+		return false
+	}
+	isStored := f.Place > 0 || f.Record != nil && s.isPaused(r)
+	queueWorks := !s.handsOut.Before(p.asked) || s.told.ClaimedByOthers(r.hand.turn.About(), s.now)
+	return isStored && queueWorks
 }
 
 // keepTask lets go of a row whose task may no longer be the only permit to send it.
@@ -180,23 +191,25 @@ func (s *State) keepTask(p *parcel, r *row, f Found) {
 	h := r.hand
 	last := h.tasks[len(h.tasks)-1]
 	round := roundOf(&last.Notice)
+	hasLaterRecord := f.Record != nil && roundOf(&f.Record.Notice) > round || r.state == waiting && r.round > round+1
+	isQueuedAgain := f.Place > last.Place
+	leadersAreBack := !r.story.topic.led.Before(p.asked)
+	mayHaveExpired := p.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1
+	opensIncident := r.role() == alone && !h.notice.Bulletin.Ends && s.Traits(r.to).Incidents
 	switch {
-	case f.Record != nil && roundOf(&f.Record.Notice) > round || f.Place > last.Place || r.state == waiting && r.round > round+1:
+	case hasLaterRecord || isQueuedAgain:
 		s.letGo(r, true, 0) // It has gone on as a record, and its mailer couldn't take it out of the queue.
-	case !r.story.topic.led.Before(p.asked) && p.silent.Sub(h.taken) > s.Timing.Claim/2 && len(h.tasks) == 1:
+	case leadersAreBack && mayHaveExpired:
 		s.letGo(r, false, s.Timing.First) // While the leaders were away, nobody could extend it.
-	case r.role() == alone && !h.notice.Bulletin.Ends && s.Traits(r.to).Incidents && s.isBlind(p) && s.now.Sub(h.since) < fresh:
+	case opensIncident && s.isBlind(p) && s.now.Sub(h.since) < fresh:
 		s.letGo(r, false, s.Timing.First) // The warning may have ended, and nothing would end its incident again.
 	}
 }
 
 // prepareLater goes on with a parcel when the effects that it waits for have ended.
 func (s *State) prepareLater(p *parcel) {
-	for _, r := range p.rows {
-		if p.claims == 0 && r.hand != nil && r.hand.parcel == p {
-			s.touch(r.story.topic)
-			return
-		}
+	if i := slices.IndexFunc(p.rows, p.has); i >= 0 && p.claims == 0 {
+		s.touch(p.rows[i].story.topic)
 	}
 }
 
@@ -207,28 +220,31 @@ func (s *State) awaitTurns(p *parcel) (until time.Time, ok bool) {
 		if r.final() || !isEvent || r.corrects != "" {
 			continue
 		}
-		about, patient := e.told().About, s.now.Sub(p.since) < told.ClaimFor
-		claimed := func(about string) bool { return s.claimedElsewhere(r.story, about) }
-		other := slices.ContainsFunc(otherSubjects(r.story.topic, about), claimed)
+		about := e.told().About
+		patient := s.now.Sub(p.since) < told.ClaimFor
+		isInTurn := func(about string) bool { return s.claimedElsewhere(r.story, about) }
+		otherEventInTurn := slices.ContainsFunc(otherSubjects(r.story.topic, about), isInTurn)
 		if p.byTurn || r.remark != "" {
-			turnSaysSame := !p.byTurn && r.isFirstReminder() && claimed(about) && patient // Afterwards it may be needless: see isRepeated.
-			if turnSaysSame || saysAll(r) && other && s.now.Sub(p.since) < s.Timing.Overtake {
+			turnSaysSame := !p.byTurn && r.isFirstReminder() && isInTurn(about) // Afterwards it may be needless: see isRepeated.
+			bothMaySayAll := otherEventInTurn && saysAll(r)
+			if turnSaysSame && patient || bothMaySayAll && s.now.Sub(p.since) < s.Timing.Overtake {
 				until = moment.Sooner(until, s.now.Add(turnTick))
 			}
 			continue
 		}
 		stale := s.ageOf(r.story, e.decided()) > s.Timing.Stale
-		if stale && !p.endsPause && r.hand.notice.Waited == nil && r.hand.notice.Due.IsZero() && p.since.After(s.askedAt) {
+		waitedOnPurpose := p.endsPause || r.hand.notice.Waited != nil || !r.hand.notice.Due.IsZero()
+		if stale && !waitedOnPurpose && p.since.After(s.askedAt) {
 			s.askAround(r.story, e)
 		}
-		if stale && s.now.Before(s.answered) && s.now.Sub(p.since) < s.Timing.Election {
+		if answersMayCome := s.now.Before(s.answered); stale && answersMayCome && s.now.Sub(p.since) < s.Timing.Election {
 			until = moment.Sooner(until, s.answered)
 		}
-		if other && !e.ends() { // That turn may be saying WAS DOWN. However long this parcel has waited, its DOWN would be untrue afterwards.
+		if otherEventInTurn && !e.ends() { // It may say WAS DOWN. However long this parcel has waited, its DOWN would be untrue afterwards.
 			p.yields = cmp.Or(p.yields, s.now)
 			patient = s.now.Sub(p.yields) < told.ClaimFor
 		}
-		if !s.adopt(e, *r) && (claimed(about) || other) && patient {
+		if wasSentByTurn := s.adopt(e, *r); !wasSentByTurn && patient && (isInTurn(about) || otherEventInTurn) {
 			until = moment.Sooner(until, s.now.Add(turnTick))
 		}
 	}
@@ -332,12 +348,15 @@ func (s *State) askEvery() time.Duration {
 // this mailer has in hand counts, and what another one has claimed about the same story.
 func (s *State) ahead(p *parcel, r *row) *row {
 	return lastOf(r.story.topic.line(r.key), func(l *row) bool {
-		if h := l.hand; h != nil && l.story == r.story && r.role().opens() && inOrder(r, l) < 0 { // Later news has left, and may say it all.
-			return h.sending || h.parcel != nil && h.parcel.ready
+		isEarlier := inOrder(l, r) < 0
+		if l.hand == nil {
+			claimedByAnother := l.story == r.story && l.state == waiting && !s.free(l)
+			return isEarlier && l.pending() && (!p.byTurn || claimedByAnother)
 		}
-		claimed := l.story == r.story && l.state == waiting && !s.free(l)
-		return inOrder(l, r) < 0 && (l.hand != nil && l.hand.sending ||
-			l.pending() && (l.hand == nil && (!p.byTurn || claimed) || l.hand != nil && l.hand.parcel != p))
+		if isLaterNews := l.story == r.story && r.role().opens() && inOrder(r, l) < 0; isLaterNews { // If it has left, it may say it all.
+			return l.hand.sending || l.hand.parcel != nil && l.hand.parcel.ready
+		}
+		return isEarlier && (l.hand.sending || l.pending() && !p.has(l))
 	})
 }
 
@@ -366,8 +385,10 @@ func lacksEarlierEnd(r *row) bool {
 func (s *State) lookFirst(p *parcel) (until time.Time, ok bool) {
 	for _, r := range p.rows {
 		t := r.story.topic
-		if p.byTurn || !t.isCheck() || !r.role().opens() || r.story.over() || !r.hand.notice.Outage.Time.Before(s.started) ||
-			!r.hand.notice.Due.Before(s.started) || s.now.Sub(s.started) > s.checkedWithin(t.check) {
+		saysDown := t.isCheck() && r.role().opens() && !r.story.over()
+		predatesStart := r.hand.notice.Outage.Time.Before(s.started) && r.hand.notice.Due.Before(s.started)
+		hasRunSinceStart := s.now.Sub(s.started) > s.checkedWithin(t.check)
+		if p.byTurn || !saysDown || !predatesStart || hasRunSinceStart {
 			continue
 		}
 		if down, again := s.stillDown(t, s.started); !down {
