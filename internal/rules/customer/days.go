@@ -95,10 +95,13 @@ func (m *maker) tallies(c *tracked) map[string]tally {
 			if s.From.Before(c.Counted) || c.finished(date(s.From)) {
 				continue
 			}
-			times := func(in interval) past.Times { return past.Public(m.clipped(s, in), announced) }
+			times := func(in interval) past.Times {
+				return past.Public(new(summary.Within(*s, in.from, in.until)), announced)
+			}
 			had, t := interval{one.From, one.Until}, all[date(s.From)]
 			sum := times(had)
-			t.Up, t.Down = t.Up+sum.Up, t.Down+sum.Down
+			t.Up += sum.Up + c.upBeforeReturn(one, s)
+			t.Down += sum.Down
 			for id, in := range incidents {
 				if sum.Down > 0 {
 					t.blame(id, times(in.within(had)).Down)
@@ -120,21 +123,17 @@ func (t *tally) blame(incident string, down events.Millis) {
 	t.Incidents[incident] += down
 }
 
-// clipped returns the part of a summary that lies in an interval in which the check ran. A summary says when a check was down, but not when
-// it was up. Outside the interval it may have been paused, so as much of that time counts as fits in.
-func (m *maker) clipped(s *events.Summary, in interval) *events.Summary {
-	whole := interval{s.From, s.From.Add(s.Period.Length())}
-	if !in.from.After(whole.from) && !in.until.Before(whole.until) {
-		return s
+// upBeforeReturn returns the up time that a summary seems to have while a member was away, if it left and came back in that period.
+// Suppose a check is paused from 04:00 to 10:00. Its summary doesn't say when, so summary.Within takes it to have run until 18:00.
+// A report counts those six hours, and the page must not lose them.
+func (c *tracked) upBeforeReturn(one member, s *events.Summary) events.Millis {
+	for _, earlier := range slices.Backward(c.Members) {
+		hasLeft := earlier.Check == one.Check && earlier.Until.After(s.From) && !earlier.Until.After(one.From)
+		if hasLeft && one.From.Before(s.From.Add(s.Period.Length())) {
+			return summary.Within(*s, earlier.Until, one.From).Up
+		}
 	}
-	in = in.within(interval{moment.Later(s.From, s.First), moment.Earlier(whole.until, m.now)})
-	out := &events.Summary{Period: s.Period, From: s.From, Downtimes: summary.DowntimesWithin(s.AllDowntimes(), in.from, in.until)}
-	for _, d := range out.Downtimes {
-		out.Down += d.Down
-		out.Silenced += d.Silenced
-	}
-	out.Up = max(min(s.Up, events.Millis(in.length())-out.Down-out.Silenced), 0)
-	return out
+	return 0
 }
 
 // length returns how much of a union lies in an interval.
