@@ -11,11 +11,8 @@ import (
 
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/machine"
 	"github.com/dmonitor/dmonitor/cmd/dmonitor/validate"
-	"github.com/dmonitor/dmonitor/internal/bus"
-	"github.com/dmonitor/dmonitor/internal/confdir"
 	"github.com/dmonitor/dmonitor/internal/proc"
 	"github.com/dmonitor/dmonitor/pkg/events"
-	"github.com/dmonitor/dmonitor/plugins"
 	"github.com/dmonitor/dmonitor/services/prober"
 	"github.com/dmonitor/dmonitor/services/prober/plugin"
 	"github.com/dmonitor/dmonitor/services/prober/runner"
@@ -38,10 +35,10 @@ type checkNotUp struct {
 
 // runChecks prints the report, and what the checks say. A mistake in one file doesn't keep the other checks from running.
 func (c validateCmd) runChecks(a *app, v validate.Report, dir string, e *proc.Env) error {
-	checks := checksWith(a, v, dir, e)
+	checks := validate.ChecksWith(a.ask, v, dir, e)
 	all := len(checks)
 	checks = slices.DeleteFunc(checks, func(d events.Definition) bool { return !d.LooksFrom(cmp.Or(v.Source.Node, e.Node)) })
-	harmless := harmlessRuns(checks, e)
+	harmless := validate.HarmlessRuns(checks, e)
 	runs := checkRuns{Ran: len(harmless), LeftOut: all - len(harmless)}
 	err := withOwnPlugins(a, e, func(r prober.Runner) { runs.NotUp = runOnce(a.ctx, r, harmless) })
 	if err := cmp.Or(a.ctx.Err(), err); err != nil {
@@ -63,35 +60,6 @@ func (c validateCmd) runChecks(a *app, v validate.Report, dir string, e *proc.En
 		fmt.Fprintf(a.stdout, "left out %s: for other nodes, or not known to be safe to repeat\n", events.Count(runs.LeftOut, "check"))
 	}
 	return failed
-}
-
-// harmlessRuns returns the runs of those checks that may be repeated. A check from the web page keeps the limits of editors.yaml.
-func harmlessRuns(checks []events.Definition, e *proc.Env) (runs []events.Run) {
-	editors, _ := confdir.ReadEditors(os.DirFS(e.Config)) // After a mistake, Allow refuses.
-	for _, d := range checks {
-		inner, fromPage := d.Unrestricted()
-		isIncluded := fromPage || machine.IsIncluded(e, d.Plugin)
-		if run, err := editors.Allow(d.Run); err == nil && isIncluded && plugins.OnlyReads(inner.Plugin, d.Host, inner.Args) {
-			runs = append(runs, run)
-		}
-	}
-	return runs
-}
-
-// checksWith returns the checks that would be in force with the folder. Those of other sources count, too, if the cluster answers.
-func checksWith(a *app, v validate.Report, dir string, e *proc.Env) []events.Definition {
-	var sources []events.Contribution
-	_ = a.ask(func(ctx context.Context, b *bus.Bus) (err error) { // Without an answer, the folder has to do.
-		sources, err = b.Contributions(ctx)
-		return err
-	})
-	own := v.Source
-	if v.Changes == nil {
-		s, _ := confdir.Read(os.DirFS(dir), e.Defaults()) // The report has the problems.
-		own = events.Contribution{Checks: s.Checks, Hosts: s.Hosts, Off: s.Off, Cluster: s.Cluster}
-	}
-	sources = slices.DeleteFunc(sources, func(c events.Contribution) bool { return c.Node == own.Node })
-	return events.Merge(append(sources, own)).Sorted()
 }
 
 // withOwnPlugins calls do with a runner that has only the plugins in this program. Before an upgrade, the installed ones are the old release's.

@@ -1,4 +1,4 @@
-package main
+package validate
 
 import (
 	"fmt"
@@ -16,7 +16,7 @@ func TestValidateRunsStoredChecksWithTheirLimits(t *testing.T) {
 	}
 	checks := []events.Definition{{Run: run("https").Restricted()}, {Run: run("https", "-P", "a=b").Restricted()}, {Run: run("ping")}}
 	var got []string
-	for _, r := range harmlessRuns(checks, &proc.Env{Config: t.TempDir()}) {
+	for _, r := range HarmlessRuns(checks, &proc.Env{Config: t.TempDir()}) {
 		got = append(got, fmt.Sprint(r.Plugin, r.Args))
 	}
 	if fmt.Sprint(got) != "[dmonitor-restricted[https] ping[]]" {
