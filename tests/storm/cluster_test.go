@@ -22,6 +22,7 @@ var (
 	givenProgram = flag.String("program", "", "absolute path of the dmonitor to run; default: it is built from this tree")
 	givenCommit  = flag.String("commit", "", "the commit whose dmonitor to run")
 	givenSizes   = flag.String("sizes", "2000,20000", "how many checks the small storm has, and the large one")
+	givenBacklog = flag.Int("backlog", 5000, "how many checks the tests that kill nodes have, unless the large storm has fewer")
 )
 
 func TestMain(m *testing.M) { rig.Main(m) }
@@ -32,6 +33,13 @@ func sizes(t *testing.T) (small, large int) {
 		t.Fatalf("-sizes is %q; want two numbers, such as 200,400", *givenSizes)
 	}
 	return small, large
+}
+
+// backlogSize returns the number of checks for a test that kills nodes in the middle of a backlog.
+func backlogSize(t *testing.T) int {
+	t.Helper()
+	_, large := sizes(t)
+	return min(large, *givenBacklog)
 }
 
 // cluster is three nodes, with what they check and whom they notify.

@@ -10,7 +10,8 @@
 //
 // It prints what an outage costs, and how long another team waits for the mail about an outage that begins in the middle of the storm.
 //
-// TestMajorityIsLost and TestRestarts kill nodes in the middle of the large storm. People must still hear of the outages.
+// TestMajorityIsLost and TestRestarts kill nodes in the middle of a storm of 5,000 checks. People must still hear of the outages. Both tests
+// fail if there was no backlog.
 //
 // In TestDark, the hosts of 2,000 checks (ping, ssh and http) refuse nothing: their packets vanish, so each run waits for its timeout. In its
 // second part, 2,000 pages stall after 256 kB instead. The nodes have the default settings and 512 MB each; see limitMemory. It needs root for
@@ -26,6 +27,7 @@
 //
 //	make test-storm
 //	make test-storm SIZES=200,400 TESTFLAGS="-run TestRestarts"
+//	make test-storm BACKLOG=20000
 //	make test-storm COMMIT=8dd1abea   # or PROGRAM=path/to/dmonitor
 //	make test-dark CHECKS=80 TIMEOUT=48s TESTFLAGS="-run TestDark/packets"
 //

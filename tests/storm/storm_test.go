@@ -102,7 +102,7 @@ func (c *cluster) awaitOtherTeam(state string) {
 
 // Two nodes die in the middle of the backlog. The third one notifies people of every outage that was decided, committed or not.
 func TestMajorityIsLost(t *testing.T) {
-	_, checks := sizes(t)
+	checks := backlogSize(t)
 	c := startCluster(t, checks)
 	c.site.stop()
 	c.awaitCommitted(checks / 2)
@@ -119,13 +119,13 @@ func TestMajorityIsLost(t *testing.T) {
 	}
 	t.Logf("%d outages were decided; people had heard of %d when the nodes died", decided, before)
 	if before >= decided {
-		t.Error("there was no backlog, so this shows nothing: take a larger size")
+		t.Error("there was no backlog, so this shows nothing: take a larger BACKLOG, and SIZES to match")
 	}
 }
 
 // One node is killed and started in the middle of the backlog, and later all three are. People hear of every outage, and of every recovery.
 func TestRestarts(t *testing.T) {
-	_, checks := sizes(t)
+	checks := backlogSize(t)
 	c := startCluster(t, checks)
 	c.site.stop()
 	c.awaitCommitted(checks / 4)
@@ -133,7 +133,7 @@ func TestRestarts(t *testing.T) {
 	c.restart(c.nodes[2])
 	c.awaitCommitted(checks * 3 / 4)
 	if c.inboxes.least(down) == checks {
-		t.Error("there was no backlog, so this shows nothing: take a larger size")
+		t.Error("there was no backlog, so this shows nothing: take a larger BACKLOG, and SIZES to match")
 	}
 	c.restart(c.nodes...)
 	c.awaitMailed(down, checks)
