@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 )
 
@@ -59,5 +60,23 @@ func TestSamplesAreFixed(t *testing.T) {
 	}
 	if slices.Equal(idsOfF(example, 1), idsOfF(example, 2)) {
 		t.Error("two samples are the same")
+	}
+}
+
+// With -within, a run tries only breaks that the whole sample has. Others could survive without any change to the code.
+func TestWithinTakesAPartOfTheSample(t *testing.T) {
+	t.Parallel()
+	var all []mutant
+	for i, dir := range []string{"a", "b", "a/sub", "a", "a", "b"} {
+		all = append(all, mutant{id: strconv.Itoa(i), file: &file{path: dir + "/x.go"}})
+	}
+	for want, within := range map[string][]string{"012345": nil, "03": {"a"}, "": {}} {
+		got := ""
+		for _, m := range (options{within: within}).candidates(all, 4) {
+			got += m.id
+		}
+		if got != want {
+			t.Errorf("within %q, the candidates are %q, want %q", within, got, want)
+		}
 	}
 }

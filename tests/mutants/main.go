@@ -31,6 +31,7 @@ type options struct {
 	shares       []share
 	parallel     int
 	only         []string // ids, and beginnings of paths; empty: all
+	within       []string // folders; nil: all
 	testFlags    []string
 }
 
@@ -41,6 +42,10 @@ func main() {
 	flag.IntVar(&o.parallel, "parallel", runtime.GOMAXPROCS(0), "how many breaks are tried side by side")
 	shells := flag.Bool("shells", false, "break the services' shells, not the pure packages")
 	only := flag.String("only", "", "ids of breaks, or beginnings of paths, with blanks between them: try no others")
+	flag.Func("within", "folders, with blanks between them: try only the part of the sample that is there", func(folders string) error {
+		o.within = append([]string{}, strings.Fields(folders)...)
+		return nil
+	})
 	flag.Parse()
 	o.shares = pureShares
 	if *shells {
@@ -86,13 +91,15 @@ func run(ctx context.Context, o options) error {
 		total.add(s)
 	}
 	fmt.Printf("sample %d: %s\n", o.sample, &total)
+	if o.within != nil && total.tried() == 0 && len(all) > 0 {
+		return nil // No pure package has changed.
+	}
 	return total.err()
 }
 
 // try runs the tests with each of the first breaks that compile.
 func (o options) try(ctx context.Context, breaks []mutant, size int, scratch string) (s score, _ error) {
-	// About one break in ten doesn't compile, so there are more candidates than the sample needs.
-	candidates := firstOf(breaks, 2*size)
+	candidates := o.candidates(breaks, size)
 	programs, err := o.buildAll(ctx, candidates, scratch)
 	if err != nil {
 		return s, err
@@ -110,6 +117,15 @@ func (o options) try(ctx context.Context, breaks []mutant, size int, scratch str
 		return nil
 	})
 	return s, err
+}
+
+// candidates returns the breaks from which a share of the sample is taken.
+func (o options) candidates(breaks []mutant, size int) []mutant {
+	if o.within == nil {
+		return firstOf(breaks, 2*size) // About one break in ten doesn't compile, so there are more than the sample needs.
+	}
+	// Whether the whole sample has a later break depends on what compiles in other packages. The first ones are in it for sure.
+	return slices.DeleteFunc(slices.Clone(firstOf(breaks, size)), func(m mutant) bool { return !slices.Contains(o.within, m.dir()) })
 }
 
 // forEach calls do for all items, some of them side by side, and returns the first error.

@@ -35,8 +35,11 @@ func (p *program) run(ctx context.Context, id, selection string) (outcome, error
 	untilFailure, stop := context.WithCancel(ctx)
 	defer stop()
 
-	args := []string{"-c", limited, strconv.Itoa(int(p.limit.Seconds())), p.path(), "-test.failfast", "-test.timeout=10m"}
+	args := []string{"-c", limited, strconv.Itoa(int(p.limit.Seconds())), p.path(), "-test.failfast"}
 	args = append(args, "-test.parallel="+strconv.Itoa(p.parallel()), selection)
+	if p.usesClock { // Other tests have only the limit above. At idle priority they may stand still for minutes, which is no caught break.
+		args = append(args, "-test.timeout=10m")
+	}
 	tests := exec.CommandContext(untilFailure, "sh", slices.Concat(args, p.flags)...)
 	tests.Dir = p.dir
 	// A property test that fails would search for the smallest input, and store it in the tree.
@@ -45,7 +48,9 @@ func (p *program) run(ctx context.Context, id, selection string) (outcome, error
 	tests.Env = append(tests.Env, "MUTANT="+id, "MUTANTS_REACHED="+notes, "TMPDIR="+temporary)
 	w := &watcher{stop: stop}
 	tests.Stdout = w
-	tests.WaitDelay = time.Second // A plugin may outlive the tests.
+	if p.usesClock {
+		tests.WaitDelay = time.Second // A plugin may outlive the tests.
+	}
 	err = tests.Run()
 	state := tests.ProcessState
 	if state == nil {
