@@ -5,12 +5,15 @@ package compose
 import (
 	"context"
 	"crypto/sha256"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
 const (
@@ -27,12 +30,17 @@ RUN cd /first && CGO_ENABLED=0 GOWORK=off go build -trimpath -gcflags=all=-dwarf
     cd / && rm -r /first && go clean -modcache
 `
 
+var keptImage = flag.String("keep-image", "", "TestImages also builds the image of this tree, and keeps it under this name")
+
 // TestImages makes the images that stay on this machine, if they are missing. A later run finds them fit for use.
 func TestImages(t *testing.T) {
 	needImages(t)
 	compiled(t)
 	if got, err := labelOf(t, compiledImage, compiledLabel); err != nil || got != dependencies(t) {
 		t.Errorf("%s has the label %q (%v), so every run would make it again", compiledImage, got, err)
+	}
+	if *keptImage != "" {
+		rig.Docker(t, "tag", rig.Image(t), *keptImage)
 	}
 }
 

@@ -3,7 +3,6 @@
 package deb
 
 import (
-	"bytes"
 	"flag"
 	"fmt"
 	"os"
@@ -16,8 +15,8 @@ import (
 
 // Two versions. For Debian, the second is an upgrade of the first.
 const (
-	older, olderDeb = "v0.9.0", "0.9.0"
-	newer, newerDeb = "v0.10.0-3-gabc1234", "0.10.0+3.gabc1234"
+	older, olderDeb = "v0.9.0-3-gabc1234", "0.9.0+3.gabc1234"
+	newer, newerDeb = "v1.10.0", "1.10.0" // as "make shared-package" builds it
 )
 
 // cache stays between runs. It has the Debian that is copied for every test.
@@ -27,10 +26,10 @@ var onlyDebian = flag.Bool("only-debian", false, "install the Debian if it is mi
 
 // These are built by TestMain.
 var (
-	here                      string // a folder for this run
-	olderPkg, newerPkg, again string // packages for this machine
-	other                     string // the older one for the other architecture
-	base                      string // a Debian
+	here               string // a folder for this run
+	olderPkg, newerPkg string // packages for this machine
+	other              string // the older one for the other architecture
+	base               string // a Debian
 )
 
 // TestMain builds the packages and prepares a Debian. It fails where the tests can't run, because a test that passes without
@@ -79,22 +78,18 @@ func prepare() error {
 	if foreign == "" {
 		return fmt.Errorf("there is no package for %s", arch)
 	}
-	for _, dir := range []string{source, elsewhere} {
-		if err := snapshot(filepath.Join(here, dir)); err != nil {
-			return err
-		}
+	if err := snapshot(filepath.Join(here, source)); err != nil {
+		return err
 	}
 	var all sync.WaitGroup
-	errs := make([]error, 5)
-	all.Go(func() { base, errs[4] = debian() })
+	errs := make([]error, 4)
+	all.Go(func() { base, errs[3] = debian() })
 	// One after the other: two compilers at once would build everything twice, but the second one finds what the first has
 	// built.
 	all.Go(func() {
-		olderPkg, errs[0] = pack(source, "both", "older", older, arch)
-		newerPkg, errs[1] = pack(source, "deb", "newer", newer, arch)
-		// The same once more, as somebody else on another machine might build it.
-		again, errs[2] = pack(elsewhere, "both", "again", older, arch, "TZ=Asia/Tokyo", "LANG=de_DE.UTF-8", "GOFLAGS=-ldflags=-v", "MASK=077", "HOME="+here)
-		other, errs[3] = pack(source, "deb", "other", older, foreign)
+		olderPkg, errs[0] = pack("both", "older", older, arch)
+		newerPkg, errs[1] = newerPackage(arch)
+		other, errs[2] = pack("deb", "other", older, foreign)
 	})
 	all.Wait()
 	for _, err := range errs {
@@ -105,8 +100,19 @@ func prepare() error {
 	return nil
 }
 
-// Copies of the source tree, in two places, for two builds of the same source.
-const source, elsewhere = "source", "else/where"
+// newerPackage returns the package that the long run has built, or else builds it.
+func newerPackage(arch string) (string, error) {
+	shared := os.Getenv("DMONITOR_TEST_PACKAGES")
+	if shared == "" {
+		return pack("deb", "newer", newer, arch)
+	}
+	path := filepath.Join(shared, "dmonitor_"+newerDeb+"_"+arch+".deb")
+	_, err := os.Stat(path)
+	return path, err
+}
+
+// source is the folder with a copy of the source tree.
+const source = "source"
 
 func snapshot(dir string) error {
 	cmd := exec.Command("bash", "-c", `set -o pipefail; mkdir -p "$1/.cache" &&
@@ -118,15 +124,11 @@ func snapshot(dir string) error {
 }
 
 // pack builds a package, or with "both" also a tarball beside it, from a copy of the source, in a new folder.
-func pack(from, what, folder, version, arch string, env ...string) (string, error) {
+func pack(what, folder, version, arch string) (string, error) {
 	out := filepath.Join(here, folder)
-	cache, _ := exec.Command("go", "env", "GOCACHE", "GOMODCACHE").Output() // HOME may be another
-	dirs := bytes.Fields(cache)
-	cmd := exec.Command("bash", "-c", `umask ${MASK:-022}; exec packaging/build "$@"`, "-", what, arch)
-	cmd.Dir = filepath.Join(here, from)
-	cmd.Env = append(os.Environ(), "OUT="+out, "VERSION="+version, "SOURCE_DATE_EPOCH=1767225600",
-		"GOCACHE="+string(dirs[0]), "GOMODCACHE="+string(dirs[1]))
-	cmd.Env = append(cmd.Env, env...)
+	cmd := exec.Command("packaging/build", what, arch)
+	cmd.Dir = filepath.Join(here, source)
+	cmd.Env = append(os.Environ(), "OUT="+out, "VERSION="+version, "SOURCE_DATE_EPOCH=1767225600")
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build the %s of %s for %s: %w\n%s", what, version, arch, err, text)
 	}

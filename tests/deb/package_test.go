@@ -36,34 +36,24 @@ func TestManualIsWhole(t *testing.T) {
 	rig.WantWholeManual(t, filepath.Join(dir, "usr/share/doc/dmonitor"))
 }
 
-// TestReproducible: the same source makes the same bytes, independent of the builder's time zone, language, umask and flags.
-// Another version makes other bytes.
-func TestReproducible(t *testing.T) {
+// TestTarball: the tarball has its checksum, the program, the manual and the examples. Another version makes another package.
+// TestRelease in tests/setup shows that the same source makes the same bytes.
+func TestTarball(t *testing.T) {
 	t.Parallel()
-	a, b := content(t, olderPkg), content(t, again)
-	if !bytes.Equal(a, b) {
-		t.Errorf("%s and %s differ", olderPkg, again)
-	}
-	if bytes.Equal(a, content(t, newerPkg)) {
+	if bytes.Equal(content(t, olderPkg), content(t, newerPkg)) {
 		t.Error("two versions are the same")
 	}
-	var tars [2]string
-	for i, pkg := range []string{olderPkg, again} {
-		var err error
-		if tars[i], err = built(filepath.Dir(pkg), ".tar.gz"); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if !bytes.Equal(content(t, tars[0]), content(t, tars[1])) {
-		t.Error("the tarballs differ")
+	tarball, err := built(filepath.Dir(olderPkg), ".tar.gz")
+	if err != nil {
+		t.Fatal(err)
 	}
 	sums := exec.Command("sha256sum", "--check", "--strict", "SHA256SUMS")
-	sums.Dir = filepath.Dir(tars[0])
+	sums.Dir = filepath.Dir(tarball)
 	if out, err := sums.CombinedOutput(); err != nil {
 		t.Errorf("SHA256SUMS: %v\n%s", err, out)
 	}
 	dir := t.TempDir()
-	if out, err := exec.Command("tar", "-C", dir, "--strip-components=1", "-xzf", tars[0]).CombinedOutput(); err != nil {
+	if out, err := exec.Command("tar", "-C", dir, "--strip-components=1", "-xzf", tarball).CombinedOutput(); err != nil {
 		t.Fatalf("unpack: %v\n%s", err, out)
 	}
 	if out, err := exec.Command(filepath.Join(dir, "dmonitor"), "version").Output(); err != nil || !strings.Contains(string(out), older+" ") {

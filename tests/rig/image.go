@@ -12,8 +12,12 @@ import (
 )
 
 // Image builds the image of the project's Dockerfile. The programs are compiled here instead of in its first stage, which takes minutes.
+// If the long run has built it already, DMONITOR_TEST_IMAGE has its name.
 func Image(t *testing.T) string {
 	t.Helper()
+	if shared := os.Getenv("DMONITOR_TEST_IMAGE"); shared != "" {
+		return shared
+	}
 	dir := t.TempDir()
 	must(t, os.MkdirAll(filepath.Join(dir, "out/bin"), 0o755))
 	for _, main := range []string{"cmd/dmonitor", "plugins/cmd/dmonitor-plugins"} {

@@ -59,12 +59,20 @@ func releasedPackage(t *testing.T) string {
 }
 
 var buildToday = sync.OnceValues(func() (string, error) {
-	deb, err := pack(root, todaysVersion)
+	deb, err := packToday()
 	if err != nil {
 		return "", err
 	}
 	return deb, script(`dpkg-deb -x "$1" "$2"`, deb, filepath.Join(scratch, "today"))
 })
+
+// packToday returns the package that the long run has built, or else builds it.
+func packToday() (string, error) {
+	if shared := os.Getenv("DMONITOR_TEST_PACKAGES"); shared != "" {
+		return filepath.Join(shared, debName(todaysVersion)), nil
+	}
+	return pack(root, todaysVersion)
+}
 
 // buildReleased builds from the repository's history, unless an earlier run has done that.
 var buildReleased = sync.OnceValues(func() (string, error) {

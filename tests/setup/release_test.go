@@ -134,9 +134,19 @@ func (p *published) installsWithSetup(t *testing.T) {
 	wantTexts(t, tokyo.run("systemctl is-active dmonitor && dpkg-query -W dmonitor"), p.version)
 }
 
-// isReproducible: only the signatures differ in a second release. tests/deb also builds from another folder.
+// elsewhere copies the source to another folder, and makes that the root. It keeps Go's caches and the tools, because HOME changes.
+const elsewhere = `mkdir -p else/where/.cache else/home
+tar -C "$root" --exclude=./.cache --exclude=./bin --exclude=./dist -cf - . | tar -C else/where --no-same-owner -xf -
+ln -s "$root/.cache/bin" else/where/.cache/bin
+root=$PWD/else/where GOCACHE=$(go env GOCACHE) GOMODCACHE=$(go env GOMODCACHE)
+export GOCACHE GOMODCACHE HOME=$PWD/else/home
+`
+
+// isReproducible: only the signatures differ in a second release, whatever the builder's folder, time zone, language, umask and flags are.
+// The checksums cover the packages and the tarballs.
 func (p *published) isReproducible(t *testing.T) {
-	p.run(t, "umask 077; TZ=Asia/Kathmandu "+makeRelease+"again; diff good/SHA256SUMS again/SHA256SUMS")
+	p.run(t, elsewhere+"umask 077; TZ=Asia/Kathmandu LANG=de_DE.UTF-8 GOFLAGS='-buildvcs=false -ldflags=-v' "+makeRelease+"again")
+	p.run(t, "diff good/SHA256SUMS again/SHA256SUMS")
 }
 
 // hasChart: Helm finds the chart by the index, also at another address, and the chart names the image of the archive.
