@@ -85,7 +85,20 @@ var building sync.Mutex
 // ReleasedBinary returns the path of a commit's program. It is built from the repository's history, unless an earlier run has done that.
 func ReleasedBinary(t testing.TB, commit string) string {
 	t.Helper()
-	binary := filepath.Join(Root(t), ".cache", "releases", commit+"-"+runtime.Version()+"-"+runtime.GOARCH, "dmonitor")
+	return buildCommit(t, commit, "")
+}
+
+// UnoptimisedBinary is ReleasedBinary for a program whose speed doesn't matter. The compiler doesn't optimise the project's own code, and
+// so needs less time. The libraries are compiled as usual: Go's cache has most of them, and a slow NATS server would miss its time-outs.
+func UnoptimisedBinary(t testing.TB, commit string) string {
+	t.Helper()
+	return buildCommit(t, commit, "-unoptimised", "-gcflags=github.com/dmonitor/dmonitor/...=-N -l -dwarf=false")
+}
+
+// buildCommit builds the program of a commit with more flags, and keeps it in a folder whose name ends with suffix.
+func buildCommit(t testing.TB, commit, suffix string, flags ...string) string {
+	t.Helper()
+	binary := filepath.Join(Root(t), ".cache", "releases", commit+"-"+runtime.Version()+"-"+runtime.GOARCH+suffix, "dmonitor")
 	building.Lock()
 	defer building.Unlock()
 	if _, err := os.Stat(binary); err == nil {
@@ -93,7 +106,7 @@ func ReleasedBinary(t testing.TB, commit string) string {
 	}
 	must(t, os.MkdirAll(filepath.Dir(binary), 0o755))
 	partial := fmt.Sprintf("%s.%d", binary, os.Getpid()) // Another process must not find half a program.
-	must(t, testkit.Build(partial, filepath.Join(ReleasedTree(t, commit), "cmd", "dmonitor"), "."))
+	must(t, testkit.Build(partial, filepath.Join(ReleasedTree(t, commit), "cmd", "dmonitor"), ".", flags...))
 	must(t, os.Rename(partial, binary))
 	return binary
 }

@@ -17,7 +17,7 @@ import (
 func TestHostsThatDifferInCase(t *testing.T) {
 	t.Parallel()
 	const kept, other = "Web.example", "web.example"
-	s := newStageOf(t, rig.ReleasedBinary(t, format1), 3, "DMONITOR_GRACE=1h", kept)
+	s := newStageOf(t, programOf(t, format1), 3, "DMONITOR_GRACE=1h", kept)
 	text, err := os.ReadFile(filepath.Join(s.nodes[0].Etc(), "hosts.d", kept, "tcp"))
 	if err != nil {
 		t.Fatal(err)

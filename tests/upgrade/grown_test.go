@@ -55,7 +55,7 @@ func wantSetting(t *testing.T, n *rig.Node, key string, all map[string]string) {
 func TestGrownContainer(t *testing.T) {
 	t.Parallel()
 	const job = "expect: every 1h\n"
-	old := rig.ReleasedBinary(t, format8)
+	old := programOf(t, format8)
 	n := startContainer(t, old, map[string]string{"hosts.d/file/port": anywhere, "hosts.d/file/job": job})
 	wantSetting(t, n, "agree", map[string]string{"file/port": "1"})
 

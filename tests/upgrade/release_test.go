@@ -54,11 +54,20 @@ func eachFormatSince(t *testing.T, first string, test func(t *testing.T, commit 
 	}
 }
 
+// programOf returns the path of a released program. Only the last release runs beside today's nodes, so only its speed matters.
+func programOf(t *testing.T, commit string) string {
+	t.Helper()
+	if commit == lastRelease {
+		return rig.ReleasedBinary(t, commit)
+	}
+	return rig.UnoptimisedBinary(t, commit)
+}
+
 // TestBuildFormats builds today's program and the released ones, so that later tests need no compiler beside their nodes.
 func TestBuildFormats(t *testing.T) {
 	rig.Binary(t)
 	for commit := range formats {
-		rig.ReleasedBinary(t, commit)
+		programOf(t, commit)
 	}
 }
 

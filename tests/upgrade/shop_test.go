@@ -86,7 +86,7 @@ func (m *team) answerDrill() {
 // storedShop: what format 6 began to store. Those are subscribers and how far their mails have come, drills, silences by label, and the
 // new keys of checks, senders and rotas.
 func storedShop(t *testing.T, commit string) {
-	m := busyShop(t, rig.ReleasedBinary(t, commit))
+	m := busyShop(t, programOf(t, commit))
 	n := m.nodes[0]
 	m.finished(0)
 	rig.Until(t, "no mail waits for a subscriber", func() bool {

@@ -61,7 +61,7 @@ type setup struct {
 // away.
 func quick(t *testing.T, commit string) setup {
 	t.Helper()
-	return setup{binary: rig.ReleasedBinary(t, commit), nodes: 3, env: "DMONITOR_GRACE=1h", interval: 3 * time.Second}
+	return setup{binary: programOf(t, commit), nodes: 3, env: "DMONITOR_GRACE=1h", interval: 3 * time.Second}
 }
 
 // start starts the nodes. All of them have to agree on hosts whose names begin with "all", two on others.

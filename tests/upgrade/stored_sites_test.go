@@ -14,7 +14,7 @@ import (
 // remote prober doesn't come back, so today's node has only what the release has stored.
 func storedSites(t *testing.T, commit string) {
 	const job = "git/backup"
-	old, repository := rig.ReleasedBinary(t, commit), t.TempDir()
+	old, repository := programOf(t, commit), t.TempDir()
 	n := startContainer(t, old, map[string]string{})
 	for name, text := range map[string]string{
 		"cluster.yaml":         "check_from: [{hosts: ['*.lan'], nodes: [node-1]}]\n",

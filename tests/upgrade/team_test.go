@@ -185,7 +185,7 @@ func (s *stage) wantOnce(person string, texts ...string) {
 // storedTeam: what format 5 began to store. Those are applied folders and their versions, swaps, absences and past turns, calendar feeds,
 // alerts, acknowledgements with an end, and calls. A cluster has the same records as one node, and would make the gate longer.
 func storedTeam(t *testing.T, commit string) {
-	m := busyTeam(t, rig.ReleasedBinary(t, commit))
+	m := busyTeam(t, programOf(t, commit))
 	n := m.nodes[0]
 	calendar := m.subscribe(n)
 	m.finished(0)
