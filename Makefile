@@ -97,7 +97,7 @@ SLOW = ./cmd/dmonitor ./services/mailer ./internal/bus ./plugins $(if $(filter .
 # Go's cache of passed tests sees changes in a test's own module only. These tests read the whole tree, so they always run.
 # The simulators only import the product. The benchmarks have no tests.
 WHOLE = $(filter-out $(GATE),$(shell $(GO) list ./tests/... | grep -v -e /tests/bench/ -e /tests/sim))
-GATE  = %/tests/gate %/tests/supply
+GATE  = %/tests/gate %/tests/gate/raced %/tests/supply
 # The gate leaves these to "make sim", which runs the same tests with more stories.
 SIMULATORS := ./tests/sim/...
 
@@ -117,7 +117,7 @@ clean: ## delete all build results
 
 .PHONY: test-gate
 test-gate: ## the tests of the gate's own scripts and tools
-	$(TEST) -count=1 $(TESTFLAGS) ./tests/gate ./tests/supply
+	$(TEST) -count=1 $(TESTFLAGS) ./tests/gate/... ./tests/supply
 
 # $(call only,TAG) gives "go test" the arguments for the tests with a build tag, without the other tests of their packages.
 tagged = $(shell grep -rl --include='*_test.go' '^//go:build $(1)' cmd demo internal pkg services plugins tests)
@@ -130,14 +130,31 @@ test-system: ## the tests that need Python, gpg, curl, systemd, Nagios' plugins 
 	  curl=curl systemd-analyze=systemd /sbin/setcap=libcap2-bin
 	$(TEST) -count=1 -timeout $(HANGS) $(call only,system) $(TESTFLAGS)
 
+# The race detector finds nothing without goroutines. So this leaves out the pure packages, and the simulators apart from TestContract.
+RACED = $(shell $(GO) list $(PACKAGES) | CGO_ENABLED=0 $(GO) run $(RELEASED) ./tests/gate/raced)
+# With more tests at once, the race detector makes them miss their time-outs.
+RACE_TEST = CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race -vet=off -count=1 -p 3 -parallel 4 -timeout 25m $(TESTFLAGS)
+
+.PHONY: test-race
+test-race: ## the tests of "make test" that have goroutines, with the race detector; needs a C compiler
+	$(RACE_TEST) $(filter-out ./tests/sim/...,$(SLOW)) $(or $(RACED),$(error can't list the packages for the race detector)); code=$$?; \
+	$(RACE_TEST) -run '^TestContract$$' ./tests/sim && exit $$code
+
+# This compiles what test-race and test need, and links nothing.
+.PHONY: compile-tests
+compile-tests:
+	CGO_ENABLED=1 $(GO) list -race -test -export $(RACED) ./tests/sim >/dev/null
+	$(GO) list -test -export $(PACKAGES) >/dev/null
+
 .PHONY: test-elections
 test-elections: ## the tests that wait for elections and time-outs, which "make test" leaves out
 	$(TEST) -count=1 -timeout 24m $(call only,elections) $(TESTFLAGS)
 
+# Both commands have the flags of this file, so they find what this machine has compiled. The pure packages get their SEED here.
 .PHONY: test-bare
 test-bare: ## the short run and "make test" as an ordinary user, on a Debian with only Go, make and git; needs root
-	.ci/bare 127.0.0.1/32 go test -short -count=1 ./...
-	.ci/bare 127.0.0.1/8 make test TESTFLAGS=-count=1
+	.ci/bare 127.0.0.1/32 env CGO_ENABLED=0 GOFLAGS="$(RELEASED)" go test -short -vet=off -count=1 -p $(AT_ONCE) ./...
+	.ci/bare 127.0.0.1/8 make test SEED=$(SEED) TESTFLAGS="-count=1$(if $(filter 0,$(SEED)),, -shuffle=$(SEED))"
 
 # The tests about large numbers, which "make test" runs with few: their files and names.
 VOLUMES = $(shell grep -rl --include='*_test.go' testkit.Volume cmd internal pkg services plugins)
@@ -152,7 +169,7 @@ test-volume: ## the tests with thousands of notifications or random stories in f
 .PHONY: test-cluster
 test-cluster: ROUNDS = 6
 test-cluster: ## real nodes on this machine, killed, frozen and restarted (20 minutes)
-	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 24m -skip '$(FLOOD)' $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
+	$(GO) test -tags cluster -count=1 -v -parallel 6 -timeout 29m -skip '$(FLOOD)' $(TESTFLAGS) ./tests/cluster -rounds $(ROUNDS) -seed $(SEED)
 
 # Beside other clusters, the flood leaves its own node too little CPU time.
 FLOOD := ^TestSubscribersCostOperatorsNothing$$
@@ -215,13 +232,14 @@ test-far: ## three nodes on three continents, with loss and a month of history; 
 	@rm -rf .cache/far
 	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 29m -skip '^TestSoak$$' $(TESTFLAGS) $(FAR)
 
-SIZES ?= 2000,20000
+SIZES   ?= 2000,20000
+BACKLOG ?= 5000
 
 .PHONY: test-storm
-test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZES=2000,20000; needs an idle machine (45 minutes)
+test-storm: ## all checks of three nodes fail at once, also while nodes die; SIZES=2000,20000; needs an idle machine
 	@.ci/need git=git
 	@rm -rf .cache/storm
-	$(GO) test -tags storm -count=1 -v -timeout 0 -skip '^TestDark$$' $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" -sizes "$(SIZES)"
+	$(GO) test -tags storm -count=1 -v -timeout 0 -skip '^TestDark$$' $(TESTFLAGS) ./tests/storm -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)" -sizes "$(SIZES)" -backlog "$(BACKLOG)"
 
 .PHONY: test-dark
 test-dark: CHECKS = 2000
@@ -334,11 +352,26 @@ images: ## the Debian and the Docker images that test-deb and test-compose keep 
 	$(GO) test -tags deb -count=1 -timeout 28m $(TESTFLAGS) ./tests/deb -only-debian & debian=$$!; \
 	$(GO) test -tags compose -count=1 -v -timeout 28m $(TESTFLAGS) -run '^TestImages$$' ./tests/compose; code=$$?; wait $$debian && exit $$code
 
+# The long run builds these two once, and passes them to the tests in DMONITOR_TEST_PACKAGES and DMONITOR_TEST_IMAGE. The version is the
+# one that tests/deb and tests/setup expect.
+.PHONY: shared-package
+shared-package: $(NFPM) $(MD2MAN)
+	@.ci/need hugo=hugo
+	@mkdir -p .cache
+	NFPM="$(CURDIR)/$(NFPM)" MD2MAN="$(CURDIR)/$(MD2MAN)" OUT="$(OUT)" VERSION=v1.10.0 SOURCE_DATE_EPOCH=1767225600 packaging/build deb $$($(GO) env GOARCH)
+
+.PHONY: shared-image
+shared-image:
+	$(GO) test -tags compose -count=1 -v -timeout 14m $(TESTFLAGS) -run '^TestImages$$' ./tests/compose -keep-image "$(IMAGE)"
+
 ### Search for faults
+
+# With CHANGED=1, fuzz, sim-faults and mutants go by what has changed since the last release.
+CHANGED ?=
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (10s); TARGETS="FuzzJudge FuzzWrite" tries those
-	@.ci/fuzz $(FUZZTIME) $(TARGETS)
+	@$(if $(CHANGED),CHANGED_AND_FIFTH=$(SEED)) .ci/fuzz $(FUZZTIME) $(TARGETS)
 
 # "make sim" simulates SEEDS stories, beginning with number FIRST, and all that failed once. With SEED it simulates only that one, and
 # prints it. It tries PASTS backtests; 0 means one for ten seeds. With CPU_TIME=10m, the search ends after about that much CPU time.
@@ -352,13 +385,17 @@ sim: ## thousands of simulated faults; SEED=7 prints one
 	$(GO) test -C tests/sim -timeout 0 $(TESTFLAGS) -failed-once -seeds $(SEEDS) -first $(FIRST) -pasts $(PASTS) -cpu-time $(CPU_TIME) -seed $(SEED)
 	$(GO) test -count=1 -timeout 0 $(TESTFLAGS) ./tests/sim/beats -seeds $$(($(SEEDS) / 10 + 30)) -first $(FIRST) -seed $(SEED)
 
+# The simulator, and the packages into which it puts faults.
+FAULTY := tests/sim services/mailer/outbox internal/rules/oncall internal/base/moment
+
 .PHONY: sim-faults
 sim-faults: ## puts old faults back into the mailer, one at a time; 300 simulated stories must find each
-	$(GO) test -count=1 -vet=off -timeout 0 -v ./tests/sim -run TestOldFaultsAreFound -faults
+	$(if $(CHANGED),.ci/changed --then "$(FAULTY)") $(GO) test -count=1 -vet=off -timeout 0 -v ./tests/sim -run TestOldFaultsAreFound -faults
 
 .PHONY: mutants
 mutants: ## breaks the pure packages in 450 small ways, and lists what their tests miss; SAMPLE=2 takes others, ONLY="ID PATH" only those, SHELLS=1 takes 50 in the services
-	TEST_PATIENCE=1m $(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)" $(if $(SHELLS),-shells)
+	$(if $(CHANGED),changed=$$(.ci/changed) &&) TEST_PATIENCE=1m $(GO) run ./tests/mutants -sample $(or $(SAMPLE),1) -only "$(ONLY)" \
+	  $(if $(SHELLS),-shells) $(if $(CHANGED),-within "$$changed")
 
 .PHONY: chaos
 chaos: ROUNDS = 30

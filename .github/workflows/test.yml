@@ -32,7 +32,7 @@ jobs:
 
   test:
     runs-on: ubuntu-24.04
-    # make runs "go test" twice. Go names a hanging test after 12 minutes (HANGS in the Makefile), so the job must wait longer.
+    # make has to compile first. Go names a hanging test after 12 minutes (HANGS in the Makefile), so the job must wait longer.
     timeout-minutes: 45
     env:
       # A shared runner can be slow, so tests wait longer than the usual 20 s.

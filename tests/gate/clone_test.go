@@ -19,12 +19,13 @@ type clone struct {
 func newClone(t *testing.T, commands string) clone {
 	t.Helper()
 	c := clone{t, t.TempDir()}
-	for _, name := range []string{"run", "long", "stages.sh", "programs"} {
+	for _, name := range []string{"run", "long", "stages.sh", "programs", "compile"} {
 		executable(t, filepath.Join(c.dir, ".ci", name), read(t, filepath.Join(tree, ".ci", name)))
 	}
 	program(t, c.dir, ".ci/need", "exit 0")
 	program(t, c.dir, ".ci/retry", `exec "$@"`)
 	program(t, c.dir, ".ci/in-memory", `exec "$@"`)
+	program(t, c.dir, "bin/chrt", `shift 2; exec "$@"`) // At idle priority, a stage would wait for all other tests.
 	program(t, c.dir, "bin/docker", "exit 0")
 	program(t, c.dir, "bin/dmonitor", `echo "ran $*"`)
 	program(t, c.dir, "bin/go", "echo stub")

@@ -9,10 +9,11 @@ import (
 	"testing"
 )
 
-// TestPhasesDoNotOverlap: only stages that mostly wait run beside another one, and only after their programs are linked.
+// TestPhasesDoNotOverlap: only stages that mostly wait run beside another one, and only after their programs are linked. The idle lane
+// doesn't count here.
 func TestPhasesDoNotOverlap(t *testing.T) {
 	t.Parallel()
-	waiting := strings.Fields("cluster upgrade demo netns elections browser plugins mta acme alertmanager metrics")
+	waiting := strings.Fields("cluster upgrade demo netns elections browser plugins mta acme alertmanager metrics years")
 	for _, line := range []string{".ci/run", ".ci/long"} {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
@@ -27,6 +28,9 @@ func TestPhasesDoNotOverlap(t *testing.T) {
 					continue
 				}
 				name := strings.TrimSuffix(event, " begins")
+				if line == ".ci/long" && slices.Contains(idleStages, name) {
+					continue
+				}
 				if slices.Contains(waiting, name) && !linked {
 					t.Errorf("%s begins before its programs are linked", name)
 				}
@@ -46,18 +50,19 @@ func TestPhasesDoNotOverlap(t *testing.T) {
 func TestNoTestIsInNeitherRun(t *testing.T) {
 	t.Parallel()
 	c := newClone(t, `echo "ran $*"`)
-	calls := matches(`^ran (.*)`, c.must(".ci/run && .ci/long", 0))
-	calls = slices.DeleteFunc(calls, regexp.MustCompile(`-run |-skip |-exec=|PACKAGES=|TARGETS=`).MatchString)
+	calls := matches(`^ran (.*)`, c.must(".ci/run && .ci/long && .ci/long --install", 0))
+	calls = slices.DeleteFunc(calls, regexp.MustCompile(`-run |-skip |-exec=|PACKAGES=|TARGETS=|FUZZTIME=none`).MatchString)
 	// The target chaos is a test of test-cluster with more rounds, test-deb and test-release build the manual, the packages and the release, and
-	// compare measures for a page.
-	noTests := strings.Fields("help demo up down pictures compare deb tarball release docs man chaos fmt clean")
+	// compare measures for a page. So do the benchmarks, whose figures would mean nothing in a run, and a release has the soak in full length.
+	// "make alone" compiles all of these.
+	noTests := strings.Fields("help demo up down pictures compare bench bench-far bench-noise soak deb tarball release docs man chaos fmt clean")
 	targets := slices.DeleteFunc(matches(`^([a-z-]+):.*## `, read(t, filepath.Join(tree, "Makefile"))), func(n string) bool {
 		return slices.Contains(noTests, n)
 	})
 	if len(targets) < 20 {
 		t.Fatalf("the Makefile has only %q", targets)
 	}
-	for _, want := range append(targets, "test RACE=1", "test-elections RACE=1", "demo --once") {
+	for _, want := range append(targets, "test-race", "test-elections RACE=1", "demo --once") {
 		if !slices.ContainsFunc(calls, func(call string) bool { return strings.HasPrefix(call+" ", want+" ") }) {
 			t.Errorf("neither .ci/run nor .ci/long runs all of %q", want)
 		}

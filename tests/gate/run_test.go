@@ -26,8 +26,12 @@ func TestRun(t *testing.T) {
 			[]string{"ran lint\n", "ran test-upgrade\n", "FAIL (exit code 1)   test ", "fine                 lint ", "1 of N stages failed"},
 		},
 		"the last one fails": {
-			".ci/long", "echo ran $1; [ $1 != bench ]", 1,
-			[]string{"FAIL (exit code 1)   bench ", "1 of N stages failed"},
+			".ci/long", "echo ran $1; [ $1 != test-storm ]", 1,
+			[]string{"FAIL (exit code 1)   storm ", "1 of N stages failed"},
+		},
+		"the idle lane fails": {
+			".ci/long", "echo ran $1; [ $1 != cross ]", 1,
+			[]string{"FAIL (exit code 1)   cross ", "fine                 sim ", "1 of N stages failed"},
 		},
 		"real nodes fail": {
 			".ci/run", "[ $1 != test-cluster ] || echo $* | grep -q exec=", 1,
@@ -48,7 +52,7 @@ func TestRun(t *testing.T) {
 			[]string{"\nmta:     a_test.go:7: well\nmta:     a_test.go:8: want 1\nmta: --- FAIL: TestA (0.1s)\n1 of N stages failed"},
 		},
 		"it has the input that a fuzz target failed with": {
-			".ci/long", `[ $1 != fuzz ] || { printf 'failing input a/1:\ngo test fuzz v1\nstring("x")\n--- FuzzB\nran\n'; exit 2; }`, 1,
+			".ci/long", `[ "$1 $2" != "fuzz FUZZTIME=5000x" ] || { printf 'failing input a/1:\ngo test fuzz v1\nstring("x")\n--- FuzzB\nran\n'; exit 2; }`, 1,
 			[]string{"\nfuzz: failing input a/1:\nfuzz: go test fuzz v1\nfuzz: string(\"x\")\n1 of N stages failed"},
 		},
 		"it names the test that hangs": {
