@@ -15,7 +15,7 @@ import (
 // group, and a backup in which the tokens of checks are encrypted.
 func storedWebsites(t *testing.T, commit string) {
 	const often = "plugin: tcp\nargs: [-H, 127.0.0.1, -p, \"9\"]\ninterval: 3s\nrecipients: none\n"
-	old := rig.ReleasedBinary(t, commit)
+	old := programOf(t, commit)
 	n := startContainer(t, old, map[string]string{
 		rig.KeyFile:           "",
 		"groups.d/shop/hosts": "stays\nleaves\n",
