@@ -93,7 +93,8 @@ TEST_PARTS = $(TEST) -timeout $(HANGS) $(TESTFLAGS) $(if $(filter ./...,$(PACKAG
 TEST_WHOLE = $(TEST) $(if $(RACE),,-p 2) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE)
 
 # Go begins with the packages that are named first. If a slow one came last, it would run alone at the end.
-SLOW = ./cmd/dmonitor ./services/mailer ./internal/bus ./plugins $(if $(filter ./tests/...,$(PACKAGES)),$(SIMULATORS))
+SLOW        = $(SLOW_SHELLS) ./services/mailer/outbox $(if $(filter ./tests/...,$(PACKAGES)),$(SIMULATORS))
+SLOW_SHELLS = ./cmd/dmonitor ./services/mailer ./internal/bus ./plugins
 # Go's cache of passed tests sees changes in a test's own module only. These tests read the whole tree, so they always run.
 # The simulators only import the product. The benchmarks have no tests.
 WHOLE = $(filter-out $(GATE),$(shell $(GO) list ./tests/... | grep -v -e /tests/bench/ -e /tests/sim))
@@ -137,7 +138,7 @@ RACE_TEST = CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) test -race 
 
 .PHONY: test-race
 test-race: ## the tests of "make test" that have goroutines, with the race detector; needs a C compiler
-	$(RACE_TEST) $(filter-out ./tests/sim/...,$(SLOW)) $(or $(RACED),$(error can't list the packages for the race detector)); code=$$?; \
+	$(RACE_TEST) $(SLOW_SHELLS) $(or $(RACED),$(error can't list the packages for the race detector)); code=$$?; \
 	$(RACE_TEST) -run '^TestContract$$' ./tests/sim && exit $$code
 
 # This compiles what test-race and test need, and links nothing.
@@ -163,6 +164,12 @@ VOLUMES = $(shell grep -rl --include='*_test.go' testkit.Volume cmd internal pkg
 test-volume: ## the tests with thousands of notifications or random stories in full
 	DMONITOR_TEST_VOLUME=all $(GO) test -count=1 -v -timeout 9m $(addprefix ./,$(sort $(dir $(VOLUMES)))) \
 	  -run "^($$(awk -F '[ (]' '/^func Test/ { name = $$2 } /testkit\.Volume\(/ { print name }' $(VOLUMES) | paste -sd '|'))\$$" $(TESTFLAGS)
+
+# Each of these two would be the slowest test of "make test". The gate has them.
+.PHONY: test-large
+test-large: ## false outages in a million intervals, and a storm that 20 people hear of
+	$(GO) test -count=1 -vet=off -timeout 9m $(TESTFLAGS) ./tests/chance -run '^TestChanceWakesNobody$$' -million
+	DMONITOR_TEST_VOLUME=all $(GO) test -count=1 -vet=off -timeout 9m $(TESTFLAGS) ./services/mailer/outbox -run '^TestStormIsFewMessagesForEachOfManyPeople$$'
 
 ### Tests with real nodes and servers
 

@@ -1,15 +1,17 @@
 package chance
 
 import (
+	"flag"
 	"runtime/debug"
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/testrun"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
 const million = 1_000_000
+
+var inFull = flag.Bool("million", false, "also simulate a million intervals for each cluster, which takes over a minute of CPU time")
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(1000) // The heap is tiny, so the collector would run all the time.
@@ -18,7 +20,9 @@ func TestMain(m *testing.M) {
 
 // A healthy website fails one request in a hundred.
 func TestChanceWakesNobody(t *testing.T) {
-	testrun.Long(t, "it simulates millions of runs")
+	if !*inFull {
+		return // The gate has it, in "make test-large".
+	}
 	t.Parallel()
 	for _, c := range clusters {
 		t.Run(c.name+"/quick", func(t *testing.T) { t.Parallel(); compare(t, c, refusing, 100) })

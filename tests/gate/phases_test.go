@@ -87,6 +87,24 @@ func TestNamedTestsExist(t *testing.T) {
 	}
 }
 
+// TestLargeTestsExist is the same for the tests that "make test-large" names.
+func TestLargeTestsExist(t *testing.T) {
+	t.Parallel()
+	all := testsByFolder(t)
+	_, recipe, _ := strings.Cut(read(t, filepath.Join(tree, "Makefile")), "\ntest-large:")
+	recipe, _, _ = strings.Cut(recipe, "\n\n")
+	calls := matches(`\./(\S+ -run '\^\w+)`, recipe)
+	if len(calls) == 0 {
+		t.Fatal("the target names no test")
+	}
+	for _, call := range calls {
+		folder, name, _ := strings.Cut(call, " -run '^")
+		if !slices.Contains(all[folder], name) {
+			t.Errorf("the target names %s, which is not in %s", name, folder)
+		}
+	}
+}
+
 // TestLinkOnce: the linker runs once for each build ID. A failure is not stored, and other tools always run.
 func TestLinkOnce(t *testing.T) {
 	t.Parallel()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/testrun"
+	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/mailer/batch"
 )
@@ -269,7 +270,7 @@ func TestSlowRecipientLeavesRoomForOthers(t *testing.T) {
 func TestStormIsFewMessagesForEachOfManyPeople(t *testing.T) {
 	testrun.Long(t, "computes for long")
 	var people []events.Recipient
-	for i := range 20 {
+	for i := range testkit.Volume(20, 3) { // The gate has all 20, in "make test-large".
 		people = append(people, to(fmt.Sprintf("p%d@example.com", i)))
 	}
 	w := newWorld(t, 1, people...)
