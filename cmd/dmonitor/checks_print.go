@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"fmt"
 	"io"
 	"path"
@@ -92,12 +91,9 @@ func (i *inventory) printRows(out io.Writer, width int, rows []view.CheckRow) {
 	}
 }
 
-// stateNames has the words of `dmonitor status` and of the page.
-var stateNames = map[events.CheckState]string{events.StateDown: "DOWN", events.StateOK: "OK"}
-
 // condition returns the state for people, and whether they are notified.
 func condition(r view.CheckRow) string {
-	state := cmp.Or(stateNames[r.State], string(r.State))
+	state := r.State.Word()
 	switch {
 	case r.Quiet == nil:
 		return state

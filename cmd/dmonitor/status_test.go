@@ -182,7 +182,11 @@ func TestStatusRepeatsNothing(t *testing.T) {
 	why := "node tokyo is down: no message from it since " + moment(began)
 	s.Troubles = []events.Trouble{{Kind: events.TroubleNode, Node: "tokyo", Began: began, Reason: why}}
 	s.Blind = []board.BlindCheck{board.BlindCheck{Check: blind, Able: 1, Agree: 2}.With(
-		board.NodeDown("fra"), board.NodeDown("nyc"), board.NoVote("osaka", events.Unknown, "no key"), board.NoPlugin("paris", "x"), board.NoPlugin("rome", "x"),
+		events.Obstacle{Node: "fra", Code: events.ObstacleDown},
+		events.Obstacle{Node: "nyc", Code: events.ObstacleDown},
+		events.Obstacle{Node: "osaka", Code: events.ObstacleNoVote, Status: events.Unknown, Output: "no key"},
+		events.Obstacle{Node: "paris", Code: events.ObstacleNoPlugin, Plugin: "x"},
+		events.Obstacle{Node: "rome", Code: events.ObstacleNoPlugin, Plugin: "x"},
 	)}
 	out := screen(s)
 	for _, want := range []string{

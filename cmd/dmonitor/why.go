@@ -56,17 +56,18 @@ func (c whyCmd) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if c.At != "" { // Which nodes were up in the past isn't stored.
-		k.Nodes = nil
-	}
 	now := a.now()
+	about := k.About(now)
 	if c.At == "" {
 		at = now
 	}
 	var answers []why.Answer
 	queued := evidence.CountQueued(a.ctx, b)
 	for _, check := range checks {
-		known := k.About(check)
+		known := about(check)
+		if c.At != "" { // Which nodes were up in the past isn't stored.
+			known.Nodes = nil
+		}
 		known.Queued = queued
 		ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 		answers = append(answers, why.Explain(evidence.GatherMore(ctx, b, known, check, at.Local(), now)))
@@ -117,6 +118,9 @@ func printAnswers(w io.Writer, answers []why.Answer) {
 func printWhy(w io.Writer, a why.Answer) {
 	a = a.ForPeople()
 	fmt.Fprintf(w, "%s\n\n", a.Answer)
+	if a.State != "" {
+		fmt.Fprintf(w, "state now: %s\n\n", a.State.Word())
+	}
 	if reply := replyLine(a); reply != "" {
 		fmt.Fprintf(w, "%s\n\n", reply)
 	}

@@ -29,15 +29,13 @@ type Known struct {
 	Contributions []events.Contribution // nil: a node has answered
 
 	// From a node, about the checks of which it hasn't sent everything.
-	Others   map[events.CheckState]int
-	listed   []events.ListedChecks
-	since    map[events.Check]time.Time // since when they are suspected; nil: no node has answered
-	outliers []events.Outlier
-	extents  []events.Extent
-	flaky    []events.Finding // only with their outputs
-
-	insiders  map[events.Check][]string
+	Others    map[events.CheckState]int
+	listed    []events.ListedChecks
+	described []events.DescribedCheck
+	outliers  []events.Outlier
+	extents   []events.Extent
 	suggested []events.CheckFrom
+	answered  bool
 }
 
 // Learn asks the nodes, or else reads the logs. The answer has a part of the checks, as the request says.
@@ -70,18 +68,13 @@ func Learn(ctx context.Context, b *bus.Bus, r events.StatesRequest) (Known, erro
 func KnownFrom(s *events.States) Known {
 	k := Known{
 		Catalog: s.Catalog(), Nodes: s.Present, Last: map[events.Check]bus.Committed{}, Overload: s.Dropped, Several: len(s.Present) > 1,
-		Others: s.Others, listed: s.Listed, outliers: s.Outliers, extents: s.Extents, since: map[events.Check]time.Time{},
-		insiders: map[events.Check][]string{}, suggested: s.Suggested,
+		Others: s.Others, listed: s.Listed, outliers: s.Outliers, extents: s.Extents, described: s.Described,
+		suggested: s.Suggested, answered: true,
 	}
 	several := func(from string) { k.Several = k.Several || from != s.Node } // The other node may be down.
 	for i := range s.Described {
 		d := &s.Described[i]
 		several(d.From)
-		k.since[d.Check] = d.Since
-		k.insiders[d.Check] = d.Insiders
-		if d.Flaky != "" {
-			k.flaky = append(k.flaky, events.Finding{Kind: events.FindingFlaky, Check: d.Check, Output: d.Flaky})
-		}
 		if d.Outage != nil {
 			k.Last[d.Check] = bus.Committed{Outage: *d.Outage, Seq: 1}
 		}
@@ -122,29 +115,29 @@ func ReadLogs(ctx context.Context, b *bus.Bus) (k Known, err error) {
 	return k, nil
 }
 
-// About returns what is known about a check, for gathering the rest of the evidence.
-func (k *Known) About(c events.Check) evidence.Known {
-	e := evidence.Known{Catalog: k.Catalog, Nodes: k.Nodes}
-	for _, r := range k.Results {
-		if r.Check == c {
-			e.Latest = append(e.Latest, events.NodeVote{
-				Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Result: r.ID,
-				Elapsed: r.Elapsed, Response: r.Response,
-			})
+// About returns a function that returns what is known about a check, for gathering the rest of the evidence.
+func (k *Known) About(now time.Time) func(events.Check) evidence.Known {
+	judge := k.Board(now).Judgements(now)
+	return func(c events.Check) evidence.Known {
+		e := evidence.Known{Catalog: k.Catalog, Nodes: k.Nodes, Judgement: judge(c).Clone()}
+		for _, r := range k.Results {
+			if r.Check == c {
+				e.Latest = append(e.Latest, events.NodeVote{
+					Node: r.Node, Site: r.Site, Vote: r.Status.Vote(), Status: r.Status, Output: r.Output, Time: r.Time, Result: r.ID,
+					Elapsed: r.Elapsed, Response: r.Response,
+				})
+			}
 		}
+		return e
 	}
-	return e
 }
 
-// Board returns a board with what is known, so that the command line, the API and the page show the same states.
+// Board returns a board with what is known. It shows the states that a node has answered, and judges the checks only if none has.
 func (k *Known) Board(now time.Time) *board.Board {
 	b := board.New()
 	b.Catalog(k.Catalog)
 	for i := range k.Results {
 		b.Result(&k.Results[i].Result, k.Results[i].Time)
-	}
-	for c, nodes := range k.insiders {
-		b.Insiders(c, nodes)
 	}
 	for _, o := range k.Last {
 		b.Outage(&o.Outage)
@@ -152,11 +145,12 @@ func (k *Known) Board(now time.Time) *board.Board {
 	for _, p := range k.Nodes { // They still count as up, however long ago their presence arrived.
 		b.Presence(board.LastPresence{Presence: p, Time: now})
 	}
-	for _, f := range k.flaky {
-		b.Finding(f)
+	for i := range k.described {
+		if d := &k.described[i]; d.Flaky != "" {
+			b.Finding(events.Finding{Kind: events.FindingFlaky, Check: d.Check, Output: d.Flaky})
+		}
 	}
-	b.Others(k.Others)
-	b.SuspectedSince(k.since)
+	b.Answered(k.described, k.Others)
 	return b
 }
 

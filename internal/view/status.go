@@ -106,7 +106,7 @@ func StatusOf(f *Facts, now time.Time) Status {
 	s.catalog = f.Catalog
 	s.Extents = f.extents
 	s.Outliers = f.outliers
-	if fromLogs := f.since == nil; fromLogs {
+	if !f.answered {
 		s.Extents = b.Extents(now)
 		s.Outliers = b.Outliers(&o)
 	}

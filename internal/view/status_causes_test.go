@@ -20,7 +20,7 @@ func TestOneCauseIsOneLine(t *testing.T) {
 	for _, node := range []string{"fra", "nyc", "sgp"} {
 		check, to := events.Check{Host: node + ".test", Test: "https"}, node+"@x"
 		s.Problems = append(s.Problems, NodeProblem{node, events.Problem{Kind: "mail", Text: "no mail server", Recipient: events.EverybodyByMail}})
-		s.Blind = append(s.Blind, board.BlindCheck{Check: check, Agree: 2}.With(board.NoVote("fra", events.Unknown, "no certificate for "+check.Host)))
+		s.Blind = append(s.Blind, board.BlindCheck{Check: check, Agree: 2}.With(events.Obstacle{Node: "fra", Code: events.ObstacleNoVote, Status: events.Unknown, Output: "no certificate for " + check.Host}))
 		s.Failed = append(s.Failed, events.Delivery{Event: events.Opened, Check: check, Recipient: to, Answer: "550 <" + to + "> no", Time: now})
 		s.Nodes = append(s.Nodes, events.Presence{Node: node, Site: node, Withheld: []events.Withheld{{Plugin: "ping", Why: "no right"}}})
 	}
@@ -102,7 +102,7 @@ func TestSlowLeaderIsNoLostMajority(t *testing.T) {
 // Another node would not help a check whose plugin says UNKNOWN. It would help one whose node is down.
 func TestEachBlindCauseHasItsRemedy(t *testing.T) {
 	s := Status{Troubles: []events.Trouble{{Kind: events.TroubleBlind}}}
-	for _, why := range []board.Obstacle{board.NodeDown("nyc"), board.NoVote("fra", events.Unknown, "c.pem has expired")} {
+	for _, why := range []events.Obstacle{{Node: "nyc", Code: events.ObstacleDown}, {Node: "fra", Code: events.ObstacleNoVote, Status: events.Unknown, Output: "c.pem has expired"}} {
 		s.Blind = append(s.Blind, board.BlindCheck{Host: "db", Test: "https", Agree: 2}.With(why))
 	}
 	got := s.blindOnce(time.Now())

@@ -14,6 +14,7 @@ type StatesRequest struct {
 	Wrong   bool   `json:"wrong,omitempty"`   // name none that is OK
 	Open    bool   `json:"open,omitempty"`    // instead of all that: the open outages, as the log has them
 	Ended   bool   `json:"ended,omitempty"`   // with Open: also the ends of the last minutes
+	Memory  bool   `json:"memory,omitempty"`  // instead of all that: the memories, for a reader that has the results
 }
 
 // Validate returns an error if a field breaks the rules.
@@ -54,6 +55,8 @@ type States struct {
 	// Suggested are entries for check_from, if the unusual checks are described: only these nodes have ever reached these private hosts.
 	Suggested []CheckFrom `json:"suggested,omitempty"`
 
+	Memories []Memory `json:"memories,omitempty"` // of the checks that have a silent private address, or a dispute
+
 	Open    []LoggedOutage `json:"open,omitempty"`
 	HasOpen bool           `json:"has_open,omitempty"` // Open is complete; false if the node couldn't read the log
 }
@@ -93,7 +96,9 @@ type DescribedCheck struct {
 	Since  time.Time  `json:"since,omitzero"`   // since when some sites report DOWN, too few for an outage; zero: unknown
 	Flaky  string     `json:"flaky,omitempty"`  // the output of its FindingFlaky; empty: it has none
 
-	// Insiders are the nodes that have reached its private host, if another site never has.
+	// Judgement is the arbiter's answer. An alert has none, and neither has an answer of 1.4.
+	Judgement Judgement `json:"judgement,omitzero"`
+	// Insiders are the nodes that have reached its private host, if another site never has. Beside 1.4, they stand in for the judgement.
 	Insiders []string `json:"insiders,omitempty"`
 }
 
@@ -141,6 +146,7 @@ func (s *States) Add(part *States) {
 	s.Extents = append(s.Extents, part.Extents...)
 	s.Outliers = append(s.Outliers, part.Outliers...)
 	s.Suggested = append(s.Suggested, part.Suggested...)
+	s.Memories = append(s.Memories, part.Memories...)
 	s.Open = append(s.Open, part.Open...)
 	s.HasOpen = s.HasOpen || part.HasOpen
 	for state, n := range part.Others {

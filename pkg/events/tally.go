@@ -2,7 +2,6 @@ package events
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 )
@@ -15,7 +14,7 @@ const (
 	StateDown      CheckState = "down"      // an outage is open
 	StateBlind     CheckState = "blind"     // too few nodes can run it
 	StateSuspected CheckState = "suspected" // a node reports DOWN, and too few agree
-	StatePending   CheckState = "pending"   // no node has run it yet
+	StatePending   CheckState = "pending"   // no node has run it yet, or its job has never reported
 	StateWarning   CheckState = "warning"   // up, and a node reports a warning
 	StateOK        CheckState = "ok"
 )
@@ -23,26 +22,12 @@ const (
 // CheckStates lists every state, the worst first.
 var CheckStates = []CheckState{StateDown, StateBlind, StateSuspected, StatePending, StateWarning, StateOK}
 
-// StateOf returns the state of a check. Down says whether it has an open outage, blind whether too few nodes can run it. Latest has
-// the latest status from each node that is up and runs the check: an absent node's last result says nothing about now.
-func StateOf(down, blind bool, latest []Status) CheckState {
-	reports := func(vote Vote) bool {
-		return slices.ContainsFunc(latest, func(s Status) bool { return s.Vote() == vote })
+// Word returns the state as people read it.
+func (s CheckState) Word() string {
+	if s == StateDown || s == StateOK {
+		return strings.ToUpper(string(s))
 	}
-	switch {
-	case down:
-		return StateDown
-	case blind:
-		return StateBlind
-	case reports(Down):
-		return StateSuspected
-	case !reports(Up):
-		return StatePending
-	case slices.Contains(latest, Warning):
-		return StateWarning
-	default:
-		return StateOK
-	}
+	return string(s)
 }
 
 // Stale reports whether a result of this age says nothing about the check any more: its next three runs are overdue.

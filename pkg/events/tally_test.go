@@ -2,31 +2,6 @@ package events
 
 import "testing"
 
-// Every check has one state: the worst that applies.
-func TestStateOf(t *testing.T) {
-	for _, tc := range []struct {
-		name        string
-		down, blind bool
-		latest      []Status
-		want        CheckState
-	}{
-		{"all nodes report OK", false, false, []Status{OK, OK}, StateOK},
-		{"one node abstains", false, false, []Status{OK, Unknown}, StateOK},
-		{"one node reports a warning", false, false, []Status{OK, Warning}, StateWarning},
-		{"one node reports DOWN: not a warning, though another has one", false, false, []Status{Warning, Fail}, StateSuspected},
-		{"no node has run it", false, false, nil, StatePending},
-		{"no node could judge it yet", false, false, []Status{Unknown}, StatePending},
-		{"too few nodes: an OK from the one that is left is not enough", false, true, []Status{OK}, StateBlind},
-		{"an outage is open, whatever the nodes report since", true, true, []Status{OK}, StateDown},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			if got := StateOf(tc.down, tc.blind, tc.latest); got != tc.want {
-				t.Errorf("%s, want %s", got, tc.want)
-			}
-		})
-	}
-}
-
 // The headline of status and page.
 func TestTallyString(t *testing.T) {
 	for _, tc := range []struct {

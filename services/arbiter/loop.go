@@ -220,7 +220,6 @@ func (a *Arbiter) everySecond(ctx context.Context) {
 		a.gone(ctx, node, false, now)
 	}
 	round.Alone(a.state, a.bus.Alone())
-	round.HasOlderNodes(a.state, a.formats.Oldest() < round.OutsidersFormat)
 	a.backlog.OnDuty = round.OnDuty(a.there.up())
 	a.reportBacklog(a.longestWait(now))
 	a.shareWork(ctx, now)

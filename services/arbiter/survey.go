@@ -49,6 +49,13 @@ func (a *Arbiter) answerStates(ctx context.Context, r events.StatesRequest, send
 	if err != nil || !knows || catalog == nil {
 		return nil
 	}
+	if r.Memory {
+		memories := events.States{Node: a.node}
+		if err := do(func() { memories.Memories = round.Memories(a.state) }); err != nil {
+			return err
+		}
+		return send(&memories, false)
+	}
 	if err := send(&first, true); err != nil {
 		return err
 	}
@@ -150,11 +157,9 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 		if o := c.Outage(); o != nil && s.request.Unusual {
 			open = append(open, fold.Of(o))
 		}
-		is := c.State()
-		if is == events.StateOK && book.Flaky(c.Check) != "" {
-			is = events.StateWarning
-		}
-		s.pending = s.pending || is == events.StatePending
+		j := c.Judgement(book.Flaky(c.Check) != "")
+		s.notePending(&j)
+		is := j.State
 		unusual := is != events.StateOK && is != events.StatePending || s.parents[c.Host] || !s.partial[c.Check].IsZero()
 		switch {
 		case s.request.Unusual && unusual || s.matched[c.Check]:
@@ -208,14 +213,18 @@ func (s *survey) chooseBlind() {
 func (s *survey) describe(state *round.State, checks []events.Check) (all []events.DescribedCheck) {
 	for _, check := range checks {
 		if c, ok := round.StandingOf(state, check, s.now); ok {
-			s.pending = s.pending || c.State() == events.StatePending
-			all = append(all, events.DescribedCheck{
-				Definition: *c.Definition(), Votes: c.Votes(), Outage: c.Outage(), Since: s.partial[check], Flaky: s.book.Flaky(check),
-				Insiders: c.Insiders(),
-			})
+			d := c.Describe(s.book.Flaky(check))
+			d.Since = s.partial[check]
+			s.notePending(&d.Judgement)
+			all = append(all, d)
 		}
 	}
 	return all
+}
+
+// notePending records whether a check lacks results that another arbiter may have.
+func (s *survey) notePending(j *events.Judgement) {
+	s.pending = s.pending || j.State == events.StatePending && !j.AwaitsBeat
 }
 
 func (s *survey) describeAlerts(outages []*events.Outage) (all []events.DescribedCheck) {

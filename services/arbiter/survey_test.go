@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/netip"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -167,4 +169,38 @@ func TestSurveyPrefersBlindChecksThatFail(t *testing.T) {
 	if !slices.Equal(s.described, []events.Check{last}) || s.Others[events.StateBlind] != 9 {
 		t.Errorf("described %v, counted %v", s.described, s.Others)
 	}
+}
+
+// A command prints what the arbiter has judged, and the web page gets what the results don't show.
+func TestArbiterSendsItsJudgementAndMemories(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		b := newLab(t, faketime.Member(t), 2).cluster.Bus(0)
+		c, now := events.Check{Host: "nas", Test: "ssh"}, time.Now()
+		d := events.Definition{Check: c, Plugin: "ssh", Timeout: events.Millis(time.Second), Interval: events.Millis(time.Hour), Agree: 2, Edited: now}
+		if err := b.PutContribution(t.Context(), events.Contribution{Node: "p0", Checks: []events.Definition{d}, Time: now}); err != nil {
+			t.Fatal(err)
+		}
+		startArbiter(t, b, "n0")
+		silence := &events.Probe{Address: netip.MustParseAddr("192.168.7.20"), Failed: events.PhaseConnect, Fault: events.FaultTimeout}
+		var j events.Judgement
+		testkit.Eventually(t, "the arbiter has an outsider", func() bool {
+			for _, r := range []events.Result{{Node: "p0", Status: events.OK}, {Node: "p1", Status: events.Timeout, Probe: silence}} {
+				r.ID, r.Site, r.Check, r.Output, r.Started = events.JobID(c, r.Node, time.Now()), r.Node, c, "said", now
+				if err := b.Publish(&r); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if s, err := b.AskStates(t.Context(), events.StatesRequest{Pattern: c.String()}); err == nil && len(s.Described) == 1 {
+				j = s.Described[0].Judgement
+			}
+			return len(j.Outsiders) > 0
+		})
+		if want := (events.Judgement{State: events.StateOK, Able: []string{"p0", "p1"}, Needed: 2, Outsiders: []string{"p1"}}); !reflect.DeepEqual(j, want) {
+			t.Errorf("got %+v, want %+v", j, want)
+		}
+		s, err := b.AskStates(t.Context(), events.StatesRequest{Memory: true})
+		if want := []events.Memory{{Check: c, Insiders: []string{"p0"}}}; err != nil || !reflect.DeepEqual(s.Memories, want) {
+			t.Errorf("got %+v, %v, want the memories %+v", s, err, want)
+		}
+	})
 }

@@ -50,7 +50,7 @@ func (d *Dashboard) why(r *http.Request) (whyData, error) {
 	}
 	var known evidence.Known
 	d.watch.withBoard(r.Context(), func(b *board.Board) {
-		known = evidence.Known{Catalog: b.Known(), Nodes: b.Present(now), Latest: b.Latest(c, now)}
+		known = evidence.Known{Catalog: b.Known(), Nodes: b.Present(now), Latest: b.Latest(c, now), Judgement: b.Judgements(now)(c)}
 	})
 	ctx, stop := context.WithTimeout(r.Context(), whyWait)
 	defer stop()

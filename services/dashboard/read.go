@@ -222,19 +222,19 @@ func (w *watcher) readLease(ctx context.Context) {
 	})
 }
 
-// askNodes regularly asks all nodes for their problems and for the members of the bus, until ctx ends. It closes asked after the
-// first time. A node that doesn't answer needs no problem here: the board already shows that it is not up.
+// askNodes regularly asks all nodes for their problems, the members of the bus and an arbiter's memories, until ctx ends. It closes asked
+// after the first time. A node that doesn't answer needs no problem here: the board already shows that it is not up.
 func (w *watcher) askNodes(ctx context.Context, asked chan struct{}) {
 	once := sync.OnceFunc(func() { close(asked) })
 	defer once()
 	for ctx.Err() == nil {
-		var both sync.WaitGroup
-		both.Go(func() {
+		var asking sync.WaitGroup
+		asking.Go(func() {
 			if all, err := w.bus.AskHealth(ctx); err == nil {
 				w.update(func(b *board.Board) bool { return b.Health(all) })
 			}
 		})
-		both.Go(func() {
+		asking.Go(func() {
 			if all, err := w.bus.AskMembers(ctx); err == nil {
 				w.update(func(b *board.Board) bool {
 					b.Members(membership(all))
@@ -243,7 +243,12 @@ func (w *watcher) askNodes(ctx context.Context, asked chan struct{}) {
 				})
 			}
 		})
-		both.Wait()
+		asking.Go(func() { // The results don't show who has ever reached a private host.
+			if s, err := w.bus.AskStates(ctx, events.StatesRequest{Memory: true}); err == nil {
+				w.update(func(b *board.Board) bool { return b.Remember(s.Memories) })
+			}
+		})
+		asking.Wait()
 		once()
 		sleep.For(ctx, askEvery)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -333,7 +333,7 @@ func firstOutput(o events.Outage) string {
 	for _, v := range o.Votes {
 		switch first := firstLineOf(v.Output); {
 		case v.Vote != events.Down, first == "":
-		case v.Probe.Unreached() && reach.IsPrivate(v.Probe.Address):
+		case v.Probe.Unreached() && standing.IsPrivate(v.Probe.Address):
 			silence = cmp.Or(silence, first)
 		default:
 			return first

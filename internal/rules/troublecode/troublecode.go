@@ -53,6 +53,15 @@ func OfResult(status events.Status, output string) Code {
 	}
 }
 
+// OfObstacles returns the code for a check that is blind because of these obstacles.
+func OfObstacles(all []events.Obstacle) Code {
+	code := Plain
+	for _, o := range all {
+		code = Merge(code, OfResult(o.Status, o.Output))
+	}
+	return code
+}
+
 // Merge returns the code for a check that is blind for two reasons: the one that people should repair first.
 func Merge(a, b Code) Code {
 	switch {

@@ -38,10 +38,7 @@ func Remedy(t events.Trouble, role events.Role) string {
 
 // Remedy returns what to do about a blind check.
 func (b BlindCheck) Remedy() string {
-	code := troublecode.Plain
-	for _, o := range b.obstacles {
-		code = troublecode.Merge(code, o.code)
-	}
+	code := troublecode.OfObstacles(b.obstacles)
 	return Remedy(events.Trouble{Kind: events.TroubleBlind, Code: string(code)}, events.RoleUnknown)
 }
 
@@ -122,22 +119,10 @@ func blindCauses(all []BlindCheck) (lines []BlindCause) {
 	return lines
 }
 
-// Because returns the end of a sentence about the check. Nodes with the same reason share it: ": fra, nyc are down".
+// Because returns the end of a sentence about the check. Nodes with the same reason share it: ": fra and nyc are down".
 func (b BlindCheck) Because() string {
 	if len(b.obstacles) == 0 {
 		return ""
 	}
-	var reasons []string
-	for _, group := range alike.Groups(b.obstacles, func(o Obstacle) string { return o.one }) {
-		var nodes []string
-		for _, o := range group {
-			nodes = append(nodes, o.node)
-		}
-		reason := group[0].one
-		if len(nodes) > 1 {
-			reason = group[0].many
-		}
-		reasons = append(reasons, strings.Join(nodes, ", ")+" "+reason)
-	}
-	return ": " + strings.Join(reasons, "; ")
+	return ": " + alike.Obstacles(b.obstacles)
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -36,20 +36,23 @@ type Board struct {
 	role     func(node string) events.Role // on the bus
 	silent   []string                      // nodes in nodes.txt that do not answer
 	hidden   []string                      // see Hidden
-	names    map[string]string             // one copy of each name of a node
+	names    map[string]string             // one copy of each name of a node or site
 	listed   []listedHost                  // see hosts
 	unread   bool                          // see NewUnread
 
 	deliveriesUnread bool
 
 	// A command gets these from a node, instead of thousands of definitions and results.
-	others         map[events.CheckState]int
-	suspectedSince map[events.Check]time.Time
+	others  map[events.CheckState]int
+	answers map[events.Check]*events.DescribedCheck
+
+	memories map[events.Check]events.Memory // see Remember
 }
 
 // lastResult is the latest result of one check on one node.
 type lastResult struct {
 	node     string
+	site     string
 	status   events.Status
 	output   string
 	at       time.Time
@@ -58,7 +61,7 @@ type lastResult struct {
 	turns    turns
 
 	awaitsBeat bool // see events.Result
-	reach      reach.Record
+	reach      standing.Reach
 }
 
 // LastPresence is the latest message that a node sent about itself, with the time of its arrival.
@@ -102,14 +105,16 @@ func (b *Board) DeliveriesRead() { b.deliveriesUnread = false }
 // Unread reports whether open outages may be missing.
 func (b *Board) Unread() bool { return b.unread }
 
-// Catalog sets the configured checks. It deletes the results of checks that were removed.
+// Catalog sets the configured checks. It deletes the results of checks that were removed, once their outages have ended.
 func (b *Board) Catalog(c events.Catalog) {
+	open := b.open()
 	for check, results := range b.results {
 		def, still := c.Checks[check]
-		if !still {
+		old, was := b.catalog.Checks[check]
+		if wasRemoved := !still || !was; wasRemoved && !open[check] {
 			delete(b.results, check)
 		}
-		if def.Interval != b.catalog.Checks[check].Interval { // Turns of different lengths can't be compared.
+		if def.Interval != old.Interval { // Turns of different lengths can't be compared.
 			for i := range results {
 				results[i].turns = turns{}
 			}
@@ -128,6 +133,7 @@ func (b *Board) Result(r *events.Result, at time.Time) (turned bool) {
 		return false
 	}
 	now := lastResult{node: b.name(r.Node), status: known(r.Status), output: cutOutput(r.Output), at: at, elapsed: r.Elapsed, response: r.Response}
+	now.site = b.name(cmp.Or(r.Site, r.Node))
 	now.awaitsBeat = r.AwaitsBeat
 	all := b.results[r.Check]
 	i := slices.IndexFunc(all, func(s lastResult) bool { return s.node == r.Node })

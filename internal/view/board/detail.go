@@ -123,9 +123,9 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 		}
 	}
 	d.JustEnded = b.justEnded(c, now)
-	state, up := b.states(now)(c), b.up(now)
-	d.State, d.Warn = stateOf[state], state == events.StateWarning
-	d.NoBeatYet = state == events.StatePending && b.awaitsFirstBeat(c)
+	j, up := b.Judgements(now)(c), b.up(now)
+	d.State, d.Warn = stateOf[j.State], j.State == events.StateWarning
+	d.NoBeatYet = j.AwaitsBeat
 	d.OneNode = b.OneNode(now)
 	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {
 		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}

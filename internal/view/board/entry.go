@@ -37,6 +37,7 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 			open[s.Check] = s
 		}
 	}
+	judge := b.Judgements(now)
 	return func(c events.Check, state Shown) Entry {
 		def := b.catalog.Checks[c]
 		caption, _, _ := strings.Cut(def.Note, "\n")
@@ -44,7 +45,7 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
 			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)), Caption: events.Cut(caption, maxCaption),
 		}
-		l.NoBeatYet = state == Shown(events.StatePending) && b.awaitsFirstBeat(c)
+		l.NoBeatYet = state == Shown(events.StatePending) && judge(c).AwaitsBeat
 		if f, lasts := b.flaky(c); lasts && state == Shown(events.StateWarning) {
 			l.flaky = f.Output
 		}

@@ -145,39 +145,6 @@ var stateOf = map[events.CheckState]State{
 	events.StateDown: Down, events.StateBlind: Blind, events.StateSuspected: Suspected, events.StatePending: Pending, events.StateWarning: OK, events.StateOK: OK,
 }
 
-// states returns a function that returns the state of a check.
-func (b *Board) states(now time.Time) func(events.Check) events.CheckState {
-	open, able, up := b.open(), b.ableSites(now), b.up(now)
-	var latest []events.Status // reused for each check
-	return func(c events.Check) events.CheckState {
-		def, results := b.catalog.Checks[c], b.results[c]
-		latest = latest[:0]
-		for i := range results {
-			s := &results[i]
-			if b.isOverruled(&def, s) {
-				continue
-			}
-			if len(up) == 0 || up[s.node] && def.LooksFrom(s.node) && !def.Stale(now.Sub(s.at)) { // if no node is up, the last known state is shown
-				latest = append(latest, s.status)
-			}
-		}
-		state := events.StateOf(open[c], able(&def) < def.Agree, latest)
-		if _, flaky := b.flaky(c); flaky && state == events.StateOK {
-			return events.StateWarning
-		}
-		if state == events.StateOK && b.awaitsFirstBeat(c) {
-			return events.StatePending
-		}
-		return state
-	}
-}
-
-// awaitsFirstBeat reports whether a check's job has never reported, by the newest result.
-func (b *Board) awaitsFirstBeat(c events.Check) bool {
-	results := b.results[c]
-	return len(results) > 0 && slices.MaxFunc(results, func(x, y lastResult) int { return x.at.Compare(y.at) }).awaitsBeat
-}
-
 // up lists the nodes that are up.
 func (b *Board) up(now time.Time) map[string]bool {
 	up := map[string]bool{}

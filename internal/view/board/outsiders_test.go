@@ -26,7 +26,7 @@ func TestOutsidersRaiseNoSuspicion(t *testing.T) {
 		t.Errorf("when home has reached it: %s", got)
 	}
 	b.Presence(board.LastPresence{Node: "home", Site: "home", Leaving: true, Time: noon})
-	const want = ": fra, nyc have never reached this private host; home is down; DOWN for fra, nyc: no answer"
+	const want = ": fra and nyc have never reached this private host; home is down; DOWN for fra, nyc: no answer"
 	if blind := b.BlindChecks(noon); len(blind) != 1 || blind[0].Because()+blind[0].Fails() != want {
 		t.Errorf("while home is away: %+v", blind)
 	}
@@ -51,6 +51,9 @@ func TestProberIsAway(t *testing.T) {
 
 	saw(b, ssh, "nyc", events.OK, noon.Add(-time.Minute))
 	saw(b, ssh, "fra", events.Fail, noon.Add(time.Second))
+	if !b.Remember([]events.Memory{{Check: ssh, Disputed: true}}) {
+		t.Error("the dispute is no news")
+	}
 	if blind := b.BlindChecks(noon.Add(time.Second)); len(blind) != 2 {
 		t.Errorf("with a host that lets only the prober in: %+v", blind)
 	}

@@ -128,13 +128,14 @@ func (b *Board) OpenOf(host string, now time.Time) Overview {
 // count counts the checks and the nodes, and sets the state and the summary.
 func (b *Board) count(o *Overview, now time.Time) {
 	var tally events.Tally
-	state := b.states(now)
+	judge := b.Judgements(now)
 	for c := range b.catalog.Checks {
-		s := state(c)
+		j := judge(c)
+		s := j.State
 		tally.Add(s)
 		o.Warnings = append(o.Warnings, b.warningsOf(c, s, now)...)
 		if s == events.StateSuspected {
-			o.Suspected = append(o.Suspected, b.suspected(c, now))
+			o.Suspected = append(o.Suspected, b.suspected(c, j.Outsiders, now))
 		}
 	}
 	for s, n := range b.others {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -79,14 +80,14 @@ func (b *Board) recent(now time.Time) func(events.Check) Recent {
 	return func(c events.Check) Recent {
 		def := b.catalog.Checks[c]
 		end, length := b.lastTurn(&def, now), int64(max(def.Interval.Duration(), events.MinInterval))
-		out := make(Recent, RecentTurns)
+		out, latest := make(Recent, RecentTurns), b.appendLatest(nil, c, now)
 		for i := range out {
 			turn := end - int64(RecentTurns-1-i)
 			from, until := time.Unix(0, turn*length), time.Unix(0, (turn+1)*length)
 			down := slices.ContainsFunc(outages[c], func(s *Span) bool {
 				return s.Opened.Before(until) && (s.Closed.IsZero() || turn < end && s.Closed.After(from)) // The last mark shows the present state.
 			})
-			out[i] = b.stateAt(c, &def, turn, down)
+			out[i] = b.stateAt(&def, latest, turn, down)
 		}
 		if last := &out[RecentTurns-1]; *last == events.StateBlind { // Or other nodes haven't run a new check yet.
 			*last = present(c)
@@ -106,31 +107,24 @@ func (b *Board) lastTurn(def *events.Definition, now time.Time) int64 {
 	return cmp.Or(newest, turnOf(def, now))
 }
 
-// stateAt returns the state of a check in a turn.
-func (b *Board) stateAt(c events.Check, def *events.Definition, turn int64, down bool) events.CheckState {
-	var latest []events.Status
-	var able []string // sites
-	whole := true
-	needs := def.Agree
-	for i := range b.results[c] {
-		s := &b.results[c][i]
-		status, since := s.turns.at(turn)
-		whole = whole && since
-		if status == "" {
-			continue
+// stateAt returns the state of a check in a turn. The nodes that have a result in it were up, and had the plugin.
+func (b *Board) stateAt(def *events.Definition, latest []standing.Result, turn int64, down bool) events.CheckState {
+	then := events.Definition{Plugin: def.Plugin, Agree: def.Agree, Fallback: def.Fallback}
+	f := standing.Facts{Def: &then, Latest: slices.Clone(latest), Open: down}
+	results := b.results[def.Check]
+	for i := range results {
+		status, since := results[i].turns.at(turn)
+		r := &f.Latest[i]
+		*r = standing.Result{Node: r.Node, Site: r.Site, Status: status, Reach: r.Reach}
+		r.Reach.Silent = r.Reach.Silent && status.Vote() == events.Down
+		if status != "" {
+			f.Up = append(f.Up, events.Presence{Node: r.Node, Site: r.Site, Plugins: []string{def.Plugin}})
 		}
-		if status.Vote() != events.Down || !b.isOverruled(def, s) {
-			latest = append(latest, status)
-		}
-		if status.Vote() != events.None && slices.Contains(def.Fallback, s.node) {
-			needs = 1
-		}
-		if site := cmp.Or(b.nodes[s.node].Site, s.node); status.Vote() != events.None && !slices.Contains(able, site) {
-			able = append(able, site)
+		if !since { // Older results of that node may not have been read yet.
+			then.Agree = 1
 		}
 	}
-	blind := len(latest) > 0 && len(able) < needs && (whole || len(able) == 0)
-	return events.StateOf(down, blind, latest)
+	return standing.Judge(&f, events.Judgement{}).State
 }
 
 // String counts the states, the worst first: "2 down, 18 ok".

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -36,27 +37,27 @@ func (b *Board) Latest(c events.Check, now time.Time) []events.NodeVote {
 
 // current returns the results that count now. If no node is up, these are the last known ones.
 func (b *Board) current(c events.Check, now time.Time) (all []lastResult) {
-	def, up := b.catalog.Checks[c], b.up(now)
+	f := standing.Facts{Def: new(b.catalog.Checks[c]), Up: b.Present(now), Now: now}
 	for _, r := range b.results[c] {
-		if len(up) == 0 || up[r.node] && def.LooksFrom(r.node) && !def.Stale(now.Sub(r.at)) {
+		if f.IsCurrent(r.node, r.at) {
 			all = append(all, r)
 		}
 	}
 	return all
 }
 
-func (b *Board) suspected(c events.Check, now time.Time) SuspectedCheck {
+func (b *Board) suspected(c events.Check, outsiders []string, now time.Time) SuspectedCheck {
 	s, def := SuspectedCheck{Check: c, Votes: b.Latest(c, now)}, b.catalog.Checks[c]
 	for _, r := range b.current(c, now) {
-		if r.status.Vote() != events.Down {
+		if r.status.Vote() != events.Down || slices.Contains(outsiders, r.node) {
 			continue
 		}
 		if at := r.turns.downSince(r.at, def.Interval.Duration()); s.Since.IsZero() || at.Before(s.Since) {
 			s.Since = at
 		}
 	}
-	if at, known := b.suspectedSince[c]; known {
-		s.Since = at
+	if d := b.answers[c]; d != nil {
+		s.Since = d.Since
 	}
 	if f := b.findings[found{events.FindingPartial, c}]; !f.Since.IsZero() && f.Ended.IsZero() {
 		s.Since = f.Since
@@ -78,9 +79,3 @@ func (t *turns) downSince(at time.Time, interval time.Duration) time.Time {
 	}
 	return at.Add(-time.Duration(first) * interval)
 }
-
-// Others adds to the numbers of checks those that the catalog doesn't have.
-func (b *Board) Others(others map[events.CheckState]int) { b.others = others }
-
-// SuspectedSince sets since when checks have been suspected; the zero time: unknown.
-func (b *Board) SuspectedSince(since map[events.Check]time.Time) { b.suspectedSince = since }

@@ -58,6 +58,8 @@ type Known struct {
 	Nodes   []events.Presence // that are up now
 	Latest  []events.NodeVote // the latest result of each node: with many checks, the log doesn't keep results for long
 
+	Judgement events.Judgement // as it is now
+
 	Queued func() (uint64, error) // from CountQueued, for a caller with several checks; may be nil
 }
 
@@ -76,11 +78,11 @@ func GatherMore(ctx context.Context, b *bus.Bus, k Known, c events.Check, at, no
 	if k.Queued == nil {
 		k.Queued = CountQueued(ctx, b)
 	}
-	g := gathering{&why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes}, b, k.Latest, k.Queued, now}
+	g := gathering{&why.Evidence{Check: c, At: at, Now: now, Nodes: k.Nodes, Judgement: k.Judgement}, b, k.Latest, k.Queued, now}
 	g.gather(ctx, k.Catalog)
 	if open, ok := g.openInTheFuture(); ok { // Its round and its notifications have dates of the same clock.
 		then := open.Time.Add(time.Minute).In(at.Location())
-		g.Evidence = &why.Evidence{Check: c, At: then, Now: then, Nodes: k.Nodes}
+		g.Evidence = &why.Evidence{Check: c, At: then, Now: then, Nodes: k.Nodes, Judgement: k.Judgement}
 		g.gather(ctx, k.Catalog)
 	}
 	return *g.Evidence

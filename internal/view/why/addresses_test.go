@@ -41,17 +41,17 @@ func TestAnswerNamesTheOtherAddress(t *testing.T) {
 	votes := e.Rounds[0].Votes
 	votes[0].Address, votes[1].Address, votes[2].Address = "192.0.2.1", "192.0.2.1", "192.0.2.2"
 	e.Results = nil
-	if got := why.Explain(e).Addresses; got != want {
+	if got := explain(e).Addresses; got != want {
 		t.Errorf("from the round: %q", got)
 	}
 	late := votes[2]
 	votes[2] = events.NodeVote{Node: "sgp", Site: "sgp", Vote: events.None}
 	e.Results = []events.NodeVote{late}
-	if got := why.Explain(e).Addresses; got != want {
+	if got := explain(e).Addresses; got != want {
 		t.Errorf("from a late result: %q", got)
 	}
 	e.Results[0].Time = at(6)
-	if got := why.Explain(e).Addresses; got != "" {
+	if got := explain(e).Addresses; got != "" {
 		t.Errorf("a result from before the outage proves nothing: %q", got)
 	}
 }

@@ -79,7 +79,7 @@ func TestWhyOfAWarning(t *testing.T) {
 		for _, change := range tc.then {
 			change(&e)
 		}
-		got := why.Explain(e)
+		got := explain(e)
 		if !strings.HasPrefix(got.Answer, tc.want) || got.Notified != strings.HasPrefix(tc.want, "notified") {
 			t.Errorf("%s: %s", name, allOf(got))
 		}
@@ -90,13 +90,13 @@ func TestWhyOfAWarning(t *testing.T) {
 func TestWhyAfterTheRulesWereEdited(t *testing.T) {
 	t.Parallel()
 	e := routed(notified(), at(900))
-	if got := allOf(why.Explain(e)); !strings.Contains(got, "since the edit, the rule team=db") || !strings.Contains(got, "at first to "+ops) {
+	if got := allOf(explain(e)); !strings.Contains(got, "since the edit, the rule team=db") || !strings.Contains(got, "at first to "+ops) {
 		t.Errorf("while it is open: %s", got)
 	}
 	closed := e.Outages[0]
 	closed.ID, closed.Event, closed.Time = "o1-closed", events.Closed, at(60)
 	e.Outages = append(e.Outages, closed)
-	if got := allOf(why.Explain(e)); strings.Contains(got, "team=db") || strings.Contains(got, db) || !strings.Contains(got, "\nto "+ops) {
+	if got := allOf(explain(e)); strings.Contains(got, "team=db") || strings.Contains(got, db) || !strings.Contains(got, "\nto "+ops) {
 		t.Errorf("after its end: %s", got)
 	}
 }

@@ -79,6 +79,8 @@ type Answer struct {
 	Outage   string            `json:"outage,omitempty"` // its id
 	Unread   []Source          `json:"unread,omitempty"` // sources that could not be read
 
+	State events.CheckState `json:"state,omitempty"` // of the check; empty if the question is about the past, or about no configured check
+
 	Where  *events.Where  `json:"where,omitempty"`  // nil: the evidence allows no conclusion, or Unread has Diagnoses
 	Traces []events.Trace `json:"traces,omitempty"` // sorted by node
 	Over   bool           `json:"-"`                // the outage has ended, so Where is about the past
@@ -107,6 +109,9 @@ func Explain(e Evidence) Answer {
 	a.Reply = m.reply()
 	a.FailedTries = e.FailedTries.Shown(e.Definition)
 	a.Over = m.closed != nil
+	if e.now() && e.Definition != nil {
+		a.State = e.Judgement.State
+	}
 	if m.round != nil {
 		a.Round = m.round.ID
 	}

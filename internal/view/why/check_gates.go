@@ -1,13 +1,13 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
-	"github.com/dmonitor/dmonitor/internal/base/sent"
 	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/fold"
 	"github.com/dmonitor/dmonitor/pkg/events"
@@ -66,18 +66,15 @@ func (m *incident) checked() Gate {
 	default:
 		why += "; " + alike.Few(silent) + " did not answer in time"
 	}
-	can, cannot := m.ableNodes()
+	can, cannot := m.runners()
 	if m.now() && len(cannot) > 0 {
-		why += "; " + alike.Few(cannot)
+		why += "; " + alike.Obstacles(cannot)
 	}
 	switch {
 	case len(ran) > 0:
 		return Gate{State: Passed, Why: why}
 	case m.now() && len(can) == 0:
-		if len(cannot) == 0 {
-			cannot = []string{"no node is up"}
-		}
-		return Gate{State: Stopped, lead: "not checked", Why: alike.Few(cannot)}
+		return Gate{State: Stopped, lead: "not checked", Why: cmp.Or(alike.Obstacles(cannot), "no node is up")}
 	case m.Idle:
 		return Gate{State: Stopped, lead: "not checked", Why: "it was new, or no node was up"}
 	case m.lacks(Results), m.OldestResult.IsZero(), m.OldestResult.After(m.At.Add(-Reach(m.Definition))):
@@ -121,41 +118,6 @@ func (m *incident) overdue(can []string) string {
 	return strings.Join(parts, "; ")
 }
 
-// ableNodes returns the nodes that can run the check now, and for each other node that should, the reason why it can't.
-func (m *incident) ableNodes() (can, cannot []string) {
-	if m.Definition == nil {
-		return nil, nil
-	}
-	here := map[string]bool{}
-	for _, p := range m.Nodes {
-		here[p.Node] = true
-	}
-	for _, i := range m.Definition.Chosen(m.Nodes, nil) {
-		p := &m.Nodes[i]
-		lacks := m.Definition.Lacks(p.Plugins)
-		if lacks == "" {
-			can = append(can, p.Node)
-			continue
-		}
-		why := p.Node + " has no working plugin check_" + lacks
-		if lacks == sent.OffPlugin {
-			why = p.Node + " leaves it " + sent.WhyOff
-		}
-		for _, w := range p.Withheld {
-			if w.Plugin == lacks {
-				why = "check_" + w.Plugin + " does not work on " + p.Node + aside(w.Why)
-			}
-		}
-		cannot = append(cannot, why)
-	}
-	for _, n := range m.Definition.Nodes {
-		if !here[n] {
-			cannot = append(cannot, n+" is not up")
-		}
-	}
-	return can, cannot
-}
-
 func (m *incident) seen() Gate {
 	for _, v := range m.votes {
 		if v.Vote == events.Down {
@@ -167,7 +129,7 @@ func (m *incident) seen() Gate {
 	}
 	up, none := m.of(events.Up), m.of(events.None)
 	if len(up) == 0 {
-		return m.nothingSeen(none)
+		return m.nothingSeen()
 	}
 	var last time.Time
 	for _, v := range m.cast(events.Up) {
@@ -186,7 +148,7 @@ func (m *incident) seen() Gate {
 		g.Why = fmt.Sprintf("around %s the result of %s was %s", m.clock(m.At), who, result)
 	}
 	if len(none) > 0 {
-		g.Why += "; " + m.couldNotCheck(none)
+		g.Why += "; " + m.couldNotCheck()
 	}
 	warns := m.Flaky || slices.ContainsFunc(m.votes, func(v events.NodeVote) bool { return v.Status == events.Warning })
 	if warns && m.now() {
@@ -214,10 +176,10 @@ func upStatus(up []events.NodeVote) string {
 }
 
 // nothingSeen returns the gate for a time without votes.
-func (m *incident) nothingSeen(none []string) Gate {
+func (m *incident) nothingSeen() Gate {
 	switch {
-	case len(none) > 0:
-		return Gate{State: Unclear, Why: m.couldNotCheck(none), Votes: m.votes}
+	case len(m.of(events.None)) > 0:
+		return Gate{State: Unclear, Why: m.couldNotCheck(), Votes: m.votes}
 	case m.now() || m.lacks(Rounds) || m.lacks(History):
 		return Gate{State: Unclear, Why: "the results are not known"}
 	default:

@@ -19,7 +19,7 @@ func TestWhoTakesTheWarningOfACheck(t *testing.T) {
 		Checks:     map[events.Check]events.Definition{e.Check: {Recipients: []string{"web@example.com"}}},
 		Recipients: []events.Recipient{{Address: "ops@example.com", Operator: true}},
 	}
-	got := why.Explain(e).Gates[slices.Index(why.Names, why.Seen)].Why
+	got := explain(e).Gates[slices.Index(why.Names, why.Seen)].Why
 	if !strings.Contains(got, "its warnings go to ops@example.com in the digest") || !strings.HasSuffix(got, "so they go to the operators") {
 		t.Error(got)
 	}

@@ -30,6 +30,7 @@ type Evidence struct {
 	Recipients   []string           // of the check
 	Catalog      events.Catalog     // says when each of them is notified; empty: at once
 	Nodes        []events.Presence  // that are up now
+	Judgement    events.Judgement   // as it is now, also if the question is about the past
 
 	Results      []events.NodeVote // with the time of their arrival
 	Replies      map[string]string // events.Result.Reply, by the id of the result

@@ -76,7 +76,7 @@ func TestFallbacksAndRounds(t *testing.T) {
 		"and the one after it":                {missedBy(2), "so round 3 of 3 begins at 03:33:10", ""},
 		"the last round":                      {missedBy(3), "everybody has missed the last round, so only reminders ring", "begins at"},
 	} {
-		got := why.Explain(s.e).Gates[7].Why
+		got := explain(s.e).Gates[7].Why
 		if !strings.Contains(got, s.want) || s.not != "" && strings.Contains(got, s.not) {
 			t.Errorf("%s:\n got %s\nwant %s, and not %q", name, got, s.want, s.not)
 		}
@@ -100,7 +100,7 @@ func TestCopiesDoNotMakeUpForCalls(t *testing.T) {
 		"it is acknowledged":      {acknowledged(withKey(), 120), false},
 		"an incident manager":     {withKey(delivery(events.Sent, "pagerduty/ops", "", 9)), false},
 	} {
-		if got := why.Explain(c.e).Gates[7].Why; strings.Contains(got, "UNHEARD") != c.want {
+		if got := explain(c.e).Gates[7].Why; strings.Contains(got, "UNHEARD") != c.want {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

@@ -3,6 +3,7 @@ package why_test
 import (
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/view/board"
 	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -15,6 +16,26 @@ var (
 
 func at(seconds float64) time.Time {
 	return three.Add(time.Duration(seconds * float64(time.Second)))
+}
+
+// explain adds the judgement of the web page's board, unless the evidence has one.
+func explain(e why.Evidence) why.Answer {
+	if e.Definition == nil || e.Judgement.State != "" {
+		return why.Explain(e)
+	}
+	b := board.New()
+	b.Catalog(events.Catalog{Checks: map[events.Check]events.Definition{e.Check: *e.Definition}})
+	for _, p := range e.Nodes {
+		b.Presence(board.LastPresence{Presence: p, Time: e.Now})
+	}
+	for _, v := range e.Results {
+		b.Result(&events.Result{Node: v.Node, Site: v.Site, Check: e.Check, Status: v.Status, Output: v.Output, Probe: v.Probe}, v.Time)
+	}
+	for i := range e.Outages {
+		b.Outage(&e.Outages[i])
+	}
+	e.Judgement = b.Judgements(e.Now)(e.Check)
+	return why.Explain(e)
 }
 
 // calm is the evidence for a check that is up. Three nodes run it every minute, and the question is about 03:00:12.

@@ -65,7 +65,7 @@ func TestWhatBecameOfAWait(t *testing.T) {
 		"too little of it":    {afterOutage(29), "to ops@example.com", "did not wait"},
 		"for may be of later": {edited, "to ops@example.com", "did not wait"},
 	} {
-		a := why.Explain(c.Evidence)
+		a := explain(c.Evidence)
 		if got := a.Answer + "\n" + a.Gates[6].Why; !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("%s: got %s\nwant %q, and not %q", name, got, c.want, c.not)
 		}

@@ -28,7 +28,7 @@ func TestAnOutageThatWaits(t *testing.T) {
 		"boss@example.com is notified after 1 h: due 05:00":                   waiting(),
 		"it was too short: it has to last 1 h (for), and was over after 40 s": short,
 	} {
-		a := why.Explain(e)
+		a := explain(e)
 		if got := a.Answer + "\n" + a.Gates[6].Why; !strings.Contains(got, want) {
 			t.Errorf(" got %s\nwant %s", got, want)
 		}

@@ -14,7 +14,8 @@ var asked = time.Unix(1e9, 0)
 func TestBlindCheckNamesTheNodesThatCannotRunIt(t *testing.T) {
 	t.Parallel()
 	m := incident{Evidence: &Evidence{At: asked, Now: asked, Definition: &events.Definition{Agree: 2, Nodes: []string{"nyc"}}}}
-	if got := m.judged().Why; !strings.HasSuffix(got, "; nyc is not up") {
+	m.Judgement = events.Judgement{Needed: 2, Obstacles: []events.Obstacle{{Node: "nyc", Code: events.ObstacleDown}}}
+	if got := m.judged().Why; !strings.HasSuffix(got, "; nyc is down") {
 		t.Errorf("got %q", got)
 	}
 }

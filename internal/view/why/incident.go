@@ -34,7 +34,7 @@ func choose(e *Evidence) *incident {
 	if m := e.suspicion(all); m != nil {
 		all = append(all, m)
 	}
-	nothing := &incident{Evidence: e, votes: e.resultsAt(e.At), began: e.At, end: e.At}
+	nothing := &incident{Evidence: e, votes: e.withoutOutsiders(e.resultsAt(e.At)), began: e.At, end: e.At}
 	best, nearest := nothing, Around+1
 	for _, m := range all {
 		if d := m.from(e.At); d < nearest || d == nearest && m.began.After(best.began) {
@@ -43,6 +43,10 @@ func choose(e *Evidence) *incident {
 	}
 	if e.now() && best.end.Before(e.At) && (e.lacks(Results) || e.lacks(Rounds)) {
 		return nothing // There may be a newer incident that can't be read.
+	}
+	hadEnoughNodes := best.round != nil && best.round.Able >= best.round.Agree
+	if e.isBlindNow() && best.outage() == "" && hadEnoughNodes {
+		return nothing // That round was before the check became blind.
 	}
 	return best
 }
@@ -110,7 +114,8 @@ func (e *Evidence) suspicion(others []*incident) *incident {
 		during := func(m *incident) bool { // or so shortly before that the outage followed from it
 			return m.outage() != "" && !v.Time.After(m.end) && m.began.Sub(v.Time) <= e.answerTime()
 		}
-		if v.Vote != events.Down || known[v.Result] || slices.ContainsFunc(others, during) {
+		suspects := v.Vote == events.Down && !e.isOutsider(v.Node)
+		if !suspects || known[v.Result] || slices.ContainsFunc(others, during) {
 			continue
 		}
 		m := &incident{Evidence: e, began: v.Time, end: v.Time, again: again}
@@ -118,8 +123,12 @@ func (e *Evidence) suspicion(others []*incident) *incident {
 			found, first = m, v
 		}
 	}
-	if found != nil {
-		found.votes = e.answersTo(first)
+	if found == nil {
+		return nil
+	}
+	found.votes = e.answersTo(first)
+	if len(found.of(events.Up)) > 0 { // Otherwise outsiders second the vote.
+		found.votes = e.withoutOutsiders(found.votes)
 	}
 	return found
 }

@@ -67,7 +67,7 @@ func TestLater(t *testing.T) {
 			"to ops@example.com (there is no rota web, so ops@example.com is notified)",
 		},
 	} {
-		a := why.Explain(s.e)
+		a := explain(s.e)
 		all := a.Answer
 		for _, g := range a.Gates {
 			if g.Name == why.Wanted {
@@ -135,7 +135,7 @@ func TestRules(t *testing.T) {
 		"an acknowledgement":   {sent(notified(), "pagerduty/ops", 300, ack), "pagerduty/ops got the acknowledgement at 03:05:00", "and pagerduty/ops"},
 		"a correction":         {sent(notified(), ops.Address, 60, func(d *events.Delivery) { d.Corrects = "n1" }), "ops@example.com got a correction at 03:01:00", ""},
 	} {
-		a := why.Explain(s.e)
+		a := explain(s.e)
 		all := a.Answer + "\n" + a.Gates[6].Why + "\n" + a.Gates[7].Why
 		if !strings.Contains(all, s.want) || s.not != "" && strings.Contains(all, s.not) {
 			t.Errorf("%s:\n got %s\nwant %s, and not %q", name, all, s.want, s.not)

@@ -13,7 +13,7 @@ func TestEachPersonHasALine(t *testing.T) {
 	t.Parallel()
 	e := missedBy(1)
 	e.Deliveries = append(e.Deliveries, delivery(events.Failed, "gone@x", "550 no such user", 120))
-	a := why.Explain(e).ForPeople()
+	a := explain(e).ForPeople()
 	want := []why.Person{
 		{Name: "ann", Result: why.Reached, Story: "ntfy/ann at 03:00:10 (ok); ann@x at 03:00:31 (250 queued); call/ann failed at 03:00:55 (nobody answered"},
 		{Name: "bob", Result: why.Reached, Story: "ntfy/bob at 03:00:55 (ok); bob@x at 03:01:16"},
@@ -38,7 +38,7 @@ func TestRoundDuringAnOutage(t *testing.T) {
 	e := notified()
 	e.Rounds = append(e.Rounds, round(events.Dismissed, vote("fra", events.Fail, 60), vote("nyc", events.OK, 61)))
 	e.At = at(60)
-	if a := why.Explain(e); !a.Notified {
+	if a := explain(e); !a.Notified {
 		t.Error(a.Answer)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
-	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -18,7 +17,7 @@ func TestReplyOfTheTimeInQuestion(t *testing.T) {
 	e.Diagnosis = &cause.Diagnosis{Outage: "o1", Reply: &cause.Reply{Time: at(7), Text: "first"}}
 	for seconds, want := range map[float64]string{10: "first", 899: "later"} {
 		e.At = at(seconds)
-		if got := why.Explain(e).Reply; got == nil || got.Text != want {
+		if got := explain(e).Reply; got == nil || got.Text != want {
 			t.Errorf("at %v: got %+v, want %q", seconds, got, want)
 		}
 	}
@@ -30,7 +29,7 @@ func TestReplyOfAWarning(t *testing.T) {
 	warning := vote("fra", events.Warning, 5)
 	e.Results = append(e.Results, warning)
 	e.Replies = map[string]string{warning.Result: "no such shelf"}
-	if why.Explain(e).Reply == nil {
+	if explain(e).Reply == nil {
 		t.Error("the answer has no reply")
 	}
 }

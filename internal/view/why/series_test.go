@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/view/why"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -32,7 +31,7 @@ func TestDelaysAddUp(t *testing.T) {
 			Outcome: events.Failed, Answer: "550 no user", Time: at(-600),
 		})
 		e.Remarks = c.remarks
-		if got := fmt.Sprint(why.Explain(e).Gates); !strings.Contains(got, c.want) {
+		if got := fmt.Sprint(explain(e).Gates); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %q", c.name, got, c.want)
 		}
 	}

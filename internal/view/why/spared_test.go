@@ -24,7 +24,7 @@ func TestWhoIsSparedByAParent(t *testing.T) {
 		for _, to := range sentTo {
 			e.Deliveries = append(e.Deliveries, delivery(events.Sent, to, "250 queued", 8))
 		}
-		for _, g := range why.Explain(e).Gates {
+		for _, g := range explain(e).Gates {
 			if g.Name == why.Wanted && g.Why != want || strings.Contains(g.Why, "has waited") {
 				t.Errorf("%s: %q, want %q", g.Name, g.Why, want)
 			}

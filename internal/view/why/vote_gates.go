@@ -1,8 +1,10 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
@@ -15,8 +17,10 @@ import (
 // ability returns how many sites were able to judge the check, how many have to agree, and the names of the able ones, if known. Both
 // numbers are 0 if they aren't stored.
 func (m *incident) ability() (able, agree int, who []string) {
-	who = sitesOf(m.votes, func(v events.NodeVote) bool { return v.Vote != events.None })
+	who = sitesOf(m.votes, func(v events.NodeVote) bool { return v.Status.Vote() != events.None }) // Outsiders can second a vote.
 	switch {
+	case m.isJudgedNow():
+		return len(m.Judgement.Able), m.Judgement.Needed, m.Judgement.Able
 	case m.round != nil:
 		return m.round.Able, m.round.Agree, who
 	case m.opened != nil:
@@ -24,37 +28,13 @@ func (m *incident) ability() (able, agree int, who []string) {
 	case m.Definition == nil:
 		return 0, 0, nil
 	}
-	agree = m.Definition.Agree
-	if m.now() {
-		who = m.ableSites()
-		if len(who) < agree {
-			agree = m.Definition.Needs(m.canVote)
-		}
-		return len(who), agree, who
-	}
 	if b := m.blindAt(m.began); b != nil {
 		return b.Able, b.Agree, who
 	}
 	if len(m.votes) == 0 {
 		return 0, 0, nil
 	}
-	return len(who), agree, who
-}
-
-// ableSites lists the sites that can run the check now, and whose latest result was a vote.
-func (m *incident) ableSites() (who []string) {
-	for _, p := range m.Nodes {
-		if m.canVote(p.Node) && !slices.Contains(who, p.Site) {
-			who = append(who, p.Site)
-		}
-	}
-	return who
-}
-
-// canVote reports whether a node can run the check now, and its latest result was a vote.
-func (m *incident) canVote(node string) bool {
-	can, _ := m.ableNodes()
-	return slices.Contains(can, node) && !slices.Contains(m.of(events.None), node)
+	return len(who), m.Definition.Agree, who
 }
 
 // blindAt returns the entry for the check in the log of troubles at a given time; nil: it wasn't blind.
@@ -98,13 +78,12 @@ func (m *incident) judged() Gate {
 		why = "only " + events.Count(able, m.voter()) + " can run this check"
 	}
 	why += ", and " + m.needed(agree)
-	if m.now() {
-		if _, cannot := m.ableNodes(); len(cannot) > 0 {
-			why += "; " + alike.Few(cannot)
-		}
+	others := m.couldNotCheck()
+	if m.isJudgedNow() {
+		others = alike.Obstacles(m.obstacles())
 	}
-	if none := m.of(events.None); len(none) > 0 {
-		why += "; " + m.couldNotCheck(none)
+	if others != "" {
+		why += "; " + others
 	}
 	return Gate{State: Stopped, lead: "blind", Why: why, Votes: m.votes}
 }
@@ -114,9 +93,25 @@ func (m *incident) voter() string {
 	return events.Voter(events.HaveSites(m.votes) || events.NodesHaveSites(m.Nodes))
 }
 
-// couldNotCheck names the nodes without a vote, and the reason of the first one.
-func (m *incident) couldNotCheck(nodes []string) string {
-	return alike.Few(nodes) + " could not check it" + aside(m.cast(events.None)[0].Output)
+// couldNotCheck names the nodes without a vote, and the reason of the first one. Outsiders have their own. It is empty if all have voted.
+func (m *incident) couldNotCheck() string {
+	var undecided, outsiders, parts []string
+	var output string
+	for _, v := range m.cast(events.None) {
+		if v.Status.Vote() == events.Down { // see withoutOutsiders
+			outsiders = append(outsiders, v.Node)
+		} else {
+			undecided = append(undecided, v.Node)
+			output = cmp.Or(output, v.Output)
+		}
+	}
+	if len(undecided) > 0 {
+		parts = append(parts, alike.Few(undecided)+" could not check it"+aside(output))
+	}
+	if len(outsiders) > 0 {
+		parts = append(parts, alike.Outsiders(outsiders...))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // needed returns how many sites have to agree, for the end of a sentence.
@@ -130,6 +125,8 @@ func (m *incident) agreed() Gate {
 	switch {
 	case m.outage() != "" || m.round != nil && m.round.Verdict == events.DeclaredDown:
 		return Gate{State: Passed, Why: m.whySure(), Votes: m.votes}
+	case m.round != nil && len(witnesses) >= agree: // Some of them were outsiders, and only the arbiter has stored which.
+		return Gate{State: Stopped, Why: m.round.Reason, Votes: m.votes}
 	case m.round != nil:
 		return Gate{State: Stopped, Why: m.whyAlone(witnesses, agree) + m.apart(), Votes: m.votes}
 	case m.Now.Sub(m.began) < m.answerTime() && !m.again:
@@ -163,9 +160,12 @@ func (m *incident) whyAlone(witnesses []string, agree int) string {
 		return fmt.Sprintf("no node reports DOWN any more (%d needed)", agree)
 	}
 	why := fmt.Sprintf("only %s reported DOWN (%s, %d needed)", alike.Few(m.of(events.Down)), events.Count(len(witnesses), m.voter()), agree)
+	if outsiders := slices.DeleteFunc(m.of(events.Down), func(node string) bool { return !m.isOutsider(node) }); len(outsiders) > 0 {
+		why += ", but " + alike.Outsiders(outsiders...)
+	}
 	why += m.whoReportedOK(slices.MinFunc(down, earlier).Time)
-	if none := m.of(events.None); len(none) > 0 {
-		why += "; " + m.couldNotCheck(none)
+	if none := m.couldNotCheck(); none != "" {
+		why += "; " + none
 	}
 	if silent := m.silent(); len(silent) > 0 {
 		why += "; " + alike.Few(silent) + " did not answer in time"
@@ -253,8 +253,10 @@ func (m *incident) committed() Gate {
 				"if two nodes agree, or there is only one, people are notified after %s",
 				fineSpan(events.UncommittedAfter)),
 		}
-	default:
+	case m.round != nil, m.now() && m.Judgement.State == events.StateSuspected:
 		return Gate{State: Stopped, lead: "not notified yet", Why: "the outage is not committed yet"}
+	default:
+		return Gate{State: Stopped, Why: "no outage was declared"}
 	}
 }
 

@@ -21,7 +21,7 @@ func TestWhereOfAnOutage(t *testing.T) {
 		nil: first, {Outage: "o1", Where: later}: later, {Outage: "o1"}: nil, {Outage: "o2", Where: later}: first,
 	} {
 		e.Diagnosis = stored
-		if a := why.Explain(e); a.Where != want || !a.Over {
+		if a := explain(e); a.Where != want || !a.Over {
 			t.Errorf("with %+v: %+v, over: %t", stored, a.Where, a.Over)
 		}
 	}
@@ -43,10 +43,10 @@ func TestWhereForOneNode(t *testing.T) {
 		e := alone()
 		e.At, e.Now, e.Results = at(70), at(70), append(append(e.Results, e.Rounds[0].Votes...), c.then...)
 		e.Diagnosis = &cause.Diagnosis{Time: at(7), Where: &events.Where{Kind: events.WherePath}, Traces: []events.Trace{{Node: "fra"}}}
-		if a := why.Explain(e); (a.Where != nil) != c.shown || (a.Traces != nil) != c.shown {
+		if a := explain(e); (a.Where != nil) != c.shown || (a.Traces != nil) != c.shown {
 			t.Errorf("%s: %+v, %+v", name, a.Where, a.Traces)
 		}
-		if e.At = at(-600); why.Explain(e).Where != nil {
+		if e.At = at(-600); explain(e).Where != nil {
 			t.Errorf("%s: the diagnosis of now explains the past", name)
 		}
 	}

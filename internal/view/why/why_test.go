@@ -25,7 +25,7 @@ func (s scenario) answer() why.Answer {
 	if s.with != nil {
 		s.with(&s.known)
 	}
-	return why.Explain(s.known)
+	return explain(s.known)
 }
 
 // gone is an outage that ended because its check was removed.
@@ -45,7 +45,7 @@ func gone() why.Evidence {
 // A check that was removed while it was down: the answer says so, and that people were notified.
 func TestRemoved(t *testing.T) {
 	t.Parallel()
-	a := why.Explain(gone())
+	a := explain(gone())
 	if !a.Notified || !strings.HasSuffix(a.Gates[len(a.Gates)-1].Why, "; and of the removal at 03:15:01") {
 		t.Errorf("%+v", a.Gates[len(a.Gates)-1])
 	}
@@ -72,7 +72,7 @@ var stopped = []scenario{
 			e.Nodes[0].Plugins = nil
 			e.Nodes[1].Plugins, e.Nodes[1].Withheld = nil, []events.Withheld{{Plugin: "http", Why: "it may not open sockets"}}
 		},
-		why.Checked, "not checked: fra has no working plugin check_http and check_http does not work on nyc (it may not open sockets)",
+		why.Checked, "not checked: fra has no check_http it can run; nyc has no check_http it can run (it may not open sockets)",
 	},
 	{
 		"jobs come too late", calm(), func(e *why.Evidence) { e.Results, e.Nodes[1].Late = nil, 341 },
@@ -115,7 +115,7 @@ var stopped = []scenario{
 			e.Nodes = e.Nodes[:2]
 			e.Results = []events.NodeVote{vote("fra", events.OK, 0), vote("nyc", events.Unknown, 1)}
 		},
-		why.Able, "blind: only fra can run this check, and 2 nodes have to agree; nyc could not check it (UNKNOWN no network here)",
+		why.Able, "blind: only fra can run this check, and 2 nodes have to agree; nyc reports UNKNOWN (no network here)",
 	},
 	{
 		"blind, and the only one sees it down", calm(), func(e *why.Evidence) {
@@ -397,12 +397,12 @@ func TestWhatIsMeant(t *testing.T) {
 		{at(-3000), "notified"}, {at(600), "notified"}, {at(1300), "notified"}, {at(1600), "only sgp"}, {e.Now, "only sgp"},
 	} {
 		e.At = c.at
-		if a := why.Explain(e); !strings.Contains(a.Answer, c.want) {
+		if a := explain(e); !strings.Contains(a.Answer, c.want) {
 			t.Errorf("at %v: %s; want %q", c.at, a.Answer, c.want)
 		}
 	}
 	e.At = at(-4000) // more than an hour before
-	if a := why.Explain(e); a.Outage != "" || a.Round != "" {
+	if a := explain(e); a.Outage != "" || a.Round != "" {
 		t.Errorf("an hour before: %s", a.Answer)
 	}
 }
@@ -413,7 +413,7 @@ func TestSent(t *testing.T) {
 	up := delivery(events.Sent, "ops@example.com", "250 queued", 1201)
 	up.Event = events.Closed
 	e.Deliveries = append(e.Deliveries, up)
-	a := why.Explain(e)
+	a := explain(e)
 	if g := a.Gates[7]; g.Why != "notified ops@example.com at 03:00:08 (250 queued); and of the recovery at 03:20:01" || len(g.Deliveries) != 1 {
 		t.Errorf("%+v", g)
 	}
@@ -423,7 +423,7 @@ func TestSent(t *testing.T) {
 func TestNotWaitedFor(t *testing.T) {
 	e := notified()
 	e.Rounds[0].Votes[2] = events.NodeVote{Node: "sgp", Site: "sgp", Vote: events.None}
-	if g := why.Explain(e).Gates[1]; g.Why != "fra and nyc ran it; sgp was still pending" {
+	if g := explain(e).Gates[1]; g.Why != "fra and nyc ran it; sgp was still pending" {
 		t.Error(g.Why)
 	}
 }
@@ -434,7 +434,7 @@ func TestAllThatCounts(t *testing.T) {
 	short := byAnn
 	short.Until, short.By = at(60), "bob"
 	e.Silences = []events.Silence{short, byAnn, short}
-	a := why.Explain(e)
+	a := explain(e)
 	if g := a.Gates[2]; g.Why != "fra reported DOWN at 03:00:07 (no route to host); nyc too" || len(g.Votes) != 2 {
 		t.Errorf("%+v", g)
 	}
@@ -447,12 +447,12 @@ func TestAllThatCounts(t *testing.T) {
 func TestAcknowledged(t *testing.T) {
 	e := notified()
 	e.Remarks = []events.Remark{{Outage: "o1", Kind: events.Acknowledged, Step: 1, Time: at(300), By: "ann", Reason: "on it"}}
-	a := why.Explain(e)
+	a := explain(e)
 	if g := a.Gates[6]; !a.Notified || g.Why != "to ops@example.com; no reminders since 03:05:00, when ann acknowledged it (on it)" {
 		t.Errorf("%s; %s", a.Answer, g.Why)
 	}
 	e.Remarks = append(e.Remarks, events.Remark{Outage: "o1", Kind: events.Unacknowledged, Step: 1, Time: at(600), By: "bob"})
-	if g := why.Explain(e).Gates[6]; g.Why != "to ops@example.com; reminders again since 03:10:00, when bob undid the acknowledgement" {
+	if g := explain(e).Gates[6]; g.Why != "to ops@example.com; reminders again since 03:10:00, when bob undid the acknowledgement" {
 		t.Errorf("undone: %s", g.Why)
 	}
 }
@@ -478,7 +478,7 @@ func TestAnyEvidence(t *testing.T) {
 				to.Field(field).Set(from.Field(field))
 			}
 		}
-		a := why.Explain(e)
+		a := explain(e)
 		check(t, a, a.Ended, a.Answer)
 		if strings.HasSuffix(a.Answer, ": ") || strings.Contains(a.Answer, "  ") || strings.Contains(a.Answer, ": ;") {
 			t.Errorf("%q of %+v", a.Answer, e)
@@ -496,11 +496,11 @@ func TestOverIsNoAnswerInTheDark(t *testing.T) {
 	over := e.Outages[0]
 	over.Event, over.Time = events.Closed, at(600)
 	e.Outages, e.At, e.Now = append(e.Outages, over), at(1200), at(1200)
-	if a := why.Explain(e); !strings.Contains(a.Answer, "ops@example.com") {
+	if a := explain(e); !strings.Contains(a.Answer, "ops@example.com") {
 		t.Errorf("with all that can be read: %s", a.Answer)
 	}
 	e.Unread, e.Results = []why.Source{why.Results, why.Rounds}, nil
-	if a := why.Explain(e); strings.Contains(a.Answer, "ops@example.com") || !strings.Contains(a.Answer, "can't be") {
+	if a := explain(e); strings.Contains(a.Answer, "ops@example.com") || !strings.Contains(a.Answer, "can't be") {
 		t.Errorf("while nobody can read what was seen: %s", a.Answer)
 	}
 }
@@ -511,7 +511,7 @@ func TestDownJustBeforeAnOutage(t *testing.T) {
 	e := notified()
 	e.At = at(5)
 	e.Results = append(e.Results, vote("fra", events.Fail, 5))
-	if a := why.Explain(e); !a.Notified {
+	if a := explain(e); !a.Notified {
 		t.Errorf("%s", a.Answer)
 	}
 }
@@ -520,7 +520,7 @@ func TestNamesTheFileOfAGroup(t *testing.T) {
 	t.Parallel()
 	e := calm()
 	e.Definition.Group = "web"
-	if got := why.Explain(e).Gates[0].Why; !strings.HasPrefix(got, "by groups.d/web/"+www.Test+" on fra") {
+	if got := explain(e).Gates[0].Why; !strings.HasPrefix(got, "by groups.d/web/"+www.Test+" on fra") {
 		t.Error(got)
 	}
 }

@@ -18,8 +18,9 @@ const ForgetAfter = 24 * time.Hour
 // Outsiders keep no outage open.
 func (c *check) possiblyDown(def *events.Definition, r *round, now time.Time) []string {
 	var votes []events.NodeVote
+	f := c.facts(nil)
 	for _, w := range c.results {
-		if def.LooksFrom(w.node) && !c.isOverruled(w) {
+		if def.LooksFrom(w.node) && !f.IsOverruled(w.node) {
 			votes = append(votes, events.NodeVote{Site: w.site, Vote: c.stance(r, w, now)})
 		}
 	}

@@ -13,7 +13,7 @@
 //     whose last vote was DOWN counts as possibly down until it has not voted for ForgetAfter, or is gone for good (Forgotten).
 //   - A node whose vote turns DOWN starts a round. If that is dismissed, its regular runs start no more while all other sites
 //     pass theirs. Otherwise it backs off. It always starts one if the latest votes of Agree sites are DOWN.
-//   - A site that hears nothing from a private address, and has never reached the host, is an outsider (outsiders.go). Its DOWN vote counts
+//   - A site that hears nothing from a private address, and has never reached the host, is an outsider (package standing). Its DOWN vote counts
 //     only if no site has reached the host, or if one that has votes DOWN and none votes UP. It keeps no outage open. While no site that has
 //     reached the host can run the check, the check is blind.
 //   - If the other sites are remote probers, and their votes are a minute overdue, the site in the definition's Fallback decides alone

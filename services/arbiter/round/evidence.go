@@ -27,7 +27,7 @@ func (t Standing) Evidence(since time.Time) cause.Evidence {
 		}
 		i, ok := c.find(name)
 		switch {
-		case s.obstacle(c, name) != "":
+		case !s.canRun(c, name):
 		case ok && !c.def.Stale(t.now.Sub(c.results[i].arrived)):
 			e.Votes = append(e.Votes, c.results[i].asVote())
 		case c.def.Sites == 0:

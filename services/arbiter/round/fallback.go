@@ -52,19 +52,11 @@ func (s *State) found(f *events.Finding, now time.Time) {
 // isNode reports whether a name belongs to the site that may decide alone, and not to a remote prober.
 func (c *check) isNode(name string) bool { return slices.Contains(c.def.Fallback, name) }
 
-// needs returns how many sites must be able to run the check, or it is blind. Suppose a host lets only the prober in: then the node's
-// failure is no news when the prober goes away, and the check is blind.
-func (s *State) needs(c *check) int {
-	if c.disputed {
-		return c.def.Agree
-	}
-	return c.def.Needs(func(node string) bool { return s.canRun(c, node) })
-}
-
 // inForce returns the definition by which a round would be decided now. Once the probers' votes are overdue, it leaves them out.
 func (s *State) inForce(c *check) *events.Definition {
 	due := c.proberVoted.Add(c.def.Interval.Duration() + c.def.Timeout.Duration())
-	if s.now.Sub(due) < proberWait || s.needs(c) == c.def.Agree {
+	areOverdue := len(c.def.Fallback) > 0 && s.now.Sub(due) >= proberWait
+	if !areOverdue || s.judgement(c).Needed == c.def.Agree {
 		return c.def
 	}
 	alone := *c.def

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -33,7 +33,7 @@ type lastResult struct {
 	vote        events.Vote // the last that was up or down; empty: none so far
 	voted       time.Time   // when that arrived
 	sinceOpened bool        // the vote is from the round that opened the outage, or later
-	reach       reach.Record
+	reach       standing.Reach
 
 	misses     int       // rounds in a row that this node started with this vote and that were dismissed
 	quietUntil time.Time // until then the vote alone starts no round

@@ -2,13 +2,10 @@ package round
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
-	"github.com/dmonitor/dmonitor/internal/rules/alike"
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
 	"github.com/dmonitor/dmonitor/internal/rules/troublecode"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -50,15 +47,14 @@ func (s *State) updateBlindOf(name string, now time.Time) {
 
 // updateBlind decides whether a check is blind: too few sites can run it. It is called after each change of that.
 func (s *State) updateBlind(c *check, now time.Time) {
-	able := s.able(c)
-	needs := s.needs(c)
-	switch enough := len(able) >= needs; {
+	j := s.judgement(c)
+	switch enough := !j.TooFew(); {
 	case enough && c.blind:
 		c.blind, c.shortSince = false, time.Time{}
 		s.change(c)
 		s.emit(Decision{
-			Kind: NotBlind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: needs,
-			Reason: fmt.Sprintf("%s can run this check again; %s", phrase.List(able), needed(needs, s.voter())),
+			Kind: NotBlind, Check: c.Check, Votes: c.latestVotes(), Able: len(j.Able), Agree: j.Needed,
+			Reason: fmt.Sprintf("%s can run this check again; %s", phrase.List(j.Able), needed(j.Needed, s.voter())),
 		})
 	case enough:
 		c.shortSince = time.Time{}
@@ -68,8 +64,8 @@ func (s *State) updateBlind(c *check, now time.Time) {
 		c.blind = true
 		s.change(c)
 		s.emit(Decision{
-			Kind: Blind, Check: c.Check, Votes: c.latestVotes(), Able: len(able), Agree: needs,
-			Code: s.blindCode(c), Reason: events.CleanText(s.whyBlind(c, able), events.MaxReason),
+			Kind: Blind, Check: c.Check, Votes: c.latestVotes(), Able: len(j.Able), Agree: j.Needed,
+			Code: troublecode.OfObstacles(j.Obstacles), Reason: events.CleanText(s.whyBlind(c, &j), events.MaxReason),
 		})
 	}
 	s.schedule(c)
@@ -79,7 +75,7 @@ func (s *State) updateBlind(c *check, now time.Time) {
 func (s *State) askable(c *check, def *events.Definition, except string) []*node {
 	var out []*node
 	for _, n := range s.nodes {
-		if n.name != except && def.LooksFrom(n.name) && s.obstacle(c, n.name) == "" {
+		if n.name != except && def.LooksFrom(n.name) && s.canRun(c, n.name) {
 			out = append(out, n)
 		}
 	}
@@ -87,103 +83,10 @@ func (s *State) askable(c *check, def *events.Definition, except string) []*node
 	return out[:min(len(out), events.MaxVotes-1)]
 }
 
-// obstacle returns why a node can't run the check; empty if it can.
-func (s *State) obstacle(c *check, name string) string {
-	n := s.nodes[name]
-	switch {
-	case !c.def.LooksFrom(name):
-		return "does not run this check"
-	case n == nil:
-		return "is down"
-	}
-	if _, ok := slices.BinarySearch(n.plugins, c.def.Plugin); !ok {
-		// The node lists only plugins that it can run. The file may exist without the right to execute it.
-		return "has no check_" + c.def.Plugin + " it can run"
-	}
-	return ""
-}
-
-// obstacles returns the nodes that should run the check but have no result for it, with the reasons, sorted by node.
-func (s *State) obstacles(c *check) []Obstacle {
-	names := map[string]bool{}
-	for name := range s.nodes {
-		names[name] = true
-	}
-	for _, w := range c.results {
-		names[w.node] = true
-	}
-	var out []Obstacle
-	for _, name := range slices.Sorted(maps.Keys(names)) {
-		if !c.def.LooksFrom(name) {
-			continue
-		}
-		reason := s.obstacle(c, name)
-		if i, ok := c.find(name); reason == "" && ok {
-			reason = s.whyNoVote(c, c.results[i])
-		}
-		if reason != "" {
-			out = append(out, Obstacle{Node: name, Reason: reason})
-		}
-	}
-	return out
-}
-
-// whyNoVote returns why a node's latest result says nothing about the check; empty if it does.
-func (s *State) whyNoVote(c *check, w *lastResult) string {
-	switch {
-	case w.undecided():
-		return "reports " + alike.Reported(w.status, firstLine(w.output))
-	case s.lacksInsider(c, w):
-		return reach.Never
-	default:
-		return ""
-	}
-}
-
-// blindCode returns what the latest results say about why a check is blind.
-func (s *State) blindCode(c *check) troublecode.Code {
-	code := troublecode.Plain
-	for _, w := range c.results {
-		if s.obstacle(c, w.node) == "" {
-			code = troublecode.Merge(code, troublecode.OfResult(w.status, w.output))
-		}
-	}
-	return code
-}
-
-// able returns the sites that can run the check: at least one of their nodes can, and its latest result, if there is one, is not
-// undecided. If only some sites run the check regularly and none of them can, there are none: nobody would notice that it is down.
-func (s *State) able(c *check) []string {
-	if c.def.Sites > 0 && !s.isWatched(c) {
-		return nil
-	}
-	var sites []string
-	for _, n := range s.nodes {
-		if !slices.Contains(sites, n.site) && s.canRun(c, n.name) {
-			sites = append(sites, n.site)
-		}
-	}
-	slices.Sort(sites)
-	return sites
-}
-
+// canRun reports whether a node is up, runs the check, and has its plugin.
 func (s *State) canRun(c *check, name string) bool {
-	if s.obstacle(c, name) != "" {
-		return false
-	}
-	i, ok := c.find(name)
-	return !ok || !c.results[i].undecided() && !s.lacksInsider(c, c.results[i])
-}
-
-// isWatched reports whether one of the nodes that run the check regularly can do so.
-func (s *State) isWatched(c *check) bool {
-	if s.up == nil {
-		for _, n := range s.nodes {
-			s.up = append(s.up, events.Presence{Node: n.name, Site: n.site, Plugins: n.plugins})
-		}
-		slices.SortFunc(s.up, func(a, b events.Presence) int { return compareNames(a.Node, b.Node) })
-	}
-	return slices.ContainsFunc(c.def.Chosen(s.up, nil), func(i int) bool { return s.canRun(c, s.up[i].Node) })
+	n := s.nodes[name]
+	return n != nil && c.def.LooksFrom(name) && c.def.Lacks(n.plugins) == ""
 }
 
 // latestVotes returns the latest result of each node as a vote.

@@ -87,7 +87,7 @@ func (s *State) countAble(c *check, r *round) int {
 		return 1
 	}
 	sites := map[string]bool{}
-	for _, site := range s.able(c) {
+	for _, site := range s.judgement(c).Able {
 		sites[site] = true
 	}
 	for _, v := range r.votes {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/phrase"
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -106,17 +106,10 @@ func whyDismissed(s *State, c *check, r *round, now time.Time) string {
 	}
 	down, sites := r.nodes(events.Down), events.Sites(r.votes, events.Down)
 	why := "only " + report(down, "DOWN")
-	var outsiders []string
-	for _, v := range r.votes {
-		if c.isOutsidersVote(v) && c.hasInsider() {
-			outsiders = append(outsiders, v.Node)
-		}
-	}
+	f, outsiders := c.facts(nil), c.outsidersIn(r.votes)
 	switch {
-	case len(outsiders) == 1:
-		why += ", but " + outsiders[0] + " " + reach.Never
-	case len(outsiders) > 1:
-		why += ", but " + phrase.List(outsiders) + " " + reach.NeverMany
+	case len(outsiders) > 0 && f.HasInsider():
+		why += ", but " + alike.Outsiders(outsiders...)
 	case len(down) == 0:
 		why = "no node reports DOWN any more"
 	case len(down) > len(sites):
@@ -191,17 +184,18 @@ func whyRemoved(missing time.Time, group string) string {
 }
 
 // whyBlind returns which sites can run the check, and for the other nodes why they can't.
-func (s *State) whyBlind(c *check, able []string) string {
+func (s *State) whyBlind(c *check, j *events.Judgement) string {
 	can := "no node can run this check"
 	switch {
-	case len(able) > 0:
-		can = "only " + phrase.List(able) + " can run this check"
+	case len(j.Able) > 0:
+		can = "only " + phrase.List(j.Able) + " can run this check"
 	case c.def.Sites > 0:
 		can = fmt.Sprintf("none of the %s that should run this check can", events.Count(c.def.Sites, s.voter()))
 	}
-	parts := []string{can, needed(s.needs(c), s.voter())}
-	for _, o := range s.obstacles(c) {
-		parts = append(parts, o.Node+" "+o.Reason)
+	parts := []string{can, needed(j.Needed, s.voter())}
+	for _, o := range j.Obstacles {
+		o.Output = firstLine(o.Output) // The reason is cut, and has to have room for all nodes.
+		parts = append(parts, alike.Obstacle(o))
 	}
 	return strings.Join(parts, "; ")
 }

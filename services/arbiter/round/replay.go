@@ -68,7 +68,7 @@ func (s *State) commit(d Decision, now time.Time) *events.Round {
 // restore returns the state of the arbiter when the round started, as far as it concerns the check.
 func (t *tape) restore(by string) *State {
 	s := New(by)
-	s.older = !t.Outsiders
+	s.countsEveryVote = !t.Outsiders
 	for _, n := range t.Nodes {
 		s.nodes[n.Node] = n.node(t.Def)
 	}

@@ -26,12 +26,13 @@ func Unusual(s *State, also func(events.Check) bool) iter.Seq[Reports] {
 			}
 			r := Reports{Check: name, Interval: c.def.Interval.Duration(), Agree: s.inForce(c).Agree, Open: c.outage != nil}
 			r.Results = make([]events.NodeVote, 0, len(c.results))
+			outsiders := s.judgement(c).Outsiders
 			for _, w := range c.results {
-				if c.def.LooksFrom(w.node) && !c.isOverruled(w) {
+				if c.def.LooksFrom(w.node) && !slices.Contains(outsiders, w.node) {
 					r.Results = append(r.Results, w.asVote())
 				}
 			}
-			if len(r.Results) == 1 && slices.ContainsFunc(c.results, c.isOverruled) { // No second node will ever see a warning.
+			if len(r.Results) == 1 && len(outsiders) > 0 { // No second node will ever see a warning.
 				r.Agree = 1
 			}
 			if !yield(r) {

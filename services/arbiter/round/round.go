@@ -46,7 +46,7 @@ func (r *round) now(now time.Time) time.Time {
 // one lately, or it is blocked. Other nodes' DOWN votes start rounds at once, in which this node's votes count. If the latest results
 // of enough sites are DOWN, this node's vote starts a round, too.
 func (s *State) startOpeningRound(c *check, w *lastResult, r *events.Result, now time.Time) {
-	if c.isOverruled(w) && c.def.Sites == 0 {
+	if f := c.facts(nil); f.IsOverruled(w.node) && c.def.Sites == 0 {
 		return // The insiders run the check regularly, and start a round when it fails.
 	}
 	// If a mailer has all nodes run a parent's check, a blocked node may answer first. Without a round, its vote would be lost.
@@ -68,7 +68,7 @@ func (s *State) isBlocked(c *check, w *lastResult, now time.Time) bool {
 	if w.misses == 0 {
 		return false
 	}
-	others := slices.DeleteFunc(s.able(c), func(site string) bool { return site == w.site })
+	others := slices.DeleteFunc(s.judgement(c).Able, func(site string) bool { return site == w.site })
 	for _, site := range others {
 		if !c.passesRegularly(site, now) {
 			return false
@@ -88,7 +88,7 @@ func (c *check) passesRegularly(site string, now time.Time) bool {
 func (s *State) downSites(c *check) []string {
 	var votes []events.NodeVote
 	for _, w := range c.results {
-		if w.vote != "" && s.obstacle(c, w.node) == "" {
+		if w.vote != "" && s.canRun(c, w.node) {
 			votes = append(votes, events.NodeVote{Site: w.site, Vote: w.vote})
 		}
 	}

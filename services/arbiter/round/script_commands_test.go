@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
@@ -37,7 +38,6 @@ var commands = map[string]func(*script, []string){
 	"restart":  (*script).restart,
 	"off":      (*script).switchOff,
 	"show":     (*script).show,
-	"older":    func(s *script, w []string) { round.HasOlderNodes(s.state, w[0] == "yes") },
 	"wait":     func(*script, []string) {},
 }
 
@@ -280,6 +280,7 @@ func (s *script) deliver(w []string) {
 // last results. The script has to list the nodes again.
 func (s *script) restart([]string) {
 	s.state = round.New("arbiter")
+	s.heard = newOverheard()
 	for _, name := range sortedKeys(s.log) {
 		s.apply(s.log[name])
 	}
@@ -330,10 +331,10 @@ func (s *script) show(w []string) {
 	}
 	text := fmt.Sprintf("    %s, able %v, last words %s", v.Condition, v.Able, votes(v.Words))
 	for _, o := range v.Obstacles {
-		text += fmt.Sprintf(", %s %s", o.Node, o.Reason)
+		text += ", " + alike.Obstacle(o)
 	}
 	if t, ok := round.StandingOf(s.state, v.Check, s.now); ok && len(t.Insiders()) > 0 {
-		text += fmt.Sprintf(", insiders %v, shown as %s", t.Insiders(), t.State())
+		text += fmt.Sprintf(", insiders %v, shown as %s", t.Insiders(), t.Judgement(false).State)
 	}
 	if v.Blind {
 		text += ", blind"

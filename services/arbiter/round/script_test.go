@@ -18,7 +18,7 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write what the state machine answers into testdata; commit only what you understand")
 
 // TestScripts plays testdata/*.txt. A line is a time and an input; the indented lines below it are the decisions that follow.
-// testdata/README.md explains the commands.
+// testdata/README.md explains the commands. After each line, all who show a state must show the arbiter's.
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) < 20 {
@@ -73,11 +73,12 @@ type script struct {
 	log      map[events.Check]round.Committed // the last event
 	all      []round.Committed
 	seq      uint64
+	heard    overheard
 }
 
 func play(t *testing.T, text string) string {
 	s := &script{
-		t: t, now: start, state: round.New("arbiter"),
+		t: t, now: start, state: round.New("arbiter"), heard: newOverheard(),
 		defs: map[events.Check]events.Definition{}, last: map[string]round.History{}, asked: map[events.Check]string{},
 		proposed: map[events.Check]round.Decision{}, said: map[events.Check]round.Decision{}, log: map[events.Check]round.Committed{},
 	}
@@ -111,6 +112,7 @@ func (s *script) step(line string) {
 		s.t.Fatalf("%q: no such input", line)
 	}
 	command(s, words[2:])
+	s.compareReaders()
 }
 
 func (s *script) ticks(until time.Time) {
@@ -129,8 +131,12 @@ func (s *script) ticks(until time.Time) {
 }
 
 func (s *script) apply(in round.Input) {
+	s.heard.note(in, s.now)
 	for _, d := range round.Apply(s.state, in, s.now) {
 		sameAgain(s.t, d)
+		if d.Ended != nil {
+			s.heard.rounds = append(s.heard.rounds, d.Ended.Round())
+		}
 		if _, tick := in.(round.Tick); tick {
 			fmt.Fprintf(&s.out, "    at %s\n", s.clock())
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -45,36 +46,52 @@ func (t Standing) InRound() bool { return t.check.round != nil }
 // Votes returns the latest result of each node.
 func (t Standing) Votes() []events.NodeVote { return t.check.latestVotes() }
 
-// State returns the state that people see. As on the page, results of nodes that are down don't count, unless all are.
-func (t Standing) State() events.CheckState {
-	c, up := t.check, t.state.nodes
-	latest := make([]events.Status, 0, 8)
-	for _, w := range c.results {
-		if w.status == "" || len(up) > 0 && (up[w.node] == nil || !c.def.LooksFrom(w.node) || c.def.Stale(t.now.Sub(w.arrived))) {
-			continue
-		}
-		if !c.isOverruled(w) {
-			latest = append(latest, w.status)
-		}
-	}
-	return events.StateOf(c.outage != nil, len(up) > 0 && !t.state.enough(c), latest)
+// Judgement returns the state of the check, and who can judge it. flaky says whether it fails again and again. The lists are valid until the next
+// check is judged.
+func (t Standing) Judgement(flaky bool) events.Judgement {
+	return t.state.judgementAt(t.check, t.now, flaky)
 }
 
-// enough reports whether as many sites can run a check as have to agree. It is able without the names of the sites.
-func (s *State) enough(c *check) bool {
-	if c.def.Sites > 0 && !s.isWatched(c) {
-		return false
+// Describe returns the check for a command. flaky is the output of its warning that it fails again and again, if it has one.
+func (t Standing) Describe(flaky string) events.DescribedCheck {
+	d := events.DescribedCheck{Definition: *t.check.def, Votes: t.Votes(), Outage: t.Outage(), Flaky: flaky, Insiders: t.Insiders()}
+	d.Judgement = t.Judgement(flaky != "").Clone()
+	return d
+}
+
+// judgement returns who can judge a check. The lists are valid until the next check is judged.
+func (s *State) judgement(c *check) events.Judgement { return s.judgementAt(c, s.now, false) }
+
+func (s *State) judgementAt(c *check, now time.Time, flaky bool) events.Judgement {
+	f := c.facts(s.spareResults[:0])
+	f.Up = s.presences()
+	f.Now = now
+	f.Flaky = flaky
+	s.spareResults = f.Latest
+	s.spareJudgement = standing.Judge(&f, s.spareJudgement)
+	return s.spareJudgement
+}
+
+// facts returns what is known about the check itself, with its results appended to latest. That is enough to tell insiders from outsiders.
+func (c *check) facts(latest []standing.Result) standing.Facts {
+	latest = slices.Grow(latest, len(c.results))
+	for _, w := range c.results {
+		latest = append(latest, standing.Result{
+			Node: w.node, Site: w.site, Status: w.status, Output: w.output, Arrived: w.arrived, AwaitsBeat: w.awaitsBeat, Reach: w.reach,
+		})
 	}
-	needs := s.needs(c)
-	sites := make([]string, 0, 8)
-	for _, n := range s.nodes {
-		if !slices.Contains(sites, n.site) && s.canRun(c, n.name) {
-			if sites = append(sites, n.site); len(sites) >= needs {
-				return true
-			}
+	return standing.Facts{Def: c.def, Latest: latest, Open: c.outage != nil, Disputed: c.disputed}
+}
+
+// presences returns the nodes that are up, sorted by name.
+func (s *State) presences() []events.Presence {
+	if s.up == nil {
+		for _, n := range s.nodes {
+			s.up = append(s.up, events.Presence{Node: n.name, Site: n.site, Plugins: n.plugins})
 		}
+		slices.SortFunc(s.up, func(a, b events.Presence) int { return compareNames(a.Node, b.Node) })
 	}
-	return false
+	return s.up
 }
 
 // LatestRun is the latest result of a check on one node.

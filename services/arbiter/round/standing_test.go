@@ -36,7 +36,7 @@ func TestStateFollowsTheNodesThatAreUp(t *testing.T) {
 		{"b moves to the site of a", round.NodePresent{Presence: &events.Presence{Node: "b", Site: "a", Plugins: []string{"check_http"}}}, events.StateBlind},
 	} {
 		round.Apply(s, step.input, start)
-		if got := standingOf(t, s).State(); got != step.want {
+		if got := standingOf(t, s).Judgement(false).State; got != step.want {
 			t.Errorf("%s: %s, want %s", step.name, got, step.want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dmonitor/dmonitor/internal/base/moment"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -13,7 +14,6 @@ import (
 type State struct {
 	by         string            // this arbiter's name
 	alone      bool              // see Alone
-	older      bool              // see HasOlderNodes
 	now        time.Time         // of the latest input
 	configured bool              // the configuration has been read
 	nodes      map[string]*node  // that are up
@@ -33,6 +33,12 @@ type State struct {
 	changed    []events.Check // see Changed
 	allChanged bool
 	odd        uint64 // see UnusualChanges
+
+	// countsEveryVote is set only to replay a round that was stored before there were outsiders. Rounds are kept for 92 days.
+	countsEveryVote bool
+
+	spareResults   []standing.Result // these two only spare allocations
+	spareJudgement events.Judgement
 }
 
 // node is a prober that is up.

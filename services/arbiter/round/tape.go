@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -25,7 +25,7 @@ type tape struct {
 	Slept    *tapeSlept        `json:"slept,omitempty"`
 	Inputs   []tapeInput       `json:"inputs"`
 
-	Outsiders bool `json:"outsiders,omitempty"` // no node ran 1.3, so the rule for outsiders held
+	Outsiders bool `json:"outsiders,omitempty"` // the rule for outsiders held; false only in stored rounds of 1.3, and from beside it
 
 	size int // estimated, in bytes
 }
@@ -40,16 +40,16 @@ type tapeNode struct {
 // tapeResult has those parts of a lastResult that matter in a round. The ids of earlier results are not needed: results that
 // arrive twice or were overtaken are not recorded as inputs.
 type tapeResult struct {
-	Node    string        `json:"node"`
-	Site    string        `json:"site"`
-	Status  events.Status `json:"status,omitempty"`
-	Arrived time.Time     `json:"arrived,omitzero"`
-	Live    bool          `json:"live,omitempty"`
-	Vote    events.Vote   `json:"vote,omitempty"`
-	Voted   time.Time     `json:"voted,omitzero"`
-	Since   bool          `json:"since,omitempty"`
-	Awaited uint64        `json:"awaited,omitempty"`
-	Reach   reach.Record  `json:"reach,omitzero"`
+	Node    string         `json:"node"`
+	Site    string         `json:"site"`
+	Status  events.Status  `json:"status,omitempty"`
+	Arrived time.Time      `json:"arrived,omitzero"`
+	Live    bool           `json:"live,omitempty"`
+	Vote    events.Vote    `json:"vote,omitempty"`
+	Voted   time.Time      `json:"voted,omitzero"`
+	Since   bool           `json:"since,omitempty"`
+	Awaited uint64         `json:"awaited,omitempty"`
+	Reach   standing.Reach `json:"reach,omitzero"`
 }
 
 // tapeOutage has those parts of an open outage that matter in a round that may close it.
@@ -84,19 +84,15 @@ type tapeInput struct {
 // that one.
 func (s *State) record(c *check, def *events.Definition, r *events.Result, now time.Time) *tape {
 	t := &tape{Start: now, Def: lean(*def), Nodes: s.tapeNodes(c), LastDown: c.lastDown.Round(0), Slept: s.slept.of(c.Check)}
-	t.Outsiders = !s.older
+	t.Outsiders = !s.countsEveryVote
 	for _, w := range c.results {
 		if w.node == r.Node {
 			w = &s.previous
 		}
-		word := tapeResult{
+		t.Words = append(t.Words, tapeResult{
 			Node: w.node, Site: w.site, Status: w.status, Arrived: t.inRound(w.arrived), Live: w.live, Vote: w.vote,
-			Voted: t.inRound(w.voted), Since: w.sinceOpened, Awaited: w.awaited,
-		}
-		if t.Outsiders || c.hasSilence() { // A node of 1.3 replays no tape with a field that it doesn't know.
-			word.Reach = w.reach
-		}
-		t.Words = append(t.Words, word)
+			Voted: t.inRound(w.voted), Since: w.sinceOpened, Awaited: w.awaited, Reach: w.reach,
+		})
 	}
 	if c.outage != nil {
 		t.Outage = &tapeOutage{Outage: c.outage.Outage, Opened: c.outage.Opened, Round: c.outage.Round}
@@ -167,11 +163,7 @@ func (s *State) tapeNodes(c *check) []tapeNode {
 }
 
 func (n *node) tapeNode(d *events.Definition) tapeNode {
-	able := false
-	if d != nil {
-		_, able = slices.BinarySearch(n.plugins, d.Plugin)
-	}
-	return tapeNode{Node: n.name, Site: n.site, Able: able}
+	return tapeNode{Node: n.name, Site: n.site, Able: d != nil && d.Lacks(n.plugins) == ""}
 }
 
 func (s Slept) of(c events.Check) *tapeSlept {

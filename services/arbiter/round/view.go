@@ -30,7 +30,7 @@ type View struct {
 	Blind      bool
 	Agree      int               // sites needed; 0 if not configured
 	Able       []string          // sites that can run it, sorted
-	Obstacles  []Obstacle        // why nodes that should run it can't, sorted by node
+	Obstacles  []events.Obstacle // why nodes that should run it can't, sorted by node
 	Words      []events.NodeVote // the latest result of each node, sorted by node
 	Seq        uint64            // of the last committed event, 0 if there is none
 	Outage     *events.Outage    // open and committed
@@ -39,13 +39,6 @@ type View struct {
 	Pending    *events.Outage    // decided and not committed yet
 	Since      time.Time         // when Pending was decided
 	Tries      int               // how often Pending was proposed
-}
-
-// Obstacle is the reason why one node can't run a check. Reason is the rest of a sentence that begins with the node's name: "is
-// down", "has no check_x it can run" or "reports UNKNOWN (output of the plugin)".
-type Obstacle struct {
-	Node   string
-	Reason string
 }
 
 // Judges returns how many sites can run a check, and how many are needed. configured is false if it isn't configured. Until a node
@@ -57,7 +50,8 @@ func Judges(s *State, name events.Check) (able, agree int, configured bool) {
 	}
 	for _, w := range c.results {
 		if w.status != "" && !w.undecided() {
-			return len(s.able(c)), s.needs(c), true
+			j := s.judgement(c)
+			return len(j.Able), j.Needed, true
 		}
 	}
 	return 0, c.def.Agree, true
@@ -136,7 +130,10 @@ func (s *State) view(c *check) View {
 		Seq: c.seq, Outage: c.outage,
 	}
 	if c.def != nil {
-		v.Able, v.Agree, v.Obstacles = s.able(c), s.needs(c), s.obstacles(c)
+		j := s.judgement(c).Clone()
+		v.Able = j.Able
+		v.Agree = j.Needed
+		v.Obstacles = j.Obstacles
 	}
 	if c.round != nil {
 		v.Round, v.Votes = c.round.id, slices.Clone(c.round.allVotes())

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dmonitor/dmonitor/internal/rules/reach"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -24,7 +24,7 @@ type peers struct {
 }
 
 func (p *peers) add(probe *events.Probe) {
-	if reach.IsPrivate(probe.Address) { // The way to a VPN's 100.64.0.0/10 may need the uplink, but a reply doesn't prove it.
+	if standing.IsPrivate(probe.Address) { // The way to a VPN's 100.64.0.0/10 may need the uplink, but a reply doesn't prove it.
 		return
 	}
 	port := probe.Port

@@ -1,4 +1,4 @@
-package reach
+package standing
 
 import (
 	"net/netip"
@@ -13,7 +13,7 @@ func failed(address string, phase events.Phase, fault events.Fault) *events.Prob
 
 func TestWhatAFailureShows(t *testing.T) {
 	t.Parallel()
-	silent, reached, nothing := Record{Silent: true}, Record{Reached: true}, Record{}
+	silent, reached, nothing := Reach{Silent: true}, Reach{Reached: true}, Reach{}
 	timeout := func(address string) *events.Probe { return failed(address, events.PhaseConnect, events.FaultTimeout) }
 	noName := &events.Probe{Failed: events.PhaseName, Fault: events.FaultNoName}
 	redirected := timeout("10.0.0.7")
@@ -22,7 +22,7 @@ func TestWhatAFailureShows(t *testing.T) {
 		host   string
 		status events.Status
 		probe  *events.Probe
-		want   Record
+		want   Reach
 	}{
 		"a private address is silent":   {"nas.example.com", events.Timeout, timeout("192.168.7.20"), silent},
 		"so is one of Tailscale":        {"nas", events.Timeout, timeout("100.101.1.2"), silent},
@@ -39,7 +39,7 @@ func TestWhatAFailureShows(t *testing.T) {
 		"its FAIL may be a reply":       {"10.0.0.7", events.Fail, nil, nothing},
 		"its host's name says nothing":  {"nas.example.com", events.Timeout, nil, nothing},
 	} {
-		var got Record
+		var got Reach
 		got.Note(c.host, c.status, c.probe)
 		if got != c.want {
 			t.Errorf("%s: %+v, want %+v", rule, got, c.want)
@@ -49,7 +49,7 @@ func TestWhatAFailureShows(t *testing.T) {
 
 func TestANodeHasReachedAHostForGood(t *testing.T) {
 	t.Parallel()
-	var r Record
+	var r Reach
 	r.Note("10.0.0.7", events.Warning, nil)
 	r.Note("10.0.0.7", events.Timeout, nil)
 	r.Note("10.0.0.7", events.Unknown, nil)

@@ -1,8 +1,4 @@
-// Package reach remembers which nodes have reached a check's host, so that sites outside a private network don't outvote one inside.
-//
-// A rented node hears nothing from 192.168.7.20, whether that host is dead or healthy. A site that hears nothing from a private address,
-// and has never reached the host, is an outsider. The arbiter and the web page both keep a Record for each check and node.
-package reach
+package standing
 
 import (
 	"net/netip"
@@ -12,23 +8,17 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// The rest of a sentence that begins with the name of an outsider, or of several.
-const (
-	Never     = "has never reached this private host"
-	NeverMany = "have never reached this private host"
-)
-
-// Record is what one node's votes on one check have shown.
-type Record struct {
+// Reach is what one node's votes on one check have shown about its way to the host.
+type Reach struct {
 	Reached bool `json:"reached,omitempty"` // it has passed the check, or got a reply of the host; this never becomes false again
 	Silent  bool `json:"silent,omitempty"`  // its last vote is DOWN, because nothing came from a private address
 }
 
 // Note adds a result. host is the address that the files have for the host, or else its name. An abstention changes nothing.
-func (r *Record) Note(host string, status events.Status, p *events.Probe) {
+func (r *Reach) Note(host string, status events.Status, p *events.Probe) {
 	switch status.Vote() {
 	case events.Up:
-		*r = Record{Reached: true}
+		*r = Reach{Reached: true}
 	case events.Down:
 		r.Reached = r.Reached || hasReplied(p)
 		r.Silent = isSilent(host, status, p)

@@ -1,0 +1,64 @@
+package why
+
+import (
+	"slices"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
+
+// The present state of a check, and who can judge it, come with the evidence. This file only fits them into the answer.
+
+// isBlindNow reports whether the question is about now, and the check is blind.
+func (e *Evidence) isBlindNow() bool { return e.now() && e.Judgement.State == events.StateBlind }
+
+// isJudgedNow reports whether the present judgement says who can judge the incident. An outage has stored that itself, and so has a round.
+func (m *incident) isJudgedNow() bool {
+	return m.now() && m.outage() == "" && (m.round == nil || m.isBlindNow())
+}
+
+// isOutsider reports whether a node has never reached the check's private host. Then it hadn't at any earlier time either.
+func (e *Evidence) isOutsider(node string) bool { return slices.Contains(e.Judgement.Outsiders, node) }
+
+// withoutOutsiders turns the DOWN votes of outsiders into abstentions.
+func (e *Evidence) withoutOutsiders(votes []events.NodeVote) []events.NodeVote {
+	for i, v := range votes {
+		if v.Vote == events.Down && e.isOutsider(v.Node) {
+			votes[i].Vote = events.None
+		}
+	}
+	return votes
+}
+
+// obstacles returns why nodes can't judge the check now. A node that has a plugin, and can't run it, says why in its presence.
+func (e *Evidence) obstacles() []events.Obstacle {
+	all := slices.Clone(e.Judgement.Obstacles)
+	for i, o := range all {
+		at := slices.IndexFunc(e.Nodes, func(p events.Presence) bool { return p.Node == o.Node })
+		if o.Code != events.ObstacleNoPlugin || at < 0 {
+			continue
+		}
+		for _, w := range e.Nodes[at].Withheld {
+			if w.Plugin == o.Plugin {
+				all[i].Output = w.Why
+			}
+		}
+	}
+	return all
+}
+
+// runners returns the nodes that run the check regularly now, and the obstacles of those that don't run it at all.
+func (e *Evidence) runners() (nodes []string, idle []events.Obstacle) {
+	if e.Definition == nil {
+		return nil, nil
+	}
+	idle = slices.DeleteFunc(e.obstacles(), func(o events.Obstacle) bool {
+		return o.Code != events.ObstacleDown && o.Code != events.ObstacleNoPlugin
+	})
+	for _, i := range e.Definition.Chosen(e.Nodes, nil) {
+		node := e.Nodes[i].Node
+		if !slices.ContainsFunc(idle, func(o events.Obstacle) bool { return o.Node == node }) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes, idle
+}
