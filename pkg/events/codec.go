@@ -85,16 +85,6 @@ func marshal(m Message) ([]byte, error) {
 	return bytes.TrimSuffix(buf.Bytes(), []byte("\n")), nil
 }
 
-func unmarshal[T any](data []byte, m *T) error {
-	if s, ok := any(m).(*Summaries); ok {
-		if s.parseJSON(data) {
-			return nil
-		}
-		*m = *new(T)
-	}
-	return json.Unmarshal(data, m)
-}
-
 // Decode reads a message that was published on subject. The caller names the type: Decode[events.Result](msg.Subject, msg.Data).
 // The error may wrap ErrVersion, ErrSubject or ErrEvent. No error is worth a retry. If the JSON has a key twice, Decode uses and
 // checks the last value.
@@ -111,7 +101,7 @@ func Decode[T any, P interface {
 		return zero, fmt.Errorf("decode %T: not UTF-8", m)
 	}
 	p := P(&m)
-	if err := unmarshal(data, &m); err != nil {
+	if err := json.Unmarshal(data, &m); err != nil {
 		if v := versionOf(data); v > newestVersion(p) { // A newer version may have changed the type of a field.
 			return zero, fmt.Errorf("decode %T: version %d: %w", m, v, ErrVersion)
 		}
