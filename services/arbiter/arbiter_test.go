@@ -87,12 +87,15 @@ func ready(t *testing.T, a *runningArbiter, c events.Check, nodes int) {
 }
 
 // agreed waits until all arbiters have the same state as the log.
-func agreed(t *testing.T, all []*runningArbiter, c events.Check, want round.Condition, seq uint64) {
+func agreed(t *testing.T, all []*runningArbiter, c events.Check, want events.CheckState, seq uint64) {
 	t.Helper()
 	for _, a := range all {
 		testkit.Eventually(t, "all arbiters believe that it is "+string(want), func() bool {
 			v := a.view(c)
-			return v.Condition == want && v.Seq == seq
+			if want == events.StateDown {
+				return v.Outage != nil && v.Seq == seq
+			}
+			return v.Outage == nil && v.Round == "" && !v.Blind && v.Seq == seq
 		})
 	}
 }
@@ -131,7 +134,7 @@ func openedAndClosedOnce(t *testing.T, cl *bustest.Cluster) {
 	if opened.Event != events.Opened || opened.Check != check || len(opened.Witnesses(events.Down)) != 2 || opened.Reason == "" {
 		t.Fatalf("received %+v", opened.Outage)
 	}
-	agreed(t, all, check, round.IsDown, opened.Seq)
+	agreed(t, all, check, events.StateDown, opened.Seq)
 	wantEvents(t, cl.Bus(0), check, events.Opened)
 
 	l.all(check, events.OK)
@@ -139,7 +142,7 @@ func openedAndClosedOnce(t *testing.T, cl *bustest.Cluster) {
 	if closed.Event != events.Closed || closed.Outage.Outage != opened.Outage.Outage || !closed.Opened.Equal(opened.Opened) {
 		t.Fatalf("received %+v", closed.Outage)
 	}
-	agreed(t, all, check, round.IsUp, closed.Seq)
+	agreed(t, all, check, events.StateOK, closed.Seq)
 	wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)
 	for _, a := range all {
 		if !a.logged("outage opened: ") || !a.logged("outage closed: ") {
@@ -191,10 +194,10 @@ func restartWhileDown(t *testing.T, cl *bustest.Cluster) {
 	catchUp(t, cl)
 	a := startArbiter(t, cl.Bus(0), cl.Name(0))
 	// It reads the log before it does anything else, not only later.
-	for first := a.view(check).Condition; ; first = a.view(check).Condition {
+	for first := a.view(check); ; first = a.view(check) {
 		if time.Since(a.began) < rereadSoon {
-			if first != round.IsDown {
-				t.Errorf("an arbiter that has just started believes that the check is %s", first)
+			if first.Outage == nil {
+				t.Errorf("an arbiter that has just started knows no outage: %+v", first)
 			}
 			break
 		}
@@ -205,7 +208,7 @@ func restartWhileDown(t *testing.T, cl *bustest.Cluster) {
 	first := a.view(check)
 	testkit.Eventually(t, "new results say that it is down", func() bool {
 		v := a.view(check)
-		return v.Condition == round.IsDown && len(v.Words) == 3 && v.Words[0].Time.Sub(first.Words[0].Time) > time.Second
+		return v.Outage != nil && len(v.Words) == 3 && v.Words[0].Time.Sub(first.Words[0].Time) > time.Second
 	})
 	wantEvents(t, cl.Bus(0), check, events.Opened)
 	l.all(check, events.OK)
@@ -244,7 +247,7 @@ func lateWithAnOldView(t *testing.T, cl *bustest.Cluster) {
 	resume()
 	late.awaitProposals(t)
 	seq := last[len(last)-1].Seq
-	agreed(t, []*runningArbiter{late, other}, check, round.IsUp, seq)
+	agreed(t, []*runningArbiter{late, other}, check, events.StateOK, seq)
 	wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)
 }
 
@@ -271,7 +274,7 @@ func logForgets(t *testing.T, cl *bustest.Cluster) {
 	testkit.Eventually(t, "opened", lastIs(cl.Bus(0), check, events.Opened))
 	l.all(check, events.OK)
 	testkit.Eventually(t, "closed", lastIs(cl.Bus(0), check, events.Closed))
-	agreed(t, all, check, round.IsUp, wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)[1].Seq)
+	agreed(t, all, check, events.StateOK, wantEvents(t, cl.Bus(0), check, events.Opened, events.Closed)[1].Seq)
 	dropEvents(t, cl.Bus(0), all, check)
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "opened once more", lastIs(cl.Bus(0), check, events.Opened))
@@ -284,7 +287,7 @@ func logLoses(t *testing.T, cl *bustest.Cluster) {
 	l.all(check, events.Fail)
 	testkit.Eventually(t, "opened", lastIs(cl.Bus(0), check, events.Opened))
 	opened := wantEvents(t, cl.Bus(0), check, events.Opened)[0]
-	agreed(t, all, check, round.IsDown, opened.Seq)
+	agreed(t, all, check, events.StateDown, opened.Seq)
 	dropEvents(t, cl.Bus(0), all, check)
 	testkit.Eventually(t, "the same outage is stored again", func() bool {
 		all[0].wantReread()

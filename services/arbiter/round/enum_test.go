@@ -31,8 +31,8 @@ func TestScriptsShowAll(t *testing.T) {
 			t.Errorf("no script shows the decision %q", k)
 		}
 	}
-	for _, c := range round.Conditions {
-		if !strings.Contains(all.String(), "    "+string(c)+", able") {
+	for _, c := range conditions {
+		if !strings.Contains(all.String(), "    "+c+", able") {
 			t.Errorf("no script shows the condition %q", c)
 		}
 	}

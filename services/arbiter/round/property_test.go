@@ -289,7 +289,7 @@ func (w *world) mustBe(event events.Event, because string) {
 	}
 	for _, a := range w.arbiters {
 		v, ok := viewOf(a.state, theCheck)
-		if !ok || v.Seq != uint64(len(w.log)) || (v.Condition == round.IsDown) != (event == events.Opened) {
+		if !ok || v.Seq != uint64(len(w.log)) || (v.Outage != nil) != (event == events.Opened) {
 			w.t.Fatalf("%s believes %+v, the log has %d events", a.name, v, len(w.log))
 		}
 	}

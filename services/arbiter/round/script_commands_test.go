@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -329,7 +330,7 @@ func (s *script) show(w []string) {
 		s.out.WriteString("    not known\n")
 		return
 	}
-	text := fmt.Sprintf("    %s, able %v, last words %s", v.Condition, v.Able, votes(v.Words))
+	text := fmt.Sprintf("    %s, able %v, last words %s", condition(&v), v.Able, votes(v.Words))
 	for _, o := range v.Obstacles {
 		text += ", " + alike.Obstacle(o)
 	}
@@ -349,6 +350,14 @@ func (s *script) show(w []string) {
 		text += fmt.Sprintf(", %s not written after %d tries", v.Pending.Event, v.Tries)
 	}
 	s.out.WriteString(text + "\n")
+}
+
+// conditions are the first words of "show".
+var conditions = []string{"down", "suspected", "blind", "up"}
+
+// condition returns how far the arbiter has got with a check: to an outage, a round, or a trouble.
+func condition(v *round.View) string {
+	return conditions[slices.Index([]bool{v.Outage != nil, v.Round != "", v.Blind, true}, true)]
 }
 
 // viewOf returns the view of one check; false if the check is unknown.

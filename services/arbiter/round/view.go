@@ -8,26 +8,11 @@ import (
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
-// Condition is the state of a check as an arbiter knows it.
-type Condition string
-
-// The conditions. A check that is down or suspected can be blind as well; see View.Blind.
-const (
-	IsUp        Condition = "up"        // or not checked yet: then there are no Words
-	IsSuspected Condition = "suspected" // there is a current round, or its outage is not committed yet
-	IsDown      Condition = "down"      // an outage is open and committed
-	IsBlind     Condition = "blind"     // too few sites can run it
-)
-
-// Conditions lists every condition.
-var Conditions = []Condition{IsUp, IsSuspected, IsDown, IsBlind}
-
 // View is a copy of what an arbiter knows about one check. Outages are shared, so don't change them.
 type View struct {
 	Check      events.Check
-	Condition  Condition
-	Configured bool // false: removed from the configuration; if it is down, its outage ends after RemovedAfter
-	Blind      bool
+	Configured bool              // false: removed from the configuration; if it is down, its outage ends after RemovedAfter
+	Blind      bool              // too few sites could run it for two intervals
 	Agree      int               // sites needed; 0 if not configured
 	Able       []string          // sites that can run it, sorted
 	Obstacles  []events.Obstacle // why nodes that should run it can't, sorted by node
@@ -140,17 +125,6 @@ func (s *State) view(c *check) View {
 	}
 	if c.pending != nil {
 		v.Pending, v.Since, v.Tries = c.pending.outage, c.pending.since, c.pending.tries
-	}
-	opening := c.round != nil && !c.round.closing
-	switch {
-	case c.outage != nil:
-		v.Condition = IsDown
-	case opening:
-		v.Condition = IsSuspected
-	case c.blind:
-		v.Condition = IsBlind
-	default:
-		v.Condition = IsUp
 	}
 	return v
 }
