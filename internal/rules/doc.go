@@ -7,7 +7,7 @@
 //	sitelist                 finds the websites in a pasted text
 //	beat                     whether the job of a heartbeat check has reported in time
 //	pingsecret               what needs secrets.d/ping, and when a command may create it
-//	reach                    which nodes have reached a private host, so that sites outside don't outvote them
+//	standing                 a check's state, which sites can judge it, and why the others can't
 //	outlier                  finds a node that fails most checks while the others pass them
 //	cause                    where a check breaks: at the name, the path, the host, the port, TLS or the application
 //	paths                    lays out the network traces of several nodes side by side
