@@ -3,8 +3,10 @@
 package upgrade
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -16,13 +18,18 @@ import (
 func storedWebsites(t *testing.T, commit string) {
 	const often = "plugin: tcp\nargs: [-H, 127.0.0.1, -p, \"9\"]\ninterval: 3s\nrecipients: none\n"
 	old := programOf(t, commit)
-	n := startContainer(t, old, map[string]string{
+	n := rig.NewNodes(t, 1, map[string]string{
+		"editors.yaml":        "networks: [127.0.0.1]\n",
+		"people.d/admin":      "role: admin\n",
 		rig.KeyFile:           "",
 		"groups.d/shop/hosts": "stays\nleaves\n",
 		"hosts.d/stays/port":  often,
 		"hosts.d/leaves/port": often,
 		"hosts.d/api/web":     "url: http://127.0.0.1:9/?token=geheim\ninterval: 24h\nrecipients: none\n",
-	})
+	})[0]
+	must(t, os.Remove(filepath.Join(n.Etc(), "nodes.txt")))
+	n.Use(old)
+	n.Start()
 	token := prints(t, n, "creds token admin")
 	prints(t, n, "checks @shop", "leaves/port")
 	add := exec.CommandContext(t.Context(), old, "add", "-", "--no-domains", "--group", "acme")
@@ -33,7 +40,10 @@ func storedWebsites(t *testing.T, commit string) {
 	prints(t, n, "checks @acme", "127.0.0.1/web")
 
 	report := "report @shop --json --month " + thisMonth()
-	prints(t, n, "outages --json", `"leaves"`)
+	tenSeconds := regexp.MustCompile(`"down_ms": \d{5}`)
+	rig.Until(t, "the host has been in the group for long enough to count", func() bool {
+		return tenSeconds.MatchString(prints(t, n, "report leaves --json --month "+thisMonth()))
+	})
 	write(t, n, "groups.d/shop/hosts", "stays\n", 0o644)
 	rig.Until(t, "the host has left the group", func() bool { return !strings.Contains(prints(t, n, "checks @shop"), "leaves") })
 	prints(t, n, report, "stays", "leaves")
