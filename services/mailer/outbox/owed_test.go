@@ -255,6 +255,21 @@ func TestRepairedBeforeTheStart(t *testing.T) {
 	w.want(ann, "WAS DOWN www/ssh")
 }
 
+// An acknowledgement doesn't say that the check is down, so a mailer that has just started sends it without running the check.
+func TestAcknowledgementFromBeforeTheStartWaitsForNoCheck(t *testing.T) {
+	w := newWorld(t, 1, to(pager))
+	w.down(www)
+	w.wait(minute)
+	w.hold(before, sendTo(pager)).once()
+	w.acknowledge(www)
+	w.a.kill()
+	w.wait(hour)
+	w.broken[check(www)] = false
+	w.a.restart()
+	w.wait(10 * second)
+	w.want(pager, "DOWN www/ssh", "ACKNOWLEDGED www/ssh")
+}
+
 // The mailer offers a warning when Covered says that its silence is over; the state has to know until when.
 func TestWarningDuringSilence(t *testing.T) {
 	w := newWorld(t, 1)
