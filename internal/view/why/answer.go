@@ -79,7 +79,7 @@ type Answer struct {
 	Outage   string            `json:"outage,omitempty"` // its id
 	Unread   []Source          `json:"unread,omitempty"` // sources that could not be read
 
-	State events.CheckState `json:"state,omitempty"` // of the check; empty if the question is about the past, or about no configured check
+	State events.CheckState `json:"state,omitempty"` // of the check; empty if the question is about the past, or about no configured check, such as an alert
 
 	Where  *events.Where  `json:"where,omitempty"`  // nil: the evidence allows no conclusion, or Unread has Diagnoses
 	Traces []events.Trace `json:"traces,omitempty"` // sorted by node
@@ -109,7 +109,7 @@ func Explain(e Evidence) Answer {
 	a.Reply = m.reply()
 	a.FailedTries = e.FailedTries.Shown(e.Definition)
 	a.Over = m.closed != nil
-	if e.now() && e.Definition != nil {
+	if e.now() && e.Definition != nil && e.Alert == nil {
 		a.State = e.Judgement.State
 	}
 	if m.round != nil {

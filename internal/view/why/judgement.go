@@ -16,7 +16,7 @@ func (m *incident) isJudgedNow() bool {
 	return m.now() && m.outage() == "" && (m.round == nil || m.isBlindNow())
 }
 
-// isOutsider reports whether a node has never reached the check's private host. Then it hadn't at any earlier time either.
+// isOutsider reports whether a node has never reached the check's private host. That is taken to hold for earlier results, too.
 func (e *Evidence) isOutsider(node string) bool { return slices.Contains(e.Judgement.Outsiders, node) }
 
 // withoutOutsiders turns the DOWN votes of outsiders into abstentions.
@@ -46,13 +46,15 @@ func (e *Evidence) obstacles() []events.Obstacle {
 	return all
 }
 
-// runners returns the nodes that run the check regularly now, and the obstacles of those that don't run it at all.
+// runners returns the nodes that run the check regularly now, and the obstacles of those that don't run it at all. A node that is down may be
+// gone for good, so it counts only if the check names it.
 func (e *Evidence) runners() (nodes []string, idle []events.Obstacle) {
 	if e.Definition == nil {
 		return nil, nil
 	}
 	idle = slices.DeleteFunc(e.obstacles(), func(o events.Obstacle) bool {
-		return o.Code != events.ObstacleDown && o.Code != events.ObstacleNoPlugin
+		isMissed := o.Code == events.ObstacleDown && slices.Contains(e.Definition.Nodes, o.Node)
+		return !isMissed && o.Code != events.ObstacleNoPlugin
 	})
 	for _, i := range e.Definition.Chosen(e.Nodes, nil) {
 		node := e.Nodes[i].Node

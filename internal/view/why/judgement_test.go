@@ -86,3 +86,29 @@ func TestAnswerFitsTheState(t *testing.T) {
 		}
 	}
 }
+
+func TestRetiredNodeIsNotMissed(t *testing.T) {
+	t.Parallel()
+	e := calm()
+	e.Judgement = events.Judgement{
+		State: events.StateOK, Able: []string{"fra", "nyc", "sgp"}, Needed: 2, Obstacles: []events.Obstacle{{Node: "old", Code: events.ObstacleDown}},
+	}
+	if got := explain(e).Gates[1].Why; got != "fra, nyc and sgp run it" {
+		t.Errorf("got %q", got)
+	}
+	e.Definition.Nodes = []string{"fra", "nyc", "old", "sgp"}
+	if got := explain(e).Gates[1].Why; got != "fra, nyc and sgp run it; old is down" {
+		t.Errorf("if the check names it: %q", got)
+	}
+}
+
+// No node judges an alert, so it would always be pending.
+func TestAlertHasNoState(t *testing.T) {
+	t.Parallel()
+	e := calm()
+	e.Alert = &events.Alert{Title: "No orders"}
+	e.Results = nil
+	if got := explain(e).State; got != "" {
+		t.Errorf("got %q", got)
+	}
+}

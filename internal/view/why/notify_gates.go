@@ -171,7 +171,7 @@ func (m *incident) silenced(s *events.Silence) string {
 
 // acknowledgement names the person who acknowledged the outage, which stops reminders, or who undid that.
 func (m *incident) acknowledgement(remarks []events.Remark) string {
-	if m.removed() { // The removal acknowledges it, for mailers of older versions.
+	if m.removed() { // The mailer acknowledges a removed outage itself, and that is no person's act.
 		return ""
 	}
 	if r := events.AcknowledgedBy(m.outage(), remarks); r != nil && !r.Ends.IsZero() && m.closed == nil {
