@@ -11,6 +11,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/bus"
 	"github.com/dmonitor/dmonitor/internal/rules/customer"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/internal/store"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -173,10 +174,10 @@ func (d *Desk) undecided(ctx context.Context, c events.Check) bool {
 	if err != nil || len(one.Described) == 0 {
 		return true
 	}
-	votes := slices.DeleteFunc(one.Described[0].Votes, func(v events.NodeVote) bool {
-		return !slices.ContainsFunc(one.Present, func(p events.Presence) bool { return p.Node == v.Node })
-	})
-	return len(events.Sites(votes, events.Down)) >= one.Described[0].Agree
+	check := &one.Described[0]
+	f := standing.Facts{Def: &check.Definition, Up: one.Present, Now: d.now()}
+	votes := slices.DeleteFunc(check.Votes, func(v events.NodeVote) bool { return !f.IsCurrent(v.Node, v.Time) })
+	return len(events.Sites(standing.Counted(votes, check.Judgement.Outsiders), events.Down)) >= check.Agree
 }
 
 // AddUncommitted adds an event that the arbiters have decided, but can't commit. An outage counts only while its check still fails: no event

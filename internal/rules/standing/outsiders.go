@@ -1,6 +1,10 @@
 package standing
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/dmonitor/dmonitor/pkg/events"
+)
 
 // Suppose the NAS at home has a private address, and two of three nodes are rented. The node at home has reached it, and is an insider.
 // The rented ones hear nothing, and never have: they are outsiders.
@@ -33,6 +37,21 @@ func (f *Facts) IsOutsider(node string) bool {
 
 // IsOverruled reports whether a node is an outsider, and another site knows better.
 func (f *Facts) IsOverruled(node string) bool { return f.IsOutsider(node) && f.HasInsider() }
+
+// Counted returns the latest votes of the nodes with those of outsiders as abstentions, unless they second an insider: another node votes DOWN,
+// and none UP.
+func Counted(latest []events.NodeVote, outsiders []string) []events.NodeVote {
+	counted := slices.Clone(latest)
+	for i, v := range counted {
+		if v.Vote == events.Down && slices.Contains(outsiders, v.Node) {
+			counted[i].Vote = events.None
+		}
+	}
+	if len(events.Sites(counted, events.Down)) > 0 && len(events.Sites(counted, events.Up)) == 0 {
+		return latest
+	}
+	return counted
+}
 
 // overruled appends the nodes that run the check and are overruled, sorted.
 func (f *Facts) overruled(nodes []string) []string {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dmonitor/dmonitor/internal/rules/history/past"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
+	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
 
@@ -34,7 +35,7 @@ func choose(e *Evidence) *incident {
 	if m := e.suspicion(all); m != nil {
 		all = append(all, m)
 	}
-	nothing := &incident{Evidence: e, votes: e.withoutOutsiders(e.resultsAt(e.At)), began: e.At, end: e.At}
+	nothing := &incident{Evidence: e, votes: standing.Counted(e.resultsAt(e.At), e.Judgement.Outsiders), began: e.At, end: e.At}
 	best, nearest := nothing, Around+1
 	for _, m := range all {
 		if d := m.from(e.At); d < nearest || d == nearest && m.began.After(best.began) {
@@ -123,12 +124,8 @@ func (e *Evidence) suspicion(others []*incident) *incident {
 			found, first = m, v
 		}
 	}
-	if found == nil {
-		return nil
-	}
-	found.votes = e.answersTo(first)
-	if len(found.of(events.Up)) > 0 { // Otherwise outsiders second the vote.
-		found.votes = e.withoutOutsiders(found.votes)
+	if found != nil {
+		found.votes = standing.Counted(e.answersTo(first), e.Judgement.Outsiders)
 	}
 	return found
 }

@@ -19,16 +19,6 @@ func (m *incident) isJudgedNow() bool {
 // isOutsider reports whether a node has never reached the check's private host. That is taken to hold for earlier results, too.
 func (e *Evidence) isOutsider(node string) bool { return slices.Contains(e.Judgement.Outsiders, node) }
 
-// withoutOutsiders turns the DOWN votes of outsiders into abstentions.
-func (e *Evidence) withoutOutsiders(votes []events.NodeVote) []events.NodeVote {
-	for i, v := range votes {
-		if v.Vote == events.Down && e.isOutsider(v.Node) {
-			votes[i].Vote = events.None
-		}
-	}
-	return votes
-}
-
 // obstacles returns why nodes can't judge the check now. A node that has a plugin, and can't run it, says why in its presence.
 func (e *Evidence) obstacles() []events.Obstacle {
 	all := slices.Clone(e.Judgement.Obstacles)

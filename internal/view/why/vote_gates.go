@@ -17,7 +17,7 @@ import (
 // ability returns how many sites were able to judge the check, how many have to agree, and the names of the able ones, if known. Both
 // numbers are 0 if they aren't stored.
 func (m *incident) ability() (able, agree int, who []string) {
-	who = sitesOf(m.votes, func(v events.NodeVote) bool { return v.Status.Vote() != events.None }) // Outsiders can second a vote.
+	who = sitesThatVoted(m.votes)
 	switch {
 	case m.isJudgedNow():
 		return len(m.Judgement.Able), m.Judgement.Needed, m.Judgement.Able
@@ -53,9 +53,10 @@ func (e *Evidence) blindAt(at time.Time) (blind *events.BlindCheck) {
 	return blind
 }
 
-func sitesOf(votes []events.NodeVote, which func(events.NodeVote) bool) (out []string) {
+// sitesThatVoted includes outsiders, because they can second a vote.
+func sitesThatVoted(votes []events.NodeVote) (out []string) {
 	for _, v := range votes {
-		if which(v) && v.Status != "" && !slices.Contains(out, v.Site) {
+		if v.Status.Vote() != events.None && !slices.Contains(out, v.Site) {
 			out = append(out, v.Site)
 		}
 	}
@@ -98,7 +99,7 @@ func (m *incident) couldNotCheck() string {
 	var undecided, outsiders, parts []string
 	var output string
 	for _, v := range m.cast(events.None) {
-		if v.Status.Vote() == events.Down { // see withoutOutsiders
+		if v.Status.Vote() == events.Down { // see standing.Counted
 			outsiders = append(outsiders, v.Node)
 		} else {
 			undecided = append(undecided, v.Node)
