@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/dmonitor/dmonitor/internal/faketime"
 	"github.com/dmonitor/dmonitor/internal/testrun/testkit"
@@ -17,10 +18,12 @@ func TestPageTakesInsidersFromTheArbiter(t *testing.T) {
 		s := newStage(t, Options{})
 		nas := events.Check{Host: "nas", Test: "ssh"}
 		s.configure(nas)
-		var remembers atomic.Bool
+		var remembers, isOld atomic.Bool
 		arbiter, err := s.bus.AnswerStates(func(r events.StatesRequest, send func(*events.States, bool) error) error {
 			answer := events.States{Node: "fra"}
-			if r.Memory && remembers.Load() {
+			if isOld.Load() {
+				answer.Present = []events.Presence{{Node: "fra"}}
+			} else if r.Memory && remembers.Load() {
 				answer.Memories = []events.Memory{{Check: nas, Insiders: []string{"home"}}}
 			}
 			return send(&answer, false)
@@ -43,6 +46,9 @@ func TestPageTakesInsidersFromTheArbiter(t *testing.T) {
 		}
 		await(board.Suspected)
 		remembers.Store(true)
+		await(board.Blind)
+		isOld.Store(true)
+		time.Sleep(2 * askEvery)
 		await(board.Blind)
 		s.until("/why/nas/ssh", "State now: blind")
 	})

@@ -244,7 +244,8 @@ func (w *watcher) askNodes(ctx context.Context, asked chan struct{}) {
 			}
 		})
 		asking.Go(func() { // The results don't show who has ever reached a private host.
-			if s, err := w.bus.AskStates(ctx, events.StatesRequest{Memory: true}); err == nil {
+			s, err := w.bus.AskStates(ctx, events.StatesRequest{Memory: true})
+			if err == nil && len(s.Present) == 0 { // An arbiter of 1.4 sends the nodes instead of its memories.
 				w.update(func(b *board.Board) bool { return b.Remember(s.Memories) })
 			}
 		})

@@ -97,7 +97,11 @@ func (t Standing) Insiders() []string {
 // Memories returns what a reader of the latest results needs to judge each check as this arbiter does.
 func Memories(s *State) (all []events.Memory) {
 	for name, c := range s.checks {
-		if c.def != nil && (c.disputed || c.hasSilence()) {
+		if c.def == nil || !c.disputed && !c.hasSilence() {
+			continue
+		}
+		isPlainlyDown := c.outage != nil && !c.disputed && len(s.judgement(c).Outsiders) == 0 // There may be 20,000 of those.
+		if !isPlainlyDown {
 			f := c.facts(nil)
 			all = append(all, events.Memory{Check: name, Insiders: f.Insiders(), Disputed: c.disputed})
 		}

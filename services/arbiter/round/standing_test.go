@@ -147,3 +147,20 @@ func TestUnusualCheckHasTheLatestResultOfEachNode(t *testing.T) {
 		t.Errorf("the results are %q, want %q", got, want)
 	}
 }
+
+// If a whole private network goes dark, the web page needs nothing about its outages.
+func TestPlainOutageNeedsNoMemory(t *testing.T) {
+	s := probedState()
+	silence := privateRuns["silent"].Probe
+	round.Apply(s, probed("1", "a", events.OK, nil), start)
+	round.Apply(s, probed("2", "b", events.OK, nil), start)
+	round.Apply(s, probed("3", "a", events.Timeout, silence), start)
+	if got := round.Memories(s); len(got) != 1 || !slices.Equal(got[0].Insiders, []string{"a", "b"}) {
+		t.Errorf("while it is suspected: %+v", got)
+	}
+	proposal := round.Apply(s, probed("4", "b", events.Timeout, silence), start)[0]
+	round.Apply(s, round.Committed{Outage: proposal.Outage, Seq: 1}, start)
+	if got := round.Memories(s); len(got) > 0 {
+		t.Errorf("while it is down: %+v", got)
+	}
+}
