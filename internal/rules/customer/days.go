@@ -100,7 +100,7 @@ func (m *maker) tallies(c *tracked) map[string]tally {
 			}
 			had, t := interval{one.From, one.Until}, all[date(s.From)]
 			sum := times(had)
-			t.Up += sum.Up + c.upBeforeReturn(one, s)
+			t.Up += sum.Up + c.upBeforeReturn(one, s, m.now)
 			t.Down += sum.Down
 			for id, in := range incidents {
 				if sum.Down > 0 {
@@ -125,12 +125,14 @@ func (t *tally) blame(incident string, down events.Millis) {
 
 // upBeforeReturn returns the up time that a summary seems to have while a member was away, if it left and came back in that period.
 // Suppose a check is paused from 04:00 to 10:00. Its summary doesn't say when, so summary.Within takes it to have run until 18:00.
-// A report counts those six hours, and the page must not lose them.
-func (c *tracked) upBeforeReturn(one member, s *events.Summary) events.Millis {
+// A report counts those six hours, and the page must not lose them. If the summary lacks no time, the host was with another customer instead.
+func (c *tracked) upBeforeReturn(one member, s *events.Summary, now time.Time) events.Millis {
+	end := moment.Earlier(s.From.Add(s.Period.Length()), now)
+	paused := events.Millis(end.Sub(moment.Later(s.From, s.First))) - s.Up - s.Down - s.Silenced - s.Blind
 	for _, earlier := range slices.Backward(c.Members) {
 		hasLeft := earlier.Check == one.Check && earlier.Until.After(s.From) && !earlier.Until.After(one.From)
-		if hasLeft && one.From.Before(s.From.Add(s.Period.Length())) {
-			return summary.Within(*s, earlier.Until, one.From).Up
+		if hasLeft && one.From.Before(end) {
+			return max(min(summary.Within(*s, earlier.Until, one.From).Up, paused), 0)
 		}
 	}
 	return 0

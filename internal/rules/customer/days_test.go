@@ -63,6 +63,13 @@ func TestPageAndReportAgreeAboutAPausedCheck(t *testing.T) {
 			a.move(12, "bolt")
 			a.page(oClock(13))
 		}, 3 * time.Hour},
+		"it isn't paused, but is with another customer in the afternoon": {func(a agency) {
+			a.page(oClock(0))
+			a.move(12, "bolt")
+			a.page(oClock(12))
+			a.move(18, "acme")
+			a.page(oClock(18))
+		}, 23 * time.Hour},
 		"it isn't paused, but is with another customer until the next day": {func(a agency) {
 			a.page(oClock(0))
 			a.move(12, "bolt")
