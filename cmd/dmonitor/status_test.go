@@ -190,7 +190,7 @@ func TestStatusRepeatsNothing(t *testing.T) {
 	)}
 	out := screen(s)
 	for _, want := range []string{
-		"  TROUBLE  " + why + "\n", ": 1 of 2 nodes: fra, nyc are down; osaka reports UNKNOWN (no key); paris, rome have no check_x they can run\n",
+		"  TROUBLE  " + why + "\n", ": 1 of 2 nodes: fra and nyc are down; osaka reports UNKNOWN (no key); paris and rome have no check_x they can run\n",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)

@@ -81,7 +81,7 @@ func ReadInventory(ctx context.Context, b *bus.Bus, pattern string, wrong bool, 
 
 // InventoryOf returns the inventory of what is known.
 func InventoryOf(k *Known, silent []events.Silence, now time.Time) Inventory {
-	i := Inventory{Catalog: k.Catalog, listed: k.listed, Silences: silent, Several: k.Several, Board: k.Board(now)}
+	i := Inventory{Catalog: k.Catalog, listed: k.answer.Listed, Silences: silent, Several: k.Several, Board: k.Board(now)}
 	for _, s := range silent {
 		if s.Until.After(now) { // Each is compared with every check, and a year has many.
 			i.Board.Silence(s)
@@ -94,7 +94,8 @@ func InventoryOf(k *Known, silent []events.Silence, now time.Time) Inventory {
 func (i *Inventory) Checks(pattern string, now time.Time) []CheckRow {
 	condition := func(events.Check) (events.CheckState, *board.Quiet) { return stateUnknown, nil }
 	if i.Board != nil {
-		condition = i.Board.Conditions(now)
+		judge := i.Board.Judgements(now)
+		condition = func(c events.Check) (events.CheckState, *board.Quiet) { return judge(c).State, i.Board.Quiet(c, now) }
 	}
 	size := len(i.Catalog.Checks)
 	for _, l := range i.listed {

@@ -29,13 +29,9 @@ type Known struct {
 	Contributions []events.Contribution // nil: a node has answered
 
 	// From a node, about the checks of which it hasn't sent everything.
-	Others    map[events.CheckState]int
-	listed    []events.ListedChecks
-	described []events.DescribedCheck
-	outliers  []events.Outlier
-	extents   []events.Extent
-	suggested []events.CheckFrom
-	answered  bool
+	Others   map[events.CheckState]int
+	answer   events.States
+	answered bool
 }
 
 // Learn asks the nodes, or else reads the logs. The answer has a part of the checks, as the request says.
@@ -68,8 +64,7 @@ func Learn(ctx context.Context, b *bus.Bus, r events.StatesRequest) (Known, erro
 func KnownFrom(s *events.States) Known {
 	k := Known{
 		Catalog: s.Catalog(), Nodes: s.Present, Last: map[events.Check]bus.Committed{}, Overload: s.Dropped, Several: len(s.Present) > 1,
-		Others: s.Others, listed: s.Listed, outliers: s.Outliers, extents: s.Extents, described: s.Described,
-		suggested: s.Suggested, answered: true,
+		Others: s.Others, answer: *s, answered: true,
 	}
 	several := func(from string) { k.Several = k.Several || from != s.Node } // The other node may be down.
 	for i := range s.Described {
@@ -145,12 +140,12 @@ func (k *Known) Board(now time.Time) *board.Board {
 	for _, p := range k.Nodes { // They still count as up, however long ago their presence arrived.
 		b.Presence(board.LastPresence{Presence: p, Time: now})
 	}
-	for i := range k.described {
-		if d := &k.described[i]; d.Flaky != "" {
+	for i := range k.answer.Described {
+		if d := &k.answer.Described[i]; d.Flaky != "" {
 			b.Finding(events.Finding{Kind: events.FindingFlaky, Check: d.Check, Output: d.Flaky})
 		}
 	}
-	b.Answered(k.described, k.Others)
+	b.Answered(k.answer.Described, k.Others)
 	return b
 }
 

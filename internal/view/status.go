@@ -98,14 +98,14 @@ func StatusOf(f *Facts, now time.Time) Status {
 		Quiet: quietOf(f.Catalog, now), Failed: []events.Delivery{}, Notes: emptyGroups(&f.Catalog), Behind: map[events.Check]events.Check{},
 		FileConflicts: change.FileConflicts(f.Catalog), Copies: copies.Of(f.Members.members), Failing: map[events.Check][]events.NodeVote{},
 	}
-	if len(f.suggested) > 0 {
-		s.Notes = append(s.Notes, suggestCheckFrom(f.suggested))
+	if len(f.answer.Suggested) > 0 {
+		s.Notes = append(s.Notes, suggestCheckFrom(f.answer.Suggested))
 	}
 	s.NodesUp = o.NodesUp
 	s.AllNodes = o.Nodes
 	s.catalog = f.Catalog
-	s.Extents = f.extents
-	s.Outliers = f.outliers
+	s.Extents = f.answer.Extents
+	s.Outliers = f.answer.Outliers
 	if !f.answered {
 		s.Extents = b.Extents(now)
 		s.Outliers = b.Outliers(&o)

@@ -50,8 +50,8 @@ func TestBlindChecksAreCurrent(t *testing.T) {
 		})
 		page := s.until("/", "3 blind")
 		for text, want := range map[string]int{
-			"Too few nodes can run 3 checks": 1, "b/ssh and c/ssh: fra, nyc report UNKNOWN (client.pem has expired)": 1,
-			"a/ssh: fra, nyc report UNKNOWN (wrong clock)": 1, "Repair what the plugin": 1, "long ago": 0, "DMONITOR_AGREE": 0,
+			"Too few nodes can run 3 checks": 1, "b/ssh and c/ssh: fra and nyc report UNKNOWN (client.pem has expired)": 1,
+			"a/ssh: fra and nyc report UNKNOWN (wrong clock)": 1, "Repair what the plugin": 1, "long ago": 0, "DMONITOR_AGREE": 0,
 		} {
 			if got := strings.Count(page, text); got != want {
 				t.Errorf("%q is there %d times, want %d", text, got, want)

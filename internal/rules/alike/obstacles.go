@@ -64,11 +64,24 @@ func predicates(o events.Obstacle) (one, many string) {
 		}
 		return "has no check_" + o.Plugin + " it can run" + line, "have no check_" + o.Plugin + " they can run" + line
 	case events.ObstacleNoVote:
-		what := Reported(o.Status, line)
+		what := reported(o.Status, line)
 		return "reports " + what, "report " + what
 	case events.ObstacleOutsider:
 		return "has never reached this private host", "have never reached this private host"
 	default: // of a newer release
 		return "can't judge it", "can't judge it"
 	}
+}
+
+// reported returns "UNKNOWN (no key)" for a result that is no vote, from the first line of its output. Most plugins begin that line
+// with the status, which isn't repeated.
+func reported(status events.Status, line string) string {
+	word := strings.ToUpper(string(status))
+	if first, rest, _ := strings.Cut(line, " "); strings.TrimSuffix(first, ":") == word {
+		line = strings.TrimPrefix(rest, "- ")
+	}
+	if line == "" {
+		return word
+	}
+	return word + " (" + line + ")"
 }

@@ -3,6 +3,7 @@ package troublecode
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,25 +54,14 @@ func OfResult(status events.Status, output string) Code {
 	}
 }
 
-// OfObstacles returns the code for a check that is blind because of these obstacles.
+// OfObstacles returns the code for a check that is blind because of these obstacles: the one that people should repair first.
 func OfObstacles(all []events.Obstacle) Code {
-	code := Plain
-	for _, o := range all {
-		code = Merge(code, OfResult(o.Status, o.Output))
+	for _, code := range []Code{Overload, Abstains} {
+		if slices.ContainsFunc(all, func(o events.Obstacle) bool { return OfResult(o.Status, o.Output) == code }) {
+			return code
+		}
 	}
-	return code
-}
-
-// Merge returns the code for a check that is blind for two reasons: the one that people should repair first.
-func Merge(a, b Code) Code {
-	switch {
-	case a == Overload, b == Overload:
-		return Overload
-	case a == Abstains, b == Abstains:
-		return Abstains
-	default:
-		return Plain
-	}
+	return Plain
 }
 
 // Clock returns a time as the reasons of troubles have it.

@@ -105,13 +105,13 @@ func (b *Board) DeliveriesRead() { b.deliveriesUnread = false }
 // Unread reports whether open outages may be missing.
 func (b *Board) Unread() bool { return b.unread }
 
-// Catalog sets the configured checks. It deletes the results of checks that were removed, once their outages have ended.
+// Catalog sets the configured checks. It deletes the results of checks that were removed, unless their outages are still open.
 func (b *Board) Catalog(c events.Catalog) {
 	open := b.open()
 	for check, results := range b.results {
 		def, still := c.Checks[check]
 		old, was := b.catalog.Checks[check]
-		if wasRemoved := !still || !was; wasRemoved && !open[check] {
+		if wasRemoved := !still || !was; wasRemoved && open[check] == nil {
 			delete(b.results, check)
 		}
 		if def.Interval != old.Interval { // Turns of different lengths can't be compared.

@@ -31,13 +31,7 @@ type Entry struct {
 
 // lines returns a function that describes a check.
 func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) Entry {
-	recent, behind, open := b.recent(now), b.behind(), map[events.Check]*Span{}
-	for _, s := range b.spans {
-		if s.Closed.IsZero() && !s.Opened.IsZero() {
-			open[s.Check] = s
-		}
-	}
-	judge := b.Judgements(now)
+	recent, behind, open, judge := b.recent(now), b.behind(), b.open(), b.Judgements(now)
 	return func(c events.Check, state Shown) Entry {
 		def := b.catalog.Checks[c]
 		caption, _, _ := strings.Cut(def.Note, "\n")

@@ -59,10 +59,10 @@ func (b *Board) warningsOf(c events.Check, s events.CheckState, now time.Time) (
 
 // partial lists the partial outages that last, the oldest first. An outage ends one at once, and its record follows a little later.
 func (b *Board) partial() []events.Finding {
-	out, isDown := []events.Finding{}, b.open()
+	out, open := []events.Finding{}, b.open()
 	for k, f := range b.findings {
 		_, configured := b.catalog.Checks[k.check]
-		lasts := f.Ended.IsZero() && !isDown[k.check]
+		lasts := f.Ended.IsZero() && open[k.check] == nil
 		if configured && k.kind == events.FindingPartial && lasts {
 			out = append(out, f)
 		}

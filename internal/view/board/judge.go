@@ -2,6 +2,7 @@ package board
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -33,10 +34,8 @@ func (b *Board) Remember(all []events.Memory) (news bool) {
 	b.memories = make(map[events.Check]events.Memory, len(all))
 	for _, m := range all {
 		b.memories[m.Check] = m
-		old := before[m.Check]
-		news = news || old.Disputed != m.Disputed || !slices.Equal(old.Insiders, m.Insiders)
 	}
-	return news || len(before) != len(all)
+	return !maps.EqualFunc(before, b.memories, func(x, y events.Memory) bool { return x.Disputed == y.Disputed && slices.Equal(x.Insiders, y.Insiders) })
 }
 
 // Judgements returns a function that returns the state of a check, and who can judge it. The lists are valid until its next call.
@@ -51,7 +50,7 @@ func (b *Board) Judgements(now time.Time) func(events.Check) events.Judgement {
 		}
 		def = b.catalog.Checks[c]
 		f.Latest = b.appendLatest(f.Latest[:0], c, now)
-		f.Open = open[c]
+		f.Open = open[c] != nil
 		f.Disputed = b.memories[c].Disputed
 		_, f.Flaky = b.flaky(c)
 		j = standing.Judge(&f, j)
@@ -87,12 +86,12 @@ func (b *Board) appendLatest(all []standing.Result, c events.Check, now time.Tim
 	return all
 }
 
-// open returns the checks that are down.
-func (b *Board) open() map[events.Check]bool {
-	open := map[events.Check]bool{}
+// open returns the outages of the checks that are down.
+func (b *Board) open() map[events.Check]*Span {
+	open := map[events.Check]*Span{}
 	for _, s := range b.spans {
 		if s.Closed.IsZero() && !s.Opened.IsZero() {
-			open[s.Check] = true
+			open[s.Check] = s
 		}
 	}
 	return open

@@ -32,7 +32,7 @@ type Overview struct {
 	Checks    int              `json:"checks"`
 	Up        int              `json:"fine"`     // checks that are up: OK, with a warning or suspected
 	Blind     int              `json:"blind"`    // checks that too few nodes can run
-	Unseen    int              `json:"unseen"`   // checks that no node has run lately
+	Unseen    int              `json:"unseen"`   // checks that are pending
 	NodesUp   int              `json:"looking"`  // nodes that are up
 	Nodes     int              `json:"nodes"`    // nodes that should be up
 	Absent    []string         `json:"absent"`   // nodes that should be up and are not, sorted

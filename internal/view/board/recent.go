@@ -137,14 +137,12 @@ func (r Recent) String() string {
 				n++
 			}
 		}
-		if n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, stateNames[state]))
+		switch {
+		case n > 0 && state == events.StatePending:
+			parts = append(parts, fmt.Sprintf("%d without a result", n))
+		case n > 0:
+			parts = append(parts, fmt.Sprintf("%d %s", n, state.Word()))
 		}
 	}
 	return strings.Join(parts, ", ")
-}
-
-var stateNames = map[events.CheckState]string{
-	events.StateDown: "DOWN", events.StateBlind: "blind", events.StateSuspected: "suspected", events.StatePending: "without a result",
-	events.StateWarning: "warning", events.StateOK: "OK",
 }

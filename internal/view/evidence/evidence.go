@@ -54,11 +54,10 @@ func Gather(ctx context.Context, b *bus.Bus, c events.Check, at, now time.Time, 
 
 // Known is what the caller of GatherMore knows.
 type Known struct {
-	Catalog events.Catalog    // at least the part about the check's host, the recipients and the rotas
-	Nodes   []events.Presence // that are up now
-	Latest  []events.NodeVote // the latest result of each node: with many checks, the log doesn't keep results for long
-
-	Judgement events.Judgement // as it is now
+	Catalog   events.Catalog    // at least the part about the check's host, the recipients and the rotas
+	Nodes     []events.Presence // that are up now
+	Latest    []events.NodeVote // the latest result of each node: with many checks, the log doesn't keep results for long
+	Judgement events.Judgement  // as it is now
 
 	Queued func() (uint64, error) // from CountQueued, for a caller with several checks; may be nil
 }

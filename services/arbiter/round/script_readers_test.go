@@ -93,7 +93,7 @@ func (s *script) compareReaders() {
 		if got := page(t.Check); gist(got) != gist(want) {
 			s.t.Errorf("after %q: the web page has %s as %s, and the arbiter as %s", s.line, t.Check, gist(got), gist(want))
 		}
-		if got, _ := command.Board(s.now).Conditions(s.now)(t.Check); got != want.State {
+		if got := command.Board(s.now).Judgements(s.now)(t.Check).State; got != want.State {
 			s.t.Errorf("after %q: status has %s as %s, and the arbiter as %s", s.line, t.Check, got, want.State)
 		}
 		for reader, j := range map[string]events.Judgement{"the web page": page(t.Check), "the command": command.About(s.now)(t.Check).Judgement} {

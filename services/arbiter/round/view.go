@@ -22,7 +22,6 @@ type View struct {
 	Round      string            // id of the current round
 	Votes      []events.NodeVote // in that round so far
 	Pending    *events.Outage    // decided and not committed yet
-	Since      time.Time         // when Pending was decided
 	Tries      int               // how often Pending was proposed
 }
 
@@ -124,7 +123,7 @@ func (s *State) view(c *check) View {
 		v.Round, v.Votes = c.round.id, slices.Clone(c.round.allVotes())
 	}
 	if c.pending != nil {
-		v.Pending, v.Since, v.Tries = c.pending.outage, c.pending.since, c.pending.tries
+		v.Pending, v.Tries = c.pending.outage, c.pending.tries
 	}
 	return v
 }

@@ -63,7 +63,7 @@ func TestAReleaseDowngradesNothing(t *testing.T) {
 	})
 }
 
-func TestAProgramBefore13IsUpgradedFirst(t *testing.T) {
+func TestAProgramBeforeTheLastReleaseIsUpgradedFirst(t *testing.T) {
 	t.Parallel()
 	for version, want := range map[string]bool{"0.4.0": true, "v1.3.0": true, "1.4.0~git20270106.gabc": false, "v1.4.0": false, "1.10.0": false} {
 		if IsTooOld(version) != want {

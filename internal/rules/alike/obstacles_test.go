@@ -16,7 +16,7 @@ func TestAnObstacleNamesTheStatusOnce(t *testing.T) {
 		"UNKNOWN":          "UNKNOWN",
 		"":                 "UNKNOWN",
 	} {
-		if got := Reported(events.Unknown, output); got != want {
+		if got := reported(events.Unknown, output); got != want {
 			t.Errorf("%q: %q, want %q", output, got, want)
 		}
 	}
