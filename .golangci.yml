@@ -4,7 +4,7 @@ version: "2"
 
 run:
   timeout: 15m
-  build-tags: [acme, alertmanager, bench, browser, cluster, compose, day, deb, elections, far, helm, install, metrics, mta, netns, plugins, release, setup, storm, system, upgrade, years]
+  build-tags: [acme, alertmanager, bench, browser, cluster, compose, day, deb, elections, far, helm, install, large, metrics, mta, netns, plugins, release, setup, storm, system, upgrade, years]
 
 formatters:
   enable: [gofumpt, gci] # gci orders imports as goimports does, but doesn't start Go for every file

@@ -34,7 +34,7 @@ TEST := $(if $(RACE),CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 $$GORACE" $(GO) te
 TEST += -vet=off
 
 # Each kind of heavy test has its own tag, so that "make test" skips it. Targets that only read the code set all tags.
-TAGS := acme,alertmanager,bench,browser,cluster,compose,day,deb,elections,far,helm,install,metrics,mta,netns,plugins,release,setup,storm,system,upgrade,years
+TAGS := acme,alertmanager,bench,browser,cluster,compose,day,deb,elections,far,helm,install,large,metrics,mta,netns,plugins,release,setup,storm,system,upgrade,years
 
 # TESTFLAGS="-run TestName -v" runs one test.
 TESTFLAGS ?=
@@ -168,7 +168,7 @@ test-volume: ## the tests with thousands of notifications or random stories in f
 # Each of these two would be the slowest test of "make test". The gate has them.
 .PHONY: test-large
 test-large: ## false outages in a million intervals, and a storm that 20 people hear of
-	$(GO) test -count=1 -vet=off -timeout 9m $(TESTFLAGS) ./tests/chance -run '^TestChanceWakesNobody$$' -million
+	$(GO) test -count=1 -vet=off -timeout 9m $(TESTFLAGS) -tags large ./tests/chance -run '^TestChanceWakesNobody$$'
 	DMONITOR_TEST_VOLUME=all $(GO) test -count=1 -vet=off -timeout 9m $(TESTFLAGS) ./services/mailer/outbox -run '^TestStormIsFewMessagesForEachOfManyPeople$$'
 
 ### Tests with real nodes and servers
