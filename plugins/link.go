@@ -6,10 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // Link makes dir/check_* symlinks to the binary self, which calls Run when it is called by such a name. Done twice it
-// changes nothing. A symlink to another place of a binary with the same name, and one that leads nowhere, is replaced;
+// changes nothing. A symlink to another dmonitor, such as dmonitor-1.4, and one that leads nowhere, is replaced;
 // anything else of that name is somebody's own plugin: it is left alone, and the error names it. In the binary's own
 // directory the symlinks are relative, so that it can be moved as a whole.
 func Link(self, dir string) error {
@@ -45,7 +46,8 @@ func linkOne(to, at string) error {
 	case old == to:
 		return nil
 	}
-	if _, err := os.Stat(at); err == nil && filepath.Base(old) != filepath.Base(to) {
+	isOurs := filepath.Base(old) == filepath.Base(to) || strings.HasPrefix(filepath.Base(old), "dmonitor")
+	if _, err := os.Stat(at); err == nil && !isOurs {
 		return fmt.Errorf("link %s: there is a symlink to %s already", at, old)
 	}
 	// Renaming over it leaves no moment without the plugin.
