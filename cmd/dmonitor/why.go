@@ -119,7 +119,7 @@ func printWhy(w io.Writer, a why.Answer) {
 	a = a.ForPeople()
 	fmt.Fprintf(w, "%s\n\n", a.Answer)
 	if a.State != "" {
-		fmt.Fprintf(w, "state now: %s\n\n", a.State.Word())
+		fmt.Fprintf(w, "state now: %s\n\n", strings.TrimSuffix(a.State.Word()+": "+a.Obstacles, ": "))
 	}
 	if reply := replyLine(a); reply != "" {
 		fmt.Fprintf(w, "%s\n\n", reply)

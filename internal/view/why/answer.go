@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/cause"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall/delivery"
 	"github.com/dmonitor/dmonitor/internal/view/board"
@@ -79,7 +80,8 @@ type Answer struct {
 	Outage   string            `json:"outage,omitempty"` // its id
 	Unread   []Source          `json:"unread,omitempty"` // sources that could not be read
 
-	State events.CheckState `json:"state,omitempty"` // of the check; empty if the question is about the past, or about no configured check, such as an alert
+	State     events.CheckState `json:"state,omitempty"` // of the check; empty if the question is about the past, or about no configured check, such as an alert
+	Obstacles string            `json:"-"`               // why the check is blind, if the answer is about an earlier outage
 
 	Where  *events.Where  `json:"where,omitempty"`  // nil: the evidence allows no conclusion, or Unread has Diagnoses
 	Traces []events.Trace `json:"traces,omitempty"` // sorted by node
@@ -111,6 +113,9 @@ func Explain(e Evidence) Answer {
 	a.Over = m.closed != nil
 	if e.now() && e.Definition != nil && e.Alert == nil {
 		a.State = e.Judgement.State
+	}
+	if e.isBlindNow() && !m.isJudgedNow() {
+		a.Obstacles = alike.Obstacles(e.obstacles())
 	}
 	if m.round != nil {
 		a.Round = m.round.ID

@@ -147,6 +147,9 @@ func (m *incident) seen() Gate {
 	if !m.now() {
 		g.Why = fmt.Sprintf("around %s the result of %s was %s", m.clock(m.At), who, result)
 	}
+	if m.now() && m.Judgement.AwaitsBeat {
+		g.Why = "the job hasn't reported yet, and isn't overdue"
+	}
 	if len(none) > 0 {
 		g.Why += "; " + m.couldNotCheck()
 	}

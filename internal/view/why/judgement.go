@@ -13,7 +13,7 @@ func (e *Evidence) isBlindNow() bool { return e.now() && e.Judgement.State == ev
 
 // isJudgedNow reports whether the present judgement says who can judge the incident. An outage has stored that itself, and so has a round.
 func (m *incident) isJudgedNow() bool {
-	return m.now() && m.outage() == "" && (m.round == nil || m.isBlindNow())
+	return m.now() && m.Definition != nil && m.outage() == "" && (m.round == nil || m.isBlindNow())
 }
 
 // isOutsider reports whether a node has never reached the check's private host. That is taken to hold for earlier results, too.
@@ -43,7 +43,7 @@ func (e *Evidence) runners() (nodes []string, idle []events.Obstacle) {
 		return nil, nil
 	}
 	idle = slices.DeleteFunc(e.obstacles(), func(o events.Obstacle) bool {
-		isMissed := o.Code == events.ObstacleDown && slices.Contains(e.Definition.Nodes, o.Node)
+		isMissed := o.Code == events.ObstacleDown && slices.Contains(slices.Concat(e.Definition.Nodes, e.Definition.Alone), o.Node)
 		return !isMissed && o.Code != events.ObstacleNoPlugin
 	})
 	for _, i := range e.Definition.Chosen(e.Nodes, nil) {

@@ -41,6 +41,29 @@ func TestAnswerFitsTheState(t *testing.T) {
 			"", "no node reported DOWN: around 03:00:12 the result of fra was OK; " + never,
 		},
 		{
+			"its insider was away a minute ago", private, func(e *why.Evidence) {
+				e.Now = at(72)
+				e.Results = []events.NodeVote{silent("nyc", 0), silent("sgp", 1)}
+				e.Judgement = events.Judgement{State: events.StateOK, Outsiders: []string{"nyc", "sgp"}}
+			},
+			"", "blind: no node can run this check, and 2 nodes have to agree; " + never,
+		},
+		{
+			"a job has never reported", calm, func(e *why.Evidence) {
+				e.Judgement = events.Judgement{State: events.StatePending, Able: []string{"fra", "nyc"}, Needed: 2, AwaitsBeat: true}
+			},
+			events.StatePending, "no node reported DOWN: the job hasn't reported yet, and isn't overdue",
+		},
+		{
+			"a node waits for its remote prober", calm, func(e *why.Evidence) {
+				e.Nodes = e.Nodes[:1]
+				e.Definition.Fallback = []string{"fra"}
+				e.Results = []events.NodeVote{vote("fra", events.Fail, -20)}
+			},
+			events.StateSuspected,
+			"not notified yet: fra reported DOWN at 02:59:40 (no route to host); it decides alone when its remote probers' votes are a minute overdue",
+		},
+		{
 			"its insider is away", private, func(e *why.Evidence) { e.Nodes = e.Nodes[1:] },
 			events.StateBlind, "blind: no node can run this check, and 2 nodes have to agree; fra is down; " + never,
 		},
@@ -87,6 +110,15 @@ func TestAnswerFitsTheState(t *testing.T) {
 	}
 }
 
+func TestBlindCheckSaysWhyBesideItsLastOutage(t *testing.T) {
+	t.Parallel()
+	e := notified()
+	e.Judgement = events.Judgement{State: events.StateBlind, Needed: 2, Obstacles: []events.Obstacle{{Node: "nyc", Code: events.ObstacleDown}}}
+	if a := explain(e); !a.Notified || a.Obstacles != "nyc is down" {
+		t.Errorf("got %q, and %q", a.Answer, a.Obstacles)
+	}
+}
+
 func TestRetiredNodeIsNotMissed(t *testing.T) {
 	t.Parallel()
 	e := calm()
@@ -96,9 +128,12 @@ func TestRetiredNodeIsNotMissed(t *testing.T) {
 	if got := explain(e).Gates[1].Why; got != "fra, nyc and sgp run it" {
 		t.Errorf("got %q", got)
 	}
-	e.Definition.Nodes = []string{"fra", "nyc", "old", "sgp"}
-	if got := explain(e).Gates[1].Why; got != "fra, nyc and sgp run it; old is down" {
-		t.Errorf("if the check names it: %q", got)
+	for _, named := range []*[]string{&e.Definition.Nodes, &e.Definition.Alone} {
+		*named = []string{"fra", "nyc", "old", "sgp"}
+		if got := explain(e).Gates[1].Why; got != "fra, nyc and sgp run it; old is down" {
+			t.Errorf("if the check names it: %q", got)
+		}
+		*named = nil
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 // ability returns how many sites were able to judge the check, how many have to agree, and the names of the able ones, if known. Both
 // numbers are 0 if they aren't stored.
 func (m *incident) ability() (able, agree int, who []string) {
-	who = sitesThatVoted(m.votes)
+	who = m.sitesThatVoted()
 	switch {
 	case m.isJudgedNow():
 		return len(m.Judgement.Able), m.Judgement.Needed, m.Judgement.Able
@@ -53,14 +53,15 @@ func (e *Evidence) blindAt(at time.Time) (blind *events.BlindCheck) {
 	return blind
 }
 
-// sitesThatVoted includes outsiders, because they can second a vote.
-func sitesThatVoted(votes []events.NodeVote) (out []string) {
-	for _, v := range votes {
-		if v.Status.Vote() != events.None && !slices.Contains(out, v.Site) {
-			out = append(out, v.Site)
+// sitesThatVoted includes outsiders if another node has voted, because they can second that.
+func (m *incident) sitesThatVoted() (sites []string) {
+	hasVoter := slices.ContainsFunc(m.votes, func(v events.NodeVote) bool { return v.Vote != events.None })
+	for _, v := range m.votes {
+		if hasVoter && v.Status.Vote() != events.None && !slices.Contains(sites, v.Site) {
+			sites = append(sites, v.Site)
 		}
 	}
-	return out
+	return sites
 }
 
 func (m *incident) judged() Gate {
@@ -132,6 +133,8 @@ func (m *incident) agreed() Gate {
 		return Gate{State: Stopped, Why: m.whyAlone(witnesses, agree) + m.apart(), Votes: m.votes}
 	case m.Now.Sub(m.began) < m.answerTime() && !m.again:
 		return Gate{State: Stopped, lead: "not notified yet", Why: m.whoFailed() + "; the other nodes run the check now", Votes: m.votes}
+	case m.isJudgedNow() && agree < m.Definition.Agree && !m.noMajority():
+		return Gate{State: Stopped, lead: "not notified yet", Why: m.whoFailed() + "; it decides alone when its remote probers' votes are a minute overdue", Votes: m.votes}
 	case len(witnesses) >= agree:
 		return Gate{State: Unclear, Why: phrase.List(witnesses) + " reported DOWN; whether at the same time is not stored", Votes: m.votes}
 	}
