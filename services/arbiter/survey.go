@@ -152,12 +152,12 @@ func (s *survey) run(state *round.State, book *findings.Book, now time.Time) {
 	}
 	var open []fold.Outage
 	for c := range round.Standings(state, now) {
-		s.count(c)
-		s.suggest(c)
+		j := c.Judgement(book.Flaky(c.Check) != "")
+		s.count(c, j.Outsiders)
+		s.suggest(c, j.Outsiders)
 		if o := c.Outage(); o != nil && s.request.Unusual {
 			open = append(open, fold.Of(o))
 		}
-		j := c.Judgement(book.Flaky(c.Check) != "")
 		s.notePending(&j)
 		is := j.State
 		unusual := is != events.StateOK && is != events.StatePending || s.parents[c.Host] || !s.partial[c.Check].IsZero()
@@ -264,10 +264,12 @@ func (s *survey) parentsOfDown(state *round.State) map[string]bool {
 }
 
 // count counts the checks that each node runs, those that it dropped, and those that it alone fails.
-func (s *survey) count(c round.Standing) {
+func (s *survey) count(c round.Standing, outsiders []string) {
 	s.results = s.results[:0]
 	for r := range c.Runs() {
-		s.results = append(s.results, outlier.Result(r))
+		if !slices.Contains(outsiders, r.Node) {
+			s.results = append(s.results, outlier.Result(r))
+		}
 		n := s.runs[r.Node]
 		if n == nil {
 			n = &events.DroppedRuns{Node: r.Node}
@@ -284,11 +286,11 @@ func (s *survey) count(c round.Standing) {
 }
 
 // suggest adds a check's host to the entries for check_from, if some sites have never reached it. A check with nodes takes none from there.
-func (s *survey) suggest(c round.Standing) {
-	nodes := c.Insiders()
-	if len(nodes) == 0 || len(c.Definition().Nodes) > 0 || !s.request.Unusual {
+func (s *survey) suggest(c round.Standing, outsiders []string) {
+	if len(outsiders) == 0 || len(c.Definition().Nodes) > 0 || !s.request.Unusual {
 		return
 	}
+	nodes := c.Insiders()
 	i := slices.IndexFunc(s.Suggested, func(e events.CheckFrom) bool { return slices.Equal(e.Nodes, nodes) })
 	if i < 0 {
 		i = len(s.Suggested)

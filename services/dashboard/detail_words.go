@@ -90,7 +90,10 @@ func (c checkData) Worst() string {
 		order[3], order[4] = order[4], order[3]
 	}
 	for _, status := range order {
-		if i := slices.IndexFunc(c.Nodes, func(n board.NodeResult) bool { return n.Status == status && !n.Old }); i >= 0 {
+		counts := func(n board.NodeResult) bool {
+			return n.Status == status && !n.Old && !slices.Contains(c.Outsiders, n.Node)
+		}
+		if i := slices.IndexFunc(c.Nodes, counts); i >= 0 {
 			return events.Cut(c.Nodes[i].Output, 400)
 		}
 	}

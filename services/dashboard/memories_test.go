@@ -50,6 +50,7 @@ func TestPageTakesInsidersFromTheArbiter(t *testing.T) {
 		isOld.Store(true)
 		time.Sleep(2 * askEvery)
 		await(board.Blind)
+		s.until("/check/nas/ssh", "fra and nyc have never reached this private host; home is down.")
 		s.until("/why/nas/ssh", "State now: blind")
 	})
 }

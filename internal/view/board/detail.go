@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/alike"
 	"github.com/dmonitor/dmonitor/internal/rules/oncall"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -29,6 +30,8 @@ type Detail struct {
 	Flaky      string             `json:"-"` // the warning that it fails again and again
 	NoBeatYet  bool               `json:"-"` // its job has never reported
 	OneNode    bool               `json:"-"` // see Board.OneNode
+	Outsiders  []string           `json:"-"` // see events.Judgement
+	NoSay      string             `json:"-"` // why nodes can't judge it if it is blind, or else why the votes of outsiders don't count
 	Report
 }
 
@@ -126,6 +129,11 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	j, up := b.Judgements(now)(c), b.up(now)
 	d.State, d.Warn = stateOf[j.State], j.State == events.StateWarning
 	d.NoBeatYet = j.AwaitsBeat
+	d.Outsiders = j.Outsiders
+	d.NoSay = alike.Outsiders(j.Outsiders...)
+	if j.State == events.StateBlind {
+		d.NoSay = alike.Obstacles(j.Obstacles)
+	}
 	d.OneNode = b.OneNode(now)
 	if f := b.findings[found{events.FindingWarning, c}]; f.Alert != nil && d.Open == nil {
 		d.State, d.Warn, d.Report = OK, true, Report{f.ReportedBy, f.Alert}

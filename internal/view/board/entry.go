@@ -26,7 +26,7 @@ type Entry struct {
 	Recent    Recent
 	Lanes     [][RecentTurns]events.Status // for each node of the list its latest results, the newest last; empty: none
 
-	flaky string // the warning that it fails again and again, if nothing is worse
+	output string
 }
 
 // lines returns a function that describes a check.
@@ -39,9 +39,13 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
 			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)), Caption: events.Cut(caption, maxCaption),
 		}
-		l.NoBeatYet = state == Shown(events.StatePending) && judge(c).AwaitsBeat
+		j := judge(c)
+		l.NoBeatYet = j.AwaitsBeat
+		l.output = worst(slices.DeleteFunc(slices.Clone(l.Votes), func(v events.NodeVote) bool {
+			return state != Shown(events.StateBlind) && slices.Contains(j.Outsiders, v.Node)
+		})).Output
 		if f, lasts := b.flaky(c); lasts && state == Shown(events.StateWarning) {
-			l.flaky = f.Output
+			l.output = f.Output
 		}
 		if s := open[c]; s != nil {
 			l.Open = new(*s)
@@ -49,8 +53,8 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 		end := b.lastTurn(&def, now)
 		for _, r := range b.results[c] {
 			if i := slices.Index(nodes, r.node); i >= 0 {
-				for j := range RecentTurns {
-					l.Lanes[i][j], _ = r.turns.at(end - int64(RecentTurns-1-j))
+				for turn := range RecentTurns {
+					l.Lanes[i][turn], _ = r.turns.at(end - int64(RecentTurns-1-turn))
 				}
 			}
 		}
@@ -70,8 +74,9 @@ func (b *Board) VotesNow(c events.Check, nodes []string, now time.Time) []events
 	return votes
 }
 
-// Output returns what the node with the worst result says.
-func (l Entry) Output() string { return cmp.Or(l.flaky, worst(l.Votes).Output) }
+// Output returns what the node with the worst result says, or the warning that the check fails again and again. An outsider's silence is
+// no news.
+func (l Entry) Output() string { return l.output }
 
 func worst(votes []events.NodeVote) (w events.NodeVote) {
 	for _, v := range votes {

@@ -1,6 +1,8 @@
 package board
 
 import (
+	"slices"
+
 	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -11,16 +13,13 @@ func (b *Board) Outliers(o *Overview) outlier.Nodes {
 	if len(up) < 2 {
 		return nil
 	}
-	down := map[events.Check]bool{}
-	for _, open := range o.Open {
-		down[open.Check] = true
-	}
-	tally := outlier.Tally{}
+	tally, judge := outlier.Tally{}, b.Judgements(o.Now)
 	var results []outlier.Result
 	for c, def := range b.catalog.Checks {
 		results = results[:0]
+		j := judge(c)
 		for _, r := range b.results[c] {
-			if up[r.node] && !down[c] {
+			if up[r.node] && j.State != events.StateDown && !slices.Contains(j.Outsiders, r.node) {
 				results = append(results, outlier.Result{Node: r.node, Status: r.status, Output: r.output, Age: o.Now.Sub(r.at)})
 			}
 		}

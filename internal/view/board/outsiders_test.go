@@ -25,6 +25,12 @@ func TestOutsidersRaiseNoSuspicion(t *testing.T) {
 	if got := b.Detail(ssh, noon).State; got != board.OK {
 		t.Errorf("when home has reached it: %s", got)
 	}
+	if got := b.Detail(ssh, noon).NoSay; got != "fra and nyc have never reached this private host" {
+		t.Errorf("its page says %q", got)
+	}
+	if got := b.List(noon, board.Search{}, 1).Sections[0].Lines[0].Output(); got != "said ok" {
+		t.Errorf("its row says %q", got)
+	}
 	b.Presence(board.LastPresence{Node: "home", Site: "home", Leaving: true, Time: noon})
 	const want = ": fra and nyc have never reached this private host; home is down; DOWN for fra, nyc: no answer"
 	if blind := b.BlindChecks(noon); len(blind) != 1 || blind[0].Because()+blind[0].Fails() != want {
@@ -56,5 +62,25 @@ func TestProberIsAway(t *testing.T) {
 	}
 	if blind := b.BlindChecks(noon.Add(time.Second)); len(blind) != 2 {
 		t.Errorf("with a host that lets only the prober in: %+v", blind)
+	}
+}
+
+// A rented node doesn't "fail most of its checks" because they are of private hosts.
+func TestOutsiderIsNoOutlier(t *testing.T) {
+	t.Parallel()
+	var checks []events.Check
+	for _, host := range []string{"a", "b", "c", "d"} {
+		checks = append(checks, events.Check{Host: host, Test: "ssh"})
+	}
+	for address, want := range map[string]int{"192.168.7.20": 0, "192.0.2.1": 1} {
+		b := known(checks...)
+		silence := &events.Probe{Address: netip.MustParseAddr(address), Failed: events.PhaseConnect, Fault: events.FaultTimeout}
+		for _, c := range checks {
+			saw(b, c, "fra", events.OK, noon)
+			b.Result(&events.Result{Node: "nyc", Check: c, Status: events.Timeout, Probe: silence}, noon)
+		}
+		if got := b.Outliers(new(b.Overview(noon))); len(got) != want {
+			t.Errorf("at %s: %+v", address, got)
+		}
 	}
 }

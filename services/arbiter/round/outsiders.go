@@ -85,11 +85,8 @@ func (c *check) withoutOutsiders(votes []events.NodeVote) []events.NodeVote {
 	return votes
 }
 
-// Insiders returns the nodes that have reached the check's host, if another site is an outsider; otherwise nil.
+// Insiders returns the nodes that run the check, and have reached its host.
 func (t Standing) Insiders() []string {
-	if !t.check.hasSilence() || len(t.state.judgement(t.check).Outsiders) == 0 {
-		return nil
-	}
 	f := t.check.facts(nil)
 	return f.Insiders()
 }
@@ -100,7 +97,7 @@ func Memories(s *State) (all []events.Memory) {
 		if c.def == nil || !c.disputed && !c.hasSilence() {
 			continue
 		}
-		isPlainlyDown := c.outage != nil && !c.disputed && len(s.judgement(c).Outsiders) == 0 // There may be 20,000 of those.
+		isPlainlyDown := c.outage != nil && !c.disputed && len(s.judgement(c).Outsiders) == 0 // There may be 20,000, and no memory changes their state.
 		if !isPlainlyDown {
 			f := c.facts(nil)
 			all = append(all, events.Memory{Check: name, Insiders: f.Insiders(), Disputed: c.disputed})

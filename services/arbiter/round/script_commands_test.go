@@ -334,7 +334,7 @@ func (s *script) show(w []string) {
 	for _, o := range v.Obstacles {
 		text += ", " + alike.Obstacle(o)
 	}
-	if t, ok := round.StandingOf(s.state, v.Check, s.now); ok && len(t.Insiders()) > 0 {
+	if t, ok := round.StandingOf(s.state, v.Check, s.now); ok && len(t.Judgement(false).Outsiders) > 0 {
 		text += fmt.Sprintf(", insiders %v, shown as %s", t.Insiders(), t.Judgement(false).State)
 	}
 	if v.Blind {

@@ -54,8 +54,11 @@ func (t Standing) Judgement(flaky bool) events.Judgement {
 
 // Describe returns the check for a command. flaky is the output of its warning that it fails again and again, if it has one.
 func (t Standing) Describe(flaky string) events.DescribedCheck {
-	d := events.DescribedCheck{Definition: *t.check.def, Votes: t.Votes(), Outage: t.Outage(), Flaky: flaky, Insiders: t.Insiders()}
+	d := events.DescribedCheck{Definition: *t.check.def, Votes: t.Votes(), Outage: t.Outage(), Flaky: flaky}
 	d.Judgement = t.Judgement(flaky != "").Clone()
+	if len(d.Judgement.Outsiders) > 0 {
+		d.Insiders = t.Insiders()
+	}
 	return d
 }
 
