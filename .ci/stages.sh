@@ -48,7 +48,8 @@ interrupt() {
   trap '' INT TERM HUP
   : >"$running/interrupted"
   until flock --nonblock "$running/lock" true; do
-    cat "$running"/*.pid 2>/dev/null | xargs -r kill 2>/dev/null
+    # shellcheck disable=SC2046 # one word for each process
+    kill $(cat "$running"/*.pid 2>/dev/null) 2>/dev/null
     sleep 0.1
   done
   wait
