@@ -8,7 +8,7 @@
 //   - No connection between healthy nodes is dropped.
 //   - Nobody gets an untrue mail, about dmonitor or about a check.
 //
-// While a node of 1.0.0 runs, it demands only the first. If it fails, the nodes' logs are in .cache/far.
+// While a node of the last release runs, it demands only the first. If it fails, the nodes' logs are in .cache/far.
 //
 // TestGroupFails has a cluster of its own, in which 15 hosts fail at once: three mails, the extent, and one press.
 //
@@ -21,7 +21,7 @@
 //	make soak DURATION=90m SEED=7                   # it takes COMMIT and PROGRAM, too
 //	make test-far
 //	make test-far TESTFLAGS="-run TestFar/backup"   # one step
-//	make test-far COMMIT=13e2ff08                   # or PROGRAM=path/to/dmonitor
+//	make test-far COMMIT=771d2f1b                   # or PROGRAM=path/to/dmonitor
 //	make bench-far                                  # BenchmarkFar; it takes COMMIT and PROGRAM, too
 //
 // The tests have the build tag "far". They need root, and an idle machine: a node that waits for the processor misses pings.

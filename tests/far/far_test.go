@@ -16,8 +16,8 @@ import (
 	"github.com/dmonitor/dmonitor/tests/rig"
 )
 
-// release is the commit of 1.0.0.
-const release = "13e2ff08"
+// release is the commit of the last release.
+const release = "771d2f1b"
 
 // life is a cluster, and what the steps have done to it.
 type life struct {
@@ -75,7 +75,7 @@ func (l *life) upgrade(t *testing.T) {
 	for _, n := range l.nodes {
 		l.without(n, func() {
 			n.Stop()
-			l.judged = time.Now() // Until now, a node of 1.0.0 has run.
+			l.judged = time.Now() // Until now, a node of the last release has run.
 			n.Use(l.program)
 			n.Start()
 		})
