@@ -86,12 +86,15 @@ func TestHereLater(t *testing.T) {
 	tokyo.want(0, "test -s /etc/dmonitor/secrets.d/ping && dmonitor status")
 }
 
-// TestUpgradeWithoutAKey: the last release runs as its package has started it. After apt, the node has its own key, and goes on.
+// TestUpgradeWithoutAKey: 1.3, the last release without an own key, runs as its package has started it.
+// After apt, the node has its own key, and goes on.
 func TestUpgradeWithoutAKey(t *testing.T) {
+	keyless, err := packCommit("d9764724", "1.3.0") // Before any node runs, because compiling would starve it.
+	must(t, err)
 	t.Parallel()
 	w := newWorld(t)
 	tokyo := w.add("tokyo.test")[0]
-	run(t, "docker", "cp", releasedPackage(t), tokyo.container+":/last.deb")
+	run(t, "docker", "cp", keyless, tokyo.container+":/last.deb")
 	run(t, "docker", "cp", todaysPackage(t), tokyo.container+":/today.deb")
 	tokyo.run("dpkg -i /last.deb; printf 'DMONITOR_AGREE=1\\nDMONITOR_SMTP_URL=%s\\n' " + w.SMTPURL + " >>/etc/default/dmonitor; systemctl restart dmonitor")
 	tokyo.run("touch /etc/dmonitor/alert.d/you@example.com")

@@ -74,25 +74,27 @@ func packToday() (string, error) {
 	return pack(root, todaysVersion)
 }
 
-// buildReleased builds from the repository's history, unless an earlier run has done that.
-var buildReleased = sync.OnceValues(func() (string, error) {
-	kept, err := filepath.Abs(filepath.Join(root, ".cache/releases", lastRelease+"-"+runtime.Version()+"-"+runtime.GOARCH, debName(releasedVersion)))
+var buildReleased = sync.OnceValues(func() (string, error) { return packCommit(lastRelease, releasedVersion) })
+
+// packCommit builds from the repository's history, unless an earlier run has done that.
+func packCommit(commit, version string) (string, error) {
+	kept, err := filepath.Abs(filepath.Join(root, ".cache/releases", commit+"-"+runtime.Version()+"-"+runtime.GOARCH, debName(version)))
 	if err != nil {
 		return "", err
 	}
 	if _, err := os.Stat(kept); err == nil {
 		return kept, nil
 	}
-	tree := filepath.Join(scratch, lastRelease)
-	if err := script(`mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3"`, root, lastRelease, tree); err != nil {
+	tree := filepath.Join(scratch, commit)
+	if err := script(`mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3"`, root, commit, tree); err != nil {
 		return "", err
 	}
-	deb, err := pack(tree, releasedVersion)
+	deb, err := pack(tree, version)
 	if err != nil {
 		return "", err
 	}
 	return kept, script(`install -D -m 644 "$1" "$2.$$" && mv "$2.$$" "$2"`, deb, kept) // Another run must not find half a package.
-})
+}
 
 func debName(version string) string { return "dmonitor_" + version + "_" + runtime.GOARCH + ".deb" }
 
