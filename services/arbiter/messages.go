@@ -119,9 +119,7 @@ func (m *messages) started(views []round.View, troubles []events.Trouble) {
 func (m *messages) lone(checks []round.View, sites int, voter string) {
 	need := 0
 	for _, v := range checks {
-		if v.Configured {
-			need = max(need, v.Agree)
-		}
+		need = max(need, v.Needed)
 	}
 	m.loneLogged = need > 0
 	if sites >= need {

@@ -11,10 +11,7 @@ import (
 const maxReported = 240
 
 // Obstacle says why a node can't judge a check: "fra is down".
-func Obstacle(o events.Obstacle) string {
-	one, _ := predicates(o)
-	return o.Node + " " + one
-}
+func Obstacle(o events.Obstacle) string { return Obstacles([]events.Obstacle{o}) }
 
 // Obstacles says why nodes can't judge a check. Nodes with the same reason share it: "fra and nyc are down; sgp has no check_x it can run".
 func Obstacles(all []events.Obstacle) string {
@@ -24,16 +21,15 @@ func Obstacles(all []events.Obstacle) string {
 	}
 	var sentences []string
 	for _, group := range Groups(all, reason) {
-		if len(group) == 1 {
-			sentences = append(sentences, Obstacle(group[0]))
-			continue
-		}
 		var nodes []string
 		for _, o := range group {
 			nodes = append(nodes, o.Node)
 		}
-		_, many := predicates(group[0])
-		sentences = append(sentences, List(nodes)+" "+many)
+		predicate, many := predicates(group[0])
+		if len(nodes) > 1 {
+			predicate = many
+		}
+		sentences = append(sentences, List(nodes)+" "+predicate)
 	}
 	return strings.Join(sentences, "; ")
 }

@@ -106,7 +106,7 @@ func (d *Detail) Votes() (votes []events.NodeVote) {
 
 // Detail returns the present state of a check.
 func (b *Board) Detail(c events.Check, now time.Time) Detail {
-	d := Detail{Quiet: b.quiet(c, now), HostFile: b.catalog.Hosts[c.Host], Nodes: []NodeResult{}, Conflicts: []events.Conflict{}}
+	d := Detail{Quiet: b.Quiet(c, now), HostFile: b.catalog.Hosts[c.Host], Nodes: []NodeResult{}, Conflicts: []events.Conflict{}}
 	haveSites := false
 	for _, p := range b.nodes { // also those that are away: the word must not change with them
 		haveSites = haveSites || p.Site != p.Node
@@ -156,9 +156,6 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	}
 	return d
 }
-
-// Quiet returns why people are not notified of a check now; nil: they are. Without a test, it is about the host.
-func (b *Board) Quiet(c events.Check, now time.Time) *Quiet { return b.quiet(c, now) }
 
 // Spans lists all outages, the newest first.
 func (b *Board) Spans() []Span {

@@ -36,7 +36,7 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 		def := b.catalog.Checks[c]
 		caption, _, _ := strings.Cut(def.Note, "\n")
 		l := Entry{
-			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.quiet(c, now), Votes: b.VotesNow(c, nodes, now),
+			Check: c, State: state, Heartbeat: beat.Is(def.Run), Behind: hostsOf(behind[c]), Quiet: b.Quiet(c, now), Votes: b.VotesNow(c, nodes, now),
 			Recent: recent(c), Lanes: make([][RecentTurns]events.Status, len(nodes)), Caption: events.Cut(caption, maxCaption),
 		}
 		j := judge(c)

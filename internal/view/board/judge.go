@@ -17,15 +17,14 @@ import (
 func (b *Board) Answered(described []events.DescribedCheck, others map[events.CheckState]int) {
 	b.others = others
 	b.answers = make(map[events.Check]*events.DescribedCheck, len(described))
-	var memories []events.Memory
+	b.memories = map[events.Check]events.Memory{}
 	for i := range described {
 		d := &described[i]
 		b.answers[d.Check] = d
 		if len(d.Insiders) > 0 {
-			memories = append(memories, events.Memory{Check: d.Check, Insiders: d.Insiders})
+			b.memories[d.Check] = events.Memory{Check: d.Check, Insiders: d.Insiders}
 		}
 	}
-	b.Remember(memories)
 }
 
 // Remember sets what an arbiter remembers about the checks. It reports whether that is news.

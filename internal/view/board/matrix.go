@@ -165,7 +165,7 @@ func (b *Board) fill(l line, nodes []string, recent func(events.Check) Recent, n
 	up := b.up(now)
 	for _, c := range l.checks {
 		def := b.catalog.Checks[c]
-		r.Quiet, r.Recent = r.Quiet || b.quiet(c, now) != nil, append(r.Recent, recent(c))
+		r.Quiet, r.Recent = r.Quiet || b.Quiet(c, now) != nil, append(r.Recent, recent(c))
 		for _, s := range b.results[c] {
 			i, ok := slices.BinarySearch(nodes, s.node)
 			if !ok || def.Sites > 0 && def.Stale(now.Sub(s.at)) && up[s.node] { // It ran the check once, to confirm an outage.

@@ -92,19 +92,14 @@ func (b *Board) missing(h LastPresence) []string {
 }
 
 // NodesFor lists the nodes that are up and can run a check, sorted.
-func (b *Board) NodesFor(c events.Check, now time.Time) []string {
-	def, ok := b.catalog.Checks[c]
-	if !ok {
-		return nil
-	}
-	var out []string
-	for name, h := range b.nodes {
-		if def.Lacks(h.Plugins) == "" && h.isUp(now) && def.LooksFrom(name) {
-			out = append(out, name)
+func (b *Board) NodesFor(c events.Check, now time.Time) (nodes []string) {
+	def, configured := b.catalog.Checks[c]
+	for _, p := range b.Present(now) {
+		if configured && def.Lacks(p.Plugins) == "" && def.LooksFrom(p.Node) {
+			nodes = append(nodes, p.Node)
 		}
 	}
-	slices.Sort(out)
-	return out
+	return nodes
 }
 
 // Present returns the latest messages of the nodes that are up, sorted by name.

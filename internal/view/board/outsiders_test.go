@@ -28,7 +28,7 @@ func TestOutsidersRaiseNoSuspicion(t *testing.T) {
 	if got := b.Detail(ssh, noon).NoSay; got != "fra and nyc have never reached this private host" {
 		t.Errorf("its page says %q", got)
 	}
-	if got := b.List(noon, board.Search{}, 1).Sections[0].Lines[0].Output(); got != "said ok" {
+	if got := b.List(board.Search{}, noon).Sections[0].Lines[0].Output(); got != "said ok" {
 		t.Errorf("its row says %q", got)
 	}
 	b.Presence(board.LastPresence{Node: "home", Site: "home", Leaving: true, Time: noon})

@@ -167,11 +167,10 @@ func (b *Board) count(o *Overview, now time.Time) {
 	}
 }
 
-// warnings lists the warnings of the nodes that are up, each text once.
+// warnings lists the warnings in the results that count now, each text once.
 func (b *Board) warnings(c events.Check, now time.Time) (out []SharedOutput) {
-	up := b.up(now)
-	for _, s := range b.results[c] {
-		if s.status == events.Warning && (len(up) == 0 || up[s.node]) {
+	for _, s := range b.current(c, now) {
+		if s.status == events.Warning {
 			out = addOutput(out, s.node, s.output)
 		}
 	}

@@ -278,7 +278,8 @@ func (b *Board) Delivery(d *events.Delivery) {
 	}
 }
 
-func (b *Board) quiet(c events.Check, now time.Time) *Quiet {
+// Quiet returns why people are not notified of a check now; nil: they are. Without a test, it is about the host.
+func (b *Board) Quiet(c events.Check, now time.Time) *Quiet {
 	var open Report
 	if c.AlertID() != "" && len(b.silences) > 0 {
 		open = b.openReport(c)

@@ -10,19 +10,17 @@ import (
 
 // View is a copy of what an arbiter knows about one check. Outages are shared, so don't change them.
 type View struct {
-	Check      events.Check
-	Configured bool              // false: removed from the configuration; if it is down, its outage ends after RemovedAfter
-	Blind      bool              // too few sites could run it for two intervals
-	Agree      int               // sites needed; 0 if not configured
-	Able       []string          // sites that can run it, sorted
-	Obstacles  []events.Obstacle // why nodes that should run it can't, sorted by node
-	Words      []events.NodeVote // the latest result of each node, sorted by node
-	Seq        uint64            // of the last committed event, 0 if there is none
-	Outage     *events.Outage    // open and committed
-	Round      string            // id of the current round
-	Votes      []events.NodeVote // in that round so far
-	Pending    *events.Outage    // decided and not committed yet
-	Tries      int               // how often Pending was proposed
+	events.Judgement // empty if it isn't configured
+	Check            events.Check
+	Configured       bool              // false: removed from the configuration; if it is down, its outage ends after RemovedAfter
+	Blind            bool              // too few sites could run it for two intervals
+	Words            []events.NodeVote // the latest result of each node, sorted by node
+	Seq              uint64            // of the last committed event, 0 if there is none
+	Outage           *events.Outage    // open and committed
+	Round            string            // id of the current round
+	Votes            []events.NodeVote // in that round so far
+	Pending          *events.Outage    // decided and not committed yet
+	Tries            int               // how often Pending was proposed
 }
 
 // Judges returns how many sites can run a check, and how many are needed. configured is false if it isn't configured. Until a node
@@ -114,10 +112,7 @@ func (s *State) view(c *check) View {
 		Seq: c.seq, Outage: c.outage,
 	}
 	if c.def != nil {
-		j := s.judgement(c).Clone()
-		v.Able = j.Able
-		v.Agree = j.Needed
-		v.Obstacles = j.Obstacles
+		v.Judgement = s.judgement(c).Clone()
 	}
 	if c.round != nil {
 		v.Round, v.Votes = c.round.id, slices.Clone(c.round.allVotes())
