@@ -107,3 +107,16 @@ func TestPrintAnswersNamesRecipients(t *testing.T) {
 		t.Error(out.String())
 	}
 }
+
+func TestPrintWhySaysTheStateNow(t *testing.T) {
+	t.Parallel()
+	for want, a := range map[string]why.Answer{
+		"\nstate now: OK\n":                 {State: events.StateOK},
+		"\nstate now: blind: nyc is down\n": {State: events.StateBlind, Obstacles: "nyc is down"},
+	} {
+		var out bytes.Buffer
+		if printWhy(&out, a); !strings.Contains(out.String(), want) {
+			t.Errorf("no %q in\n%s", want, out.String())
+		}
+	}
+}

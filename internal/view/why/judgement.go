@@ -11,6 +11,10 @@ import (
 // isBlindNow reports whether the question is about now, and the check is blind.
 func (e *Evidence) isBlindNow() bool { return e.now() && e.Judgement.State == events.StateBlind }
 
+func (e *Evidence) isSuspectedNow() bool {
+	return e.now() && e.Judgement.State == events.StateSuspected
+}
+
 // isJudgedNow reports whether the present judgement says who can judge the incident. An outage has stored that itself, and so has a round.
 func (m *incident) isJudgedNow() bool {
 	return m.now() && m.Definition != nil && m.outage() == "" && (m.round == nil || m.isBlindNow())

@@ -64,6 +64,22 @@ func TestAnswerFitsTheState(t *testing.T) {
 			"not notified yet: fra reported DOWN at 02:59:40 (no route to host); it decides alone when its remote probers' votes are a minute overdue",
 		},
 		{
+			"only the remote prober fails", calm, func(e *why.Evidence) {
+				e.Nodes = e.Nodes[:2]
+				e.Definition.Fallback = []string{"fra"}
+				e.Results = []events.NodeVote{vote("nyc", events.Fail, -20), vote("fra", events.OK, -20)}
+			},
+			events.StateSuspected, "not notified: only nyc reported DOWN (1 node, 2 needed); fra reported OK at once",
+		},
+		{
+			"the node has recovered before its prober was overdue", calm, func(e *why.Evidence) {
+				e.Nodes = e.Nodes[:1]
+				e.Definition.Fallback = []string{"fra"}
+				e.Results = []events.NodeVote{vote("fra", events.Fail, -20), vote("fra", events.OK, 10)}
+			},
+			events.StateOK, "not notified: no outage was declared",
+		},
+		{
 			"its insider is away", private, func(e *why.Evidence) { e.Nodes = e.Nodes[1:] },
 			events.StateBlind, "blind: no node can run this check, and 2 nodes have to agree; fra is down; " + never,
 		},
