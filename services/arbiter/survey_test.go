@@ -148,6 +148,9 @@ func TestSurveySuggestsCheckFrom(t *testing.T) {
 	if got := fmt.Sprint(s.Suggested, s.Others); got != "[{[10.0.0.7] [fra]}] map[ok:1]" {
 		t.Errorf("suggested, and counted: %s", got)
 	}
+	if outsider := s.tally["nyc"]; outsider != nil {
+		t.Errorf("the outsider's failure counts against it: %+v", outsider)
+	}
 	reports := slices.Collect(round.Unusual(state, func(events.Check) bool { return true }))
 	if len(reports) != 1 || reports[0].Agree != 1 || len(reports[0].Results) != 1 {
 		t.Errorf("the findings get %+v", reports)

@@ -54,3 +54,13 @@ func TestPageTakesInsidersFromTheArbiter(t *testing.T) {
 		s.until("/why/nas/ssh", "State now: blind")
 	})
 }
+
+func TestHeadlineIsNoOutsidersFailure(t *testing.T) {
+	t.Parallel()
+	var c checkData
+	c.Nodes = []board.NodeResult{{Node: "fra", Status: events.Timeout, Output: "no answer"}, {Node: "home", Status: events.OK, Output: "200 OK"}}
+	c.Outsiders = []string{"fra"}
+	if got := c.Worst(); got != "200 OK" {
+		t.Errorf("got %q", got)
+	}
+}

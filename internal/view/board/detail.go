@@ -30,7 +30,7 @@ type Detail struct {
 	Flaky      string             `json:"-"` // the warning that it fails again and again
 	NoBeatYet  bool               `json:"-"` // its job has never reported
 	OneNode    bool               `json:"-"` // see Board.OneNode
-	Outsiders  []string           `json:"-"` // see events.Judgement
+	Outsiders  []string           `json:"-"` // see ignored
 	NoSay      string             `json:"-"` // why nodes can't judge it if it is blind, or else why the votes of outsiders don't count
 	Report
 }
@@ -129,8 +129,8 @@ func (b *Board) Detail(c events.Check, now time.Time) Detail {
 	j, up := b.Judgements(now)(c), b.up(now)
 	d.State, d.Warn = stateOf[j.State], j.State == events.StateWarning
 	d.NoBeatYet = j.AwaitsBeat
-	d.Outsiders = j.Outsiders
-	d.NoSay = alike.Outsiders(j.Outsiders...)
+	d.Outsiders = ignored(&j)
+	d.NoSay = alike.Outsiders(d.Outsiders...)
 	if j.State == events.StateBlind {
 		d.NoSay = alike.Obstacles(j.Obstacles)
 	}

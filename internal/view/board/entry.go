@@ -41,9 +41,8 @@ func (b *Board) lines(nodes []string, now time.Time) func(events.Check, Shown) E
 		}
 		j := judge(c)
 		l.NoBeatYet = j.AwaitsBeat
-		l.output = worst(slices.DeleteFunc(slices.Clone(l.Votes), func(v events.NodeVote) bool {
-			return state != Shown(events.StateBlind) && slices.Contains(j.Outsiders, v.Node)
-		})).Output
+		isIgnored := func(v events.NodeVote) bool { return slices.Contains(ignored(&j), v.Node) }
+		l.output = worst(slices.DeleteFunc(slices.Clone(l.Votes), isIgnored)).Output
 		if f, lasts := b.flaky(c); lasts && state == Shown(events.StateWarning) {
 			l.output = f.Output
 		}
@@ -74,8 +73,7 @@ func (b *Board) VotesNow(c events.Check, nodes []string, now time.Time) []events
 	return votes
 }
 
-// Output returns what the node with the worst result says, or the warning that the check fails again and again. An outsider's silence is
-// no news.
+// Output returns what the node with the worst result says, or the warning that the check fails again and again.
 func (l Entry) Output() string { return l.output }
 
 func worst(votes []events.NodeVote) (w events.NodeVote) {

@@ -63,6 +63,14 @@ func (b *Board) states(now time.Time) func(events.Check) events.CheckState {
 	return func(c events.Check) events.CheckState { return judge(c).State }
 }
 
+// ignored returns the nodes whose failure is no news: the outsiders, unless the check is down or blind.
+func ignored(j *events.Judgement) []string {
+	if j.State == events.StateDown || j.State == events.StateBlind {
+		return nil
+	}
+	return j.Outsiders
+}
+
 // appendLatest appends the latest results of a check. The arbiter knows better who has ever reached the host: it has been running for longer,
 // learns from the host's other checks, and hears when a node is gone for good. Only of a node that is up, the board may have newer news.
 func (b *Board) appendLatest(all []standing.Result, c events.Check, now time.Time) []standing.Result {

@@ -36,6 +36,10 @@ func TestOutsidersRaiseNoSuspicion(t *testing.T) {
 	if blind := b.BlindChecks(noon); len(blind) != 1 || blind[0].Because()+blind[0].Fails() != want {
 		t.Errorf("while home is away: %+v", blind)
 	}
+	b.Outage(&events.Outage{Event: events.Opened, Outage: "o", Check: ssh, Time: noon, Opened: noon})
+	if row, page := b.List(board.Search{}, noon).Sections[0].Lines[0], b.Detail(ssh, noon); row.Output() != "no answer" || len(page.Outsiders) > 0 {
+		t.Errorf("during an outage, its row says %q, and its page leaves out %q", row.Output(), page.Outsiders)
+	}
 }
 
 // A check whose node may decide alone isn't blind without its prober. Another one is, and shows its DOWN vote.
