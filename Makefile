@@ -78,7 +78,13 @@ build: ## all programs into bin/, static
 # After this time, Go ends the tests of a package, and names those that hang. The gate waits twice as long, so that it gets these names.
 HANGS := 12m
 
+# The heaps of most tests are tiny, so Go's collector would run all the time. And a member of the bus waits for the disk when it starts. So the
+# temporary files go where .ci/in-memory would put them, unless TMPDIR is set. Go's cache of passed tests needs the same folder each time.
+MEMORY = $(shell .ci/in-memory sh -c 'echo $${TMPDIR%/*}')
+
 .PHONY: test
+test: export GOGC ?= 400
+test: export TMPDIR ?= $(or $(MEMORY),/tmp)
 test: ## all tests but those below; needs Linux, Go, make and git. "go test -short ./..." runs the quick ones
 ifeq ($(filter ./tests/...,$(PACKAGES)),)
 	$(TEST_PARTS)
@@ -92,9 +98,10 @@ endif
 TEST_PARTS = $(TEST) -timeout $(HANGS) $(TESTFLAGS) $(if $(filter ./...,$(PACKAGES)),$(SLOW)) $(patsubst ./tests/...,$(SIMULATORS),$(PACKAGES))
 TEST_WHOLE = $(TEST) $(if $(RACE),,-p 2) -count=1 -timeout $(HANGS) $(TESTFLAGS) $(WHOLE)
 
-# Go begins with the packages that are named first. If a slow one came last, it would run alone at the end.
+# Go begins with the packages that are named first. If a slow one came last, it would run alone at the end. internal/bus and plugins are slow,
+# too, but beside these they would miss their time-outs.
 SLOW        = $(SLOW_SHELLS) ./services/mailer/outbox $(if $(filter ./tests/...,$(PACKAGES)),$(SIMULATORS))
-SLOW_SHELLS = ./cmd/dmonitor ./services/mailer ./internal/bus ./plugins
+SLOW_SHELLS = ./cmd/dmonitor ./services/mailer
 # Go's cache of passed tests sees changes in a test's own module only. These tests read the whole tree, so they always run.
 # The simulators only import the product. The benchmarks have no tests.
 WHOLE = $(filter-out $(GATE),$(shell $(GO) list ./tests/... | grep -v -e /tests/bench/ -e /tests/sim))
@@ -230,11 +237,11 @@ test-uplink: ## a node behind a router loses its uplink, and must blame no host;
 	@rm -rf .cache/uplink
 	$(GO) test -tags netns -count=1 -v -parallel 32 -timeout 19m -run '^TestUplink' $(TESTFLAGS) ./tests/netns -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)"
 
-# PROGRAM=path/to/dmonitor or COMMIT=13e2ff08 runs that instead of this tree's program.
+# PROGRAM=path/to/dmonitor or COMMIT=771d2f1b runs that instead of this tree's program.
 FAR = ./tests/far -program "$(abspath $(PROGRAM))" -commit "$(COMMIT)"
 
 .PHONY: test-far
-test-far: ## three nodes on three continents, with loss and a month of history; needs root and an idle machine (10 minutes)
+test-far: ## three nodes on three continents, with loss and a month of history; needs root (10 minutes)
 	@.ci/need ip=iproute2 nsenter=util-linux git=git
 	@rm -rf .cache/far
 	.ci/in-memory $(GO) test -tags far -count=1 -v -timeout 29m -skip '^TestSoak$$' $(TESTFLAGS) $(FAR)
