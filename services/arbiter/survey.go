@@ -268,7 +268,7 @@ func (s *survey) count(c round.Standing, outsiders []string) {
 	s.results = s.results[:0]
 	for r := range c.Runs() {
 		if !slices.Contains(outsiders, r.Node) {
-			s.results = append(s.results, outlier.Result(r))
+			s.results = append(s.results, r)
 		}
 		n := s.runs[r.Node]
 		if n == nil {

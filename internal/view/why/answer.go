@@ -114,7 +114,7 @@ func Explain(e Evidence) Answer {
 	if e.now() && e.Definition != nil && e.Alert == nil {
 		a.State = e.Judgement.State
 	}
-	if e.isBlindNow() && !m.isJudgedNow() {
+	if e.isNow(events.StateBlind) && !m.isJudgedNow() {
 		a.Obstacles = alike.Obstacles(e.obstacles())
 	}
 	if m.round != nil {

@@ -46,7 +46,7 @@ func choose(e *Evidence) *incident {
 		return nothing // There may be a newer incident that can't be read.
 	}
 	hadEnoughNodes := best.round != nil && best.round.Able >= best.round.Agree
-	if e.isBlindNow() && best.outage() == "" && hadEnoughNodes {
+	if e.isNow(events.StateBlind) && best.outage() == "" && hadEnoughNodes {
 		return nothing // That round was before the check became blind.
 	}
 	return best

@@ -8,16 +8,12 @@ import (
 
 // The present state of a check, and who can judge it, come with the evidence. This file only fits them into the answer.
 
-// isBlindNow reports whether the question is about now, and the check is blind.
-func (e *Evidence) isBlindNow() bool { return e.now() && e.Judgement.State == events.StateBlind }
-
-func (e *Evidence) isSuspectedNow() bool {
-	return e.now() && e.Judgement.State == events.StateSuspected
-}
+// isNow reports whether the question is about now, and the check has this state.
+func (e *Evidence) isNow(state events.CheckState) bool { return e.now() && e.Judgement.State == state }
 
 // isJudgedNow reports whether the present judgement says who can judge the incident. An outage has stored that itself, and so has a round.
 func (m *incident) isJudgedNow() bool {
-	return m.now() && m.Definition != nil && m.outage() == "" && (m.round == nil || m.isBlindNow())
+	return m.now() && m.Definition != nil && m.outage() == "" && (m.round == nil || m.isNow(events.StateBlind))
 }
 
 // isOutsider reports whether a node has never reached the check's private host. That is taken to hold for earlier results, too.
@@ -51,9 +47,8 @@ func (e *Evidence) runners() (nodes []string, idle []events.Obstacle) {
 		return !isMissed && o.Code != events.ObstacleNoPlugin
 	})
 	for _, i := range e.Definition.Chosen(e.Nodes, nil) {
-		node := e.Nodes[i].Node
-		if !slices.ContainsFunc(idle, func(o events.Obstacle) bool { return o.Node == node }) {
-			nodes = append(nodes, node)
+		if e.Definition.Lacks(e.Nodes[i].Plugins) == "" {
+			nodes = append(nodes, e.Nodes[i].Node)
 		}
 	}
 	return nodes, idle

@@ -134,7 +134,7 @@ func (m *incident) agreed() Gate {
 		return Gate{State: Stopped, Why: m.whyAlone(witnesses, agree) + m.apart(), Votes: m.votes}
 	case m.Now.Sub(m.began) < m.answerTime() && !m.again:
 		return Gate{State: Stopped, lead: "not notified yet", Why: m.whoFailed() + "; the other nodes run the check now", Votes: m.votes}
-	case m.isSuspectedNow() && m.Definition != nil && agree < m.Definition.Agree && !m.noMajority():
+	case m.isNow(events.StateSuspected) && m.Definition != nil && agree < m.Definition.Agree && !m.noMajority():
 		return Gate{State: Stopped, lead: "not notified yet", Why: m.whoFailed() + "; it decides alone when its remote probers' votes are a minute overdue", Votes: m.votes}
 	case len(witnesses) >= agree:
 		return Gate{State: Unclear, Why: phrase.List(witnesses) + " reported DOWN; whether at the same time is not stored", Votes: m.votes}
@@ -258,7 +258,7 @@ func (m *incident) committed() Gate {
 				"if two nodes agree, or there is only one, people are notified after %s",
 				fineSpan(events.UncommittedAfter)),
 		}
-	case m.round != nil, m.isSuspectedNow():
+	case m.round != nil, m.isNow(events.StateSuspected):
 		return Gate{State: Stopped, lead: "not notified yet", Why: "the outage is not committed yet"}
 	default:
 		return Gate{State: Stopped, Why: "no outage was declared"}

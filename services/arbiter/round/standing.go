@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/internal/rules/standing"
 	"github.com/dmonitor/dmonitor/pkg/events"
 )
@@ -97,20 +98,12 @@ func (s *State) presences() []events.Presence {
 	return s.up
 }
 
-// LatestRun is the latest result of a check on one node.
-type LatestRun struct {
-	Node   string
-	Status events.Status
-	Output string
-	Age    time.Duration
-}
-
 // Runs returns the latest results of the nodes that are up and run the check.
-func (t Standing) Runs() iter.Seq[LatestRun] {
-	return func(yield func(LatestRun) bool) {
+func (t Standing) Runs() iter.Seq[outlier.Result] {
+	return func(yield func(outlier.Result) bool) {
 		for _, w := range t.check.results {
 			runs := w.status != "" && t.state.nodes[w.node] != nil && t.check.def.LooksFrom(w.node)
-			if runs && !yield(LatestRun{w.node, w.status, w.output, t.now.Sub(w.arrived)}) {
+			if runs && !yield(outlier.Result{Node: w.node, Status: w.status, Output: w.output, Age: t.now.Sub(w.arrived)}) {
 				return
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dmonitor/dmonitor/internal/rules/outlier"
 	"github.com/dmonitor/dmonitor/pkg/events"
 	"github.com/dmonitor/dmonitor/services/arbiter/round"
 )
@@ -110,7 +111,7 @@ func TestRunsAreTheLatestOfTheNodesThatAreUp(t *testing.T) {
 	round.Apply(s, probed("3", "b", events.OK, nil), start)
 	round.Apply(s, probed("4", "b", events.Fail, nil), start.Add(time.Second))
 	later, _ := round.StandingOf(s, standingOf(t, s).Check, start.Add(3*time.Second))
-	want := []round.LatestRun{{Node: "a", Status: events.OK, Age: 3 * time.Second}, {Node: "b", Status: events.Fail, Age: 2 * time.Second}}
+	want := []outlier.Result{{Node: "a", Status: events.OK, Age: 3 * time.Second}, {Node: "b", Status: events.Fail, Age: 2 * time.Second}}
 	if got := slices.Collect(later.Runs()); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
