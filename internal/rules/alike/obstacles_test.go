@@ -21,3 +21,18 @@ func TestAnObstacleNamesTheStatusOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesWithOneObstacleShareIt(t *testing.T) {
+	t.Parallel()
+	got := Obstacles([]events.Obstacle{
+		{Node: "fra", Code: events.ObstacleNoPlugin, Plugin: "x"},
+		{Node: "home", Code: events.ObstacleDown},
+		{Node: "nyc", Code: events.ObstacleNoPlugin, Plugin: "x"},
+		{Node: "rome", Code: events.ObstacleNoPlugin, Plugin: "x", Output: "no sockets\nmore"},
+		{Node: "sgp", Code: "of a newer release"},
+	})
+	const want = "fra and nyc have no check_x they can run; home is down; rome has no check_x it can run (no sockets); sgp can't judge it"
+	if got != want {
+		t.Errorf("got %q", got)
+	}
+}

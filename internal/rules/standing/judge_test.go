@@ -187,3 +187,22 @@ func TestJudgeAllocatesNothingWithASpare(t *testing.T) {
 		}
 	}
 }
+
+func TestOutsiderOnlySecondsAnInsider(t *testing.T) {
+	for _, c := range []struct{ home, office, want events.Vote }{
+		{events.Up, events.Up, events.None},
+		{events.None, events.None, events.None},
+		{events.Down, events.Up, events.None},
+		{events.Down, events.None, events.Down},
+	} {
+		latest := []events.NodeVote{
+			{Node: "home", Site: "home", Vote: c.home},
+			{Node: "office", Site: "office", Vote: c.office},
+			{Node: "rented", Site: "rented", Vote: events.Down},
+		}
+		got := standing.Counted(latest, []string{"rented"})
+		if got[0].Vote != c.home || got[1].Vote != c.office || got[2].Vote != c.want {
+			t.Errorf("with %s at home and %s at the office: %+v", c.home, c.office, got)
+		}
+	}
+}
